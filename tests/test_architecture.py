@@ -1,6 +1,8 @@
 """The house's rules that a machine can check."""
 
 import ast
+import subprocess
+import sys
 from collections.abc import Iterator
 from graphlib import TopologicalSorter
 from pathlib import Path
@@ -130,6 +132,16 @@ def test_the_agent_needs_nothing_of_the_server():
     met = {name.split(".")[0] for path in SOURCES if package_of(path) == "runners/agent" for name in imports(path)}
 
     assert met & NOT_FOR_THE_AGENT == set()
+
+
+def test_the_server_does_not_import_the_sandbox():
+    server = [path for path in SOURCES if package_of(path) != "runners/agent"]
+    used = sorted({name for path in server for name in files_imported(path) if name.startswith("runners.agent")})
+    code = f"import sys, {', '.join(used)}; print(*sys.modules)"
+    loaded = subprocess.check_output([sys.executable, "-c", code], cwd=PROJECT, text=True).split()
+
+    assert "runners.agent.packages.formats" in loaded
+    assert "runners.agent.sandbox" not in loaded
 
 
 def test_an_import_against_the_arrows_is_seen(tmp_path):

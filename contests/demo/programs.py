@@ -18,7 +18,7 @@ from contests.demo.api_client import Caller
 from contests.demo.processes import Child, Died
 from judging import queue
 from runners.agent.client.identity import load_identity
-from runners.agent.worker.agent import EXIT_REFUSED
+from runners.agent.errors import EXIT_REFUSED
 
 NAMES = ("demo-1", "demo-2")
 HOST = "127.0.0.1"

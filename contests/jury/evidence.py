@@ -13,7 +13,7 @@ from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job
-from runners.agent.judging.evidence import ROLE
+from runners.agent.judging.details import EVIDENCE_ROLE
 
 MOST_READ = 8 << 20
 MOST_LINES = 300
@@ -56,7 +56,7 @@ class FailedTest:
 def failed_tests(job: Job) -> dict[int, FailedTest]:
     """Return the tests that the machine sent data of, by their numbers."""
     result = getattr(job, "result", None)
-    kept = Attachment.objects.filter(delivery=result.token, name=ROLE).select_related("file").first() if result else None
+    kept = Attachment.objects.filter(delivery=result.token, name=EVIDENCE_ROLE).select_related("file").first() if result else None
     if kept is None or kept.file.size_bytes > MOST_READ:
         return {}
     try:

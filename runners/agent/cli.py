@@ -10,7 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from runners.agent import bench, doctor
-from runners.agent.errors import Interrupted, Unavailable
+from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
 from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled
@@ -30,7 +30,7 @@ def main(arguments: Sequence[str]) -> int:
         return 128 + signal.SIGTERM
     except Unavailable as error:
         sys.stderr.write(f"assize-agent: {error.reason}\nRemedy: {error.remedy}\n")
-        return agent.EXIT_REFUSED
+        return EXIT_REFUSED
 
 
 def parser() -> argparse.ArgumentParser:

@@ -2,6 +2,8 @@
 
 from collections.abc import Sequence
 
+EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
+
 
 class AgentError(Exception):
     """Anything the agent knows how to answer."""

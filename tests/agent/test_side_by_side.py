@@ -19,6 +19,7 @@ from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, type_of
+from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.agent.conftest import never
 from tests.agent.icpc import legacy, new, scoring, written
@@ -88,7 +89,7 @@ def judged(box, toolchains, tmp_path):
         trial = Trial(mine, toolchains, Bench(mine, toolchains, cache), never, places=Places(at_once), evidence=Evidence())
         blob = Blob.of((READ + source).encode())
         with holding(blob):
-            judgement = kind.judge(trial).judge(kind.read(folder, ()), {}, Submission(blob, "a.py", "python3"))
+            judgement = judge_for(type_of(folder), trial).judge(kind.read(folder, ()), {}, Submission(blob, "a.py", "python3"))
         return judgement, trial.evidence.attachments()
 
     return judge

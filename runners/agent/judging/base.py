@@ -53,14 +53,14 @@ class Trial:
 
     def start(self, program: Program, limits: RunLimits, *arguments: str) -> Command:
         """How the submission is run."""
-        return program.started(self.toolchains, Limits(limits.time_ms, limits.memory_bytes, limits.output_bytes), *arguments)
+        return program.started(self.toolchains, _in_box(limits), *arguments)
 
     def jury_command(
-        self, program: Program, data: Mapping[str, Blob], *arguments: str, limits: Limits | None = None, extra_wall_ms: int = 0
+        self, program: Program, data: Mapping[str, Blob], *arguments: str, limits: RunLimits | None = None, extra_wall_ms: int = 0
     ) -> Command:
         """How a program of the jury's is run. It can read `data` by their names."""
-        limits = replace(limits or LIMITS, extra_wall_ms=extra_wall_ms)
-        return replace(program.started(self.toolchains, limits, *arguments), data=data)
+        allowed = replace(_in_box(limits) if limits else LIMITS, extra_wall_ms=extra_wall_ms)
+        return replace(program.started(self.toolchains, allowed, *arguments), data=data)
 
     def check(self, checker: Program, given: Blob, output: Blob, answer: Blob) -> Word:
         """Return a checker's judgement of an output. Raises InfrastructureFailure when it gives none and the output is not why."""
@@ -73,6 +73,10 @@ class Trial:
                 if provokes(output, checker.language):
                     return Word(0, str(failure))
                 raise
+
+
+def _in_box(limits: RunLimits) -> Limits:
+    return Limits(limits.time_ms, limits.memory_bytes, limits.output_bytes)
 
 
 def known_language(identifier: str) -> Language:

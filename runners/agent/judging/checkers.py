@@ -4,14 +4,14 @@ import contextlib
 import hashlib
 import re
 import tempfile
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.judging.compilation import Program, Source, build
 from runners.agent.judging.language_table import find_language
-from runners.agent.judging.languages import Language, Toolchains
+from runners.agent.judging.languages import Language, Recipe, Toolchains
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import Box, Cancelled, Ended, Limits, Outcome
@@ -52,21 +52,6 @@ class Word:
     def reason(self, role: str) -> str:
         """Return what the participant may know of it."""
         return {Verdict.WRONG_ANSWER: f"refused by the {role}", Verdict.PARTIAL: "worth a part of the points"}.get(self.verdict, "")
-
-
-@dataclass(frozen=True, slots=True)
-class Recipe:
-    """How a program of the jury's comes to be."""
-
-    name: str
-    """How the package calls it."""
-
-    language: Language
-    sources: tuple[str, ...]
-    """The files that are compiled together, the main one first."""
-
-    files: Mapping[str, Path]
-    """All that lies beside each other when it is."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,7 +8,8 @@ from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 from typing import Self
 
-from runners.agent.judging.languages import SEARCHED, Language, Toolchains
+from runners.agent.judging.details import LOG_CHARACTERS
+from runners.agent.judging.languages import SCRIPT, SEARCHED, Language, Toolchains
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
@@ -17,14 +18,11 @@ from runners.agent.text import printable
 
 COMPILE = Limits(cpu_ms=60_000, memory_bytes=2 << 30, output_bytes=512 << 20)
 PROGRAM_BYTES = 256 << 20
-LOG_CHARACTERS = 64 << 10
 ENVIRON = {"PATH": SEARCHED, "LC_ALL": "C.UTF-8", "HOME": HOME}
 """Of compilers, submissions and the jury's programs alike."""
 
 JAR = "main.jar"
 RUN = "run"
-SCRIPT = Language("script", "script", (), compile=("./build",), run=("./{program}",), keep="program")
-"""No language, but a program that says itself how it is built and run."""
 
 STOPPED = {
     Ended.CPU: "the compiler took too long",

@@ -4,12 +4,14 @@ import math
 from pathlib import Path
 from typing import Any
 
-from runners.agent.judging.compilation import LOG_CHARACTERS
 from runners.agent.judging.judgement import Group, GroupScore, Judged, Judgement, RunLimits, Test
 from runners.agent.judging.verdicts import SKIPPED, Verdict
 from runners.agent.text import printable
 
 NOTES = 50
+LOG_CHARACTERS = 64 << 10
+EVIDENCE_ROLE = "jury"
+"""The attachment with the data of failed tests. Participants may read `details`, so this is a file of its own."""
 
 
 def details(judgement: Judgement) -> dict[str, Any]:

@@ -7,13 +7,13 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
+from runners.agent.judging.data import open_answer, open_input
+from runners.agent.judging.details import EVIDENCE_ROLE
 from runners.agent.judging.judgement import Judged
 from runners.agent.sandbox import Outcome
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import printable
 
-ROLE = "jury"
-"""How the attachment is called. Participants may read `details`, so this is a file of its own."""
 MOST_BYTES = 64 << 10
 MOST_FAILED, MOST_SAMPLES = 3, 3
 SAMPLE = "sample"
@@ -64,7 +64,7 @@ class Evidence:
             return judged
         self.samples += is_sample
         self.failed += judged.failed
-        given, wanted = judged.test.given(), judged.test.wanted()
+        given, wanted = open_input(judged.test), open_answer(judged.test)
         with holding(given, wanted):
             texts = {"input": Excerpt.of(given), "expected": Excerpt.of(wanted), "output": written.output, "error": written.error}
             told = {"no": judged.test.number, "name": judged.test.name, "message": judged.log or judged.reason}
@@ -84,4 +84,4 @@ class Evidence:
 
     def attachments(self) -> dict[str, bytes]:
         """Return the file to attach by its role. A submission that passed every test needs none."""
-        return {ROLE: json.dumps({"tests": self.tests}, ensure_ascii=False).encode()} if self.failed else {}
+        return {EVIDENCE_ROLE: json.dumps({"tests": self.tests}, ensure_ascii=False).encode()} if self.failed else {}

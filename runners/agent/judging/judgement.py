@@ -6,9 +6,12 @@ import os
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from runners.agent.judging.verdicts import SKIPPED, Verdict
-from runners.agent.sandbox.memfd import Blob
+
+if TYPE_CHECKING:  # the server reads judgements too, and must not import the sandbox
+    from runners.agent.sandbox.memfd import Blob
 
 OUTPUT_BYTES = 64 << 20
 NO_FILE = Path(os.devnull)
@@ -54,14 +57,6 @@ class Test:
     input: Path
     answer: Path | None
     """None when the package has none: an empty answer, for a checker or an interactor to ignore."""
-
-    def given(self) -> Blob:
-        """Return the input. The caller closes it."""
-        return Blob.of(b"") if self.input == NO_FILE else Blob.of_file(self.input)
-
-    def wanted(self) -> Blob:
-        """Return the answer. The caller closes it."""
-        return Blob.of_file(self.answer) if self.answer else Blob.of(b"")
 
 
 @dataclass(frozen=True, slots=True)

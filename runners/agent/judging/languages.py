@@ -62,6 +62,25 @@ class Language:
         return bool(self.crash)
 
 
+SCRIPT = Language("script", "script", (), compile=("./build",), run=("./{program}",), keep="program")
+"""No language, but a program that says itself how it is built and run."""
+
+
+@dataclass(frozen=True, slots=True)
+class Recipe:
+    """How a program of the jury's comes to be."""
+
+    name: str
+    """How the package calls it."""
+
+    language: Language
+    sources: tuple[str, ...]
+    """The files that are compiled together, the main one first."""
+
+    files: Mapping[str, Path]
+    """All that lies beside each other when it is."""
+
+
 @dataclass(frozen=True, slots=True)
 class Toolchains:
     """The languages of the table whose tools are on this machine."""

@@ -1,4 +1,4 @@
-"""The problem types this runner judges: how a package of each is read, and who judges by it.
+"""The problem types this runner judges: how a package of each is read. `judges.py` has the judge of each.
 
 The one table: the agent registers with its names, and whoever takes packages from people asks `look_over`
 what is wrong with one before it is used.
@@ -6,21 +6,16 @@ what is wrong with one before it is used.
 
 import tempfile
 from collections.abc import Callable, Mapping
-from dataclasses import dataclass, fields
+from dataclasses import dataclass
 from pathlib import Path
 from typing import IO, Any, Protocol
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.base import Trial
-from runners.agent.judging.judgement import Judgement, Submission
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.icpc.constants import fill_in
-from runners.agent.packages.icpc.judge import Judge as IcpcJudge
 from runners.agent.packages.icpc.package import read_package as read_icpc
-from runners.agent.packages.output_only.judge import Judge as AnswersJudge
 from runners.agent.packages.output_only.package import read_package as read_answers
-from runners.agent.packages.standard_io.judge import Judge as StandardJudge
 from runners.agent.packages.standard_io.package import read_package as read_standard
 from runners.agent.packages.yaml_documents import parse_yaml
 
@@ -43,16 +38,6 @@ class Readable(Protocol):
         """Return the settings for judging: a job's configuration laid over the package's own. Raises Invalid."""
 
 
-class Judging(Protocol):
-    """A judge of one type, made for one job."""
-
-    def judge(self, package: Any, over: Mapping[str, Any], submission: Submission) -> Judgement:
-        """Raises InfrastructureFailure when there can be no verdict, Interrupted when told to stop."""
-
-    def prepare(self, package: Any) -> None:
-        """Build the jury's programs, which are kept for all submissions. Raises as `judge` does."""
-
-
 @dataclass(frozen=True, slots=True)
 class Kind:
     """One problem type."""
@@ -60,18 +45,11 @@ class Kind:
     read: Callable[[Path, tuple[str, ...]], Readable]
     """An unpacked package and the notes of the unpacking. Raises Invalid with every fault found."""
 
-    judge: Callable[[Trial], Judging]
-
-
-def _judge(judge: type[Trial]) -> Callable[[Trial], Any]:
-    """Return how a judge is made: with the members of a trial."""
-    return lambda trial: judge(**{member.name: getattr(trial, member.name) for member in fields(trial)})
-
 
 KINDS: Mapping[str, Kind] = {
-    standard_io.TYPE: Kind(lambda root, notes: read_standard(root, notes=notes), _judge(StandardJudge)),
-    output_only.TYPE: Kind(lambda root, notes: read_answers(root, notes=notes), _judge(AnswersJudge)),
-    icpc.TYPE: Kind(lambda root, notes: read_icpc(root, notes=notes), _judge(IcpcJudge)),
+    standard_io.TYPE: Kind(lambda root, notes: read_standard(root, notes=notes)),
+    output_only.TYPE: Kind(lambda root, notes: read_answers(root, notes=notes)),
+    icpc.TYPE: Kind(lambda root, notes: read_icpc(root, notes=notes)),
 }
 
 

@@ -9,8 +9,9 @@ from typing import Any
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.judging.base import Trial
 from runners.agent.judging.judgement import Submission
-from runners.agent.packages.formats import KINDS, Readable
+from runners.agent.packages.formats import Readable
 from runners.agent.packages.icpc.package import Package as IcpcPackage
+from runners.agent.packages.judges import judge_for
 from runners.agent.packages.standard_io import TYPE
 from runners.agent.packages.standard_io.package import Package
 from runners.agent.sandbox.memfd import Blob, holding
@@ -31,7 +32,7 @@ def not_borne(trial: Trial, package: Readable, problem_type: str, over: Mapping[
         source = Blob.of(code.encode())
         with holding(source):
             try:
-                KINDS[problem_type].judge(trial).judge(package, {**over, "languages": []}, Submission(source, "main.py", LANGUAGE))
+                judge_for(problem_type, trial).judge(package, {**over, "languages": []}, Submission(source, "main.py", LANGUAGE))
             except InfrastructureFailure as failure:
                 yield f"a submission that {what} gets no verdict: {failure}"
 

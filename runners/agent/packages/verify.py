@@ -23,6 +23,7 @@ from runners.agent.packages.expected import Promised
 from runners.agent.packages.formats import KINDS, Readable, type_of, unpacked
 from runners.agent.packages.icpc.inputs import refused_inputs
 from runners.agent.packages.icpc.package import Package as IcpcPackage
+from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import BoxSettings, Cancelled, open_box
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -137,7 +138,7 @@ class Verification:
         with holding(*blobs.values()):
             others = {name: blob for name, blob in blobs.items() if name != promise.source}
             submission = Submission(blobs[promise.source], promise.source, str(promise.language), others)
-            return KINDS[self.problem_type].judge(self.trial).judge(self.package, over, submission)
+            return judge_for(self.problem_type, self.trial).judge(self.package, over, submission)
 
     def _say(self, promise: Promised, judgement: Judgement) -> bool:
         broken = promise.check(judgement)

@@ -22,7 +22,7 @@ from runners.agent.client.identity import Identity, load_identity
 from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import Revoked
 from runners.agent.client.websocket import ChannelApi
-from runners.agent.errors import AgentError, Interrupted, Unavailable
+from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVOKED, AgentError, Interrupted, Unavailable
 from runners.agent.judging.judgement import Progress
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Toolchains, find_toolchains
@@ -40,7 +40,6 @@ from runners.agent.worker.spool import Spool
 log = logging.getLogger(__name__)
 HEARTBEAT_S = 15.0
 CLAIM_LANDS_S, JOB_STOPS_S = 2.0, 10.0
-EXIT_FINE, EXIT_FAILED, EXIT_REFUSED, EXIT_REVOKED = 0, 1, 2, 3
 BANNER = """
   !!!  --unsafe: submissions run WITHOUT isolation, as this user, on this machine's files and network.
   !!!  For a demonstration with trusted programs only. Every result says `isolated: false`.

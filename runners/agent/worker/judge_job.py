@@ -21,6 +21,7 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.examples import thoroughly
 from runners.agent.packages.expected import Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
+from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import Box, Cancelled
 from runners.agent.sandbox.memfd import Blob, Capture, holding
 from runners.agent.text import printable
@@ -75,7 +76,7 @@ class Workshop:
         trial = Trial(self.box, self.toolchains, Bench(self.box, self.toolchains, self.cache), cancelled)
         try:
             with self._package(kind, file, fetch) as package:
-                kind.judge(trial).prepare(package)
+                judge_for(problem_type, trial).prepare(package)
         finally:
             self.box.discard_prepared()
 
@@ -90,10 +91,10 @@ class Workshop:
             blob = stack.enter_context(self._source(source, fetch))
             others = {file.file_name: stack.enter_context(self._source(file, fetch)) for file in claim.beside}
             submission = Submission(blob, source.file_name, language, others)
-            judgement = kind.judge(trial).judge(package, config, submission)
+            judgement = judge_for(claim.problem_type, trial).judge(package, config, submission)
             if claim.promise and self._is_open(claim.promise, fetch, judgement):
                 trial.evidence.forget()
-                judgement = kind.judge(trial).judge(package, thoroughly(claim.problem_type, config), submission)
+                judgement = judge_for(claim.problem_type, trial).judge(package, thoroughly(claim.problem_type, config), submission)
             return package.notes, judgement
 
     def _is_open(self, promise: File, fetch: Fetch, judgement: Judgement) -> bool:

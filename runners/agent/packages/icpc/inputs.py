@@ -6,6 +6,7 @@ from dataclasses import replace
 
 from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.data import open_input
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import Validator
@@ -26,7 +27,7 @@ def refused_inputs(trial: Trial, package: Package) -> Iterator[str]:
 
 
 def _refusal(trial: Trial, package: Package, validator: Validator, program: Program, case: Case) -> str | None:
-    given = case.given()
+    given = open_input(case)
     flags = case.input_flags.get(validator.name, ()) if isinstance(case.input_flags, Mapping) else case.input_flags
     with holding(given):
         command = trial.jury_command(program, {}, *flags, *case.args, limits=package.limits.validation)

@@ -7,9 +7,9 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from runners.agent.judging.judgement import RunLimits
 from runners.agent.packages.icpc.metadata import FILE, Version
 from runners.agent.packages.validation import Reading
-from runners.agent.sandbox import Limits
 
 MIB = 1 << 20
 MEMORY_MIB, OUTPUT_MIB = 2048, 8
@@ -37,7 +37,7 @@ class PackageLimits:
 
     memory_bytes: int
     output_bytes: int
-    validation: Limits
+    validation: RunLimits
     passes: int
     multiplier: float
     """From the slowest accepted submission to the time limit, where that must be found out."""
@@ -61,8 +61,8 @@ def read_limits(said: Mapping[str, Any], version: Version, root: Path, reading: 
         time_ms=None if seconds is None else math.ceil(seconds * 1000 - 1e-6),
         memory_bytes=numbers.whole("memory", MEMORY_MIB, most=1 << 16) * MIB,
         output_bytes=numbers.whole("output", OUTPUT_MIB, most=256) * MIB,
-        validation=Limits(
-            cpu_ms=max(numbers.whole("validation_time", 0, least=0, most=3600) * 1000, VALIDATION_MS),
+        validation=RunLimits(
+            time_ms=max(numbers.whole("validation_time", 0, least=0, most=3600) * 1000, VALIDATION_MS),
             memory_bytes=max(numbers.whole("validation_memory", 0, least=0, most=1 << 16), VALIDATION_MIB) * MIB,
             output_bytes=max(numbers.whole("validation_output", 0, least=0, most=1024), VALIDATION_OUTPUT_MIB) * MIB,
         ),

@@ -10,6 +10,7 @@ from runners.agent.judging.base import Trial
 from runners.agent.judging.blame import LEFT, Bad, misbehaved
 from runners.agent.judging.checkers import files_left_by, provokes, was_wronged
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.evidence import Excerpt, Written
 from runners.agent.judging.file_names import source_name
 from runners.agent.judging.judgement import Judged, RunLimits, Submission
@@ -107,7 +108,7 @@ class Bout:
             return Judged(case, None, share=1, reason="no answer was sent")
         if output is None:
             return Judged(case, Verdict.WRONG_ANSWER, reason="there is no answer")
-        turn, answer = Pass(case.given(), {}), case.wanted()
+        turn, answer = Pass(open_input(case), {}), open_answer(case)
         with contextlib.closing(turn), holding(output, answer):
             turn.written = Written(Excerpt.of(output))
             for blob in self._output_judged(case, turn, output, answer).values():
@@ -115,7 +116,7 @@ class Bout:
         return self.trial.evidence.keep(_summed(case, [turn]), turn.written)
 
     def _played(self, case: Case) -> Judged:
-        turn, passes = Pass(case.given(), {}), list[Pass]()
+        turn, passes = Pass(open_input(case), {}), list[Pass]()
         for _ in range(self.package.limits.passes if self.package.metadata.multi_pass else 1):
             with contextlib.closing(turn):
                 following = self._turn(case, turn)
@@ -128,7 +129,7 @@ class Bout:
 
     def _turn(self, case: Case, turn: Pass) -> Pass | None:
         """Play one pass; answers what the next one starts from, None when there is none."""
-        answer = case.wanted()
+        answer = open_answer(case)
         files = {name: Blob.of_file(path) for name, path in case.files.items()}
         with holding(answer, *files.values()):
             if self.program is None:

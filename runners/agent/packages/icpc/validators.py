@@ -4,10 +4,8 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 
-from runners.agent.judging.checkers import Recipe
-from runners.agent.judging.compilation import SCRIPT
 from runners.agent.judging.language_table import language_of
-from runners.agent.judging.languages import Language
+from runners.agent.judging.languages import SCRIPT, Language, Recipe
 from runners.agent.packages.validation import Reading
 
 NOT_RUN = {".ctd": "checktestdata", ".viva": "VIVA"}

@@ -9,6 +9,7 @@ from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial
 from runners.agent.judging.compare import compare_tokens
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.evidence import Excerpt, Written
 from runners.agent.judging.judgement import Judged, Judgement, Submission, Test
 from runners.agent.judging.scoring import overall, score_group
@@ -16,6 +17,7 @@ from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.output_only import LANGUAGE, TYPE
 from runners.agent.packages.output_only.answers import Answers, TooLarge, Unreadable, opened
 from runners.agent.packages.standard_io.config import Config
+from runners.agent.packages.standard_io.judge import jury_program
 from runners.agent.packages.standard_io.package import Package
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -40,14 +42,14 @@ class Judge(Trial):
 
     def prepare(self, package: Package) -> None:
         """Build the checker, if there is one."""
-        if checker := package.program(package.config.checker, self.bench, self.cancelled):
+        if checker := jury_program(self, package, package.config.checker):
             checker.close()
 
     def _tests(self, package: Package, config: Config, answers: Answers) -> tuple[Judged, ...]:
         """All of them: nothing is saved by skipping, and a participant may want to know of each."""
         judged = []
         with contextlib.ExitStack() as stack:
-            checker = package.program(config.checker, self.bench, self.cancelled)
+            checker = jury_program(self, package, config.checker)
             if checker:
                 stack.callback(checker.close)
             for done, test in enumerate(package.tests):
@@ -67,7 +69,7 @@ class Judge(Trial):
             return Judged(test, Verdict.WRONG_ANSWER, reason="the answer is damaged in the archive")
         if said is None:
             return Judged(test, Verdict.WRONG_ANSWER, reason="there is no answer")
-        wanted = test.wanted()
+        wanted = open_answer(test)
         with holding(said, wanted):
             judged = self._compared(test, said, wanted) if checker is None else self._checked(test, said, wanted, checker)
             return self.evidence.keep(judged, Written(Excerpt.of(said)))
@@ -79,7 +81,7 @@ class Judge(Trial):
         return Judged(test, Verdict.ACCEPTED, share=1)
 
     def _checked(self, test: Test, said: Blob, wanted: Blob, checker: Program) -> Judged:
-        given = test.given()
+        given = open_input(test)
         with holding(given):
             word = self.check(checker, given, said, wanted)
         return Judged(test, word.verdict, word.share, reason=word.reason("checker"), log=f"checker: {word.said}" if word.said else "")

@@ -14,6 +14,7 @@ from runners.agent.judging.blame import LEFT, Bad, interactor_first, misbehaved
 from runners.agent.judging.checkers import SPOKEN_CHARACTERS, Word, files_left_by, was_wronged, word_of
 from runners.agent.judging.compare import compare_tokens
 from runners.agent.judging.compilation import Built, Program
+from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.evidence import Written
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission, Test
 from runners.agent.judging.languages import Language
@@ -21,7 +22,7 @@ from runners.agent.judging.scoring import overall, score_group
 from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.standard_io import TYPE
-from runners.agent.packages.standard_io.config import Config, file_of
+from runners.agent.packages.standard_io.config import Config, Jury, file_of
 from runners.agent.packages.standard_io.package import Package
 from runners.agent.sandbox import Ended, Outcome
 from runners.agent.sandbox.memfd import Blob, holding
@@ -56,7 +57,7 @@ class Judge(Trial):
 
     def prepare(self, package: Package) -> None:
         """Build the checker or the interactor, if there is one."""
-        if jury := package.program(package.config.checker or package.config.interactor, self.bench, self.cancelled):
+        if jury := jury_program(self, package, package.config.checker or package.config.interactor):
             jury.close()
 
     def _built(self, package: Package, config: Config, language: Language, submission: Submission) -> Built:
@@ -95,7 +96,7 @@ class Judge(Trial):
         def limits(test: Test) -> RunLimits:
             return config.limits_for(groups[test.group], program.language)
 
-        jury = package.program(config.checker or config.interactor, self.bench, self.cancelled)
+        jury = jury_program(self, package, config.checker or config.interactor)
         if jury:
             stack.callback(jury.close)
         if jury and config.interactor:
@@ -103,7 +104,7 @@ class Judge(Trial):
         return lambda judge, test: judge._run(test, limits(test), program, jury)
 
     def _run(self, test: Test, limits: RunLimits, program: Program, checker: Program | None) -> Judged:
-        given = test.given()
+        given = open_input(test)
         with holding(given):
             command = replace(self.start(program, limits), stdin=given)
             outcome = self.box.run(command, self.cancelled)
@@ -113,15 +114,15 @@ class Judge(Trial):
                 return self.evidence.keep(judged, Written.of(outcome))
 
     def _output_judged(self, test: Test, outcome: Outcome, given: Blob, checker: Program | None) -> Judged:
-        answer = test.wanted()
+        answer = open_answer(test)
         with holding(answer):
             if checker is None:
                 return _compared(test, outcome, answer)
             return _by_word(test, outcome, self.check(checker, given, outcome.stdout, answer), "checker")
 
     def _dialogue(self, test: Test, limits: RunLimits, program: Program, interactor: Program) -> Judged:
-        given = test.given()
-        answer = test.wanted()
+        given = open_input(test)
+        answer = open_answer(test)
         with holding(given, answer):
             mine = self.start(program, limits)
             theirs = self.jury_command(
@@ -166,3 +167,9 @@ def _compared(test: Test, outcome: Outcome, answer: Blob) -> Judged:
 def _by_word(test: Test, outcome: Outcome, word: Word, role: str) -> Judged:
     log = f"{role}: {word.said}" if word.said else ""
     return Judged(test, word.verdict, word.share, outcome.cpu_ms, outcome.memory_bytes, word.reason(role), log)
+
+
+def jury_program(trial: Trial, package: Package, jury: Jury | None) -> Program | None:
+    """Return the program that a valid configuration names, if it names one. The caller closes it."""
+    path = jury and jury.path(package.root)
+    return trial.bench.program(path, package.root, jury.language, trial.cancelled) if jury and path else None

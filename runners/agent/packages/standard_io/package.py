@@ -8,13 +8,10 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.checkers import Bench
-from runners.agent.judging.compilation import Program
 from runners.agent.judging.judgement import NO_FILE, Group, Test
-from runners.agent.packages.standard_io.config import Config, Jury, file_of, read_config
+from runners.agent.packages.standard_io.config import Config, file_of, read_config
 from runners.agent.packages.validation import PackageReading, Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
-from runners.agent.sandbox import Cancelled
 
 TEST_NAME = re.compile(r"(?P<group>[0-9]{1,9})(?P<letters>[A-Za-z]*)\.(?P<kind>in|out)")
 KNOWN_AT_TOP = frozenset({"config.yml", "tests", "checker", "interactor", "submissions", "solutions"})
@@ -52,11 +49,6 @@ class Package:
         if faults := [fault for fault in reading.faults if fault not in self.notes]:
             raise Invalid("configuration", faults)
         return config
-
-    def program(self, jury: Jury | None, bench: Bench, cancelled: Cancelled) -> Program | None:
-        """Return the program that a configuration which `configured` found valid names, if it names one. The caller closes it."""
-        path = jury and jury.path(self.root)
-        return bench.program(path, self.root, jury.language, cancelled) if jury and path else None
 
 
 def read_package(root: Path, *, notes: tuple[str, ...] = (), read: ReadConfig = read_config) -> Package:
