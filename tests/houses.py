@@ -1,24 +1,32 @@
 """Two organizations with one of everything each, for tests of what one may learn of the other."""
 
-import itertools
 import json
 import re
 from typing import Any
 from urllib.parse import quote, unquote
 
 from django.contrib.admin.utils import quote as admin_quote
-from django.contrib.auth.models import Group, User
-from django.test import Client
 from django.urls import reverse
 
-from contests.models import Activity, Clarification, Operator, Organization, Participant, Publication, Round
+from contests.models import Clarification, Publication
 from contests.pools import routing
 from contests.submit import submit
 from judging import queue, rejudging
-from judging.models import Delivery, Job, Lane, Problem, ProblemVersion, Rejudging, Submission, Verification
+from judging.models import Delivery, Job, Rejudging, Submission, Verification
 from judging.queue import Report, SourceFile
 from judging.rejudging import Wanted
 from tests import factories
+from tests.factories import (
+    ActivityFactory,
+    LaneFactory,
+    OperatorFactory,
+    OrganizationFactory,
+    ParticipantFactory,
+    ProblemFactory,
+    ProblemVersionFactory,
+    RoundFactory,
+    logged_in,
+)
 
 ROLES = ["administrator", "contest operator", "judge", "observer"]
 OWNED = {
@@ -41,7 +49,6 @@ OWNED = {
 """A row of an organization, with its place in the house."""
 SILENT = {"Date", "Expires", "Set-Cookie", "Content-Length"}
 BY_LOT = re.compile(r'name="csrfmiddlewaretoken" value="\w+"|csrfToken[^,]*|nonce="[^"]*"|name="_again" value="[^"]*"')
-_names = itertools.count(1)
 
 
 class House:
@@ -49,11 +56,11 @@ class House:
 
     def __init__(self, word, box):
         self.word = word
-        self.organization = Organization.objects.create(slug=word, name=f"{word} school")
-        self.activity = Activity.objects.create(organization=self.organization, slug=f"{word}-cup", title=f"{word} cup")
-        self.round = Round.objects.create(activity=self.activity, title=f"{word} heat")
-        self.problem = Problem.objects.create(organization=self.organization.id, slug=f"{word}-sum", title=f"{word} sum")
-        self.version = ProblemVersion.objects.create(problem=self.problem, number=1, package=factories.package())
+        self.organization = OrganizationFactory(slug=word, name=f"{word} school")
+        self.activity = ActivityFactory(organization=self.organization, slug=f"{word}-cup", title=f"{word} cup")
+        self.round = RoundFactory(activity=self.activity, title=f"{word} heat")
+        self.problem = ProblemFactory(organization=self.organization.id, slug=f"{word}-sum", title=f"{word} sum")
+        self.version = ProblemVersionFactory(problem=self.problem, package=factories.package())
         self.assignment = routing.assign(self.round, self.problem, slug="A")
         self.lane = self.assignment.lane
         self._play(word, box)
@@ -61,8 +68,7 @@ class House:
 
     def _play(self, word, box):
         """A pupil sends something in, and it is judged."""
-        user = User.objects.create_user(f"{word}-pupil")
-        self.participant = Participant.objects.create(activity=self.activity, user=user, name=f"{word} pupil")
+        self.participant = ParticipantFactory(activity=self.activity, user__username=f"{word}-pupil", name=f"{word} pupil")
         self.clarification = Clarification.objects.create(activity=self.activity, team=self.participant, question=f"{word} question")
         self.source = factories.stored_file(f"{word} source".encode())
         files = (SourceFile("source", f"{word}.py", self.source.id, self.source.sha256),)
@@ -77,7 +83,7 @@ class House:
         """Operators rejudge it, verify its problem and publish."""
         wanted = Wanted(reason=f"{word} tests", organization=self.organization.id, aside=True)
         self.rejudging = Rejudging.objects.get(id=rejudging.begin([self.submission.id], by="user:1", wanted=wanted))
-        lane = Lane.objects.create(problem=self.problem, problem_type=self.problem.problem_type, pools=["default"])
+        lane = LaneFactory(problem=self.problem)
         self.verification = Verification.objects.create(version=self.version, lane=lane, by="user:1", reason=f"{word} tests")
         self.publication = Publication.objects.create(
             activity=self.activity,
@@ -91,12 +97,7 @@ class House:
 
     def account(self, role):
         """A browser of an operator of this house."""
-        user = User.objects.create_user(f"{role}-{next(_names)}", password="secret", is_staff=True)
-        user.groups.add(Group.objects.get(name=role))
-        Operator.objects.create(user=user, organization=self.organization)
-        client = Client()
-        client.force_login(user)
-        return client
+        return logged_in(OperatorFactory(organization=self.organization, user__role=role, user__password="secret").user)
 
 
 def route(label, page, *args) -> str:

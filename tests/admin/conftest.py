@@ -1,18 +1,19 @@
 """People who work the operators' site, and things for them to see."""
 
 import pytest
-from django.contrib.auth.models import Permission, User
+from django.contrib.auth.models import User
 from django.test import Client
 
 from judging import queue
 from tests import factories
+from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.houses import houses as both
 
 
 @pytest.fixture
 def admin(db) -> User:
     """An operator with all rights."""
-    return User.objects.create_superuser("root", password="secret")
+    return UserFactory(username="root", password="secret", superuser=True)
 
 
 @pytest.fixture
@@ -24,9 +25,7 @@ def houses(db):
 @pytest.fixture
 def client(admin) -> Client:
     """The administrator's browser."""
-    client = Client()
-    client.force_login(admin)
-    return client
+    return logged_in(admin)
 
 
 @pytest.fixture
@@ -34,13 +33,7 @@ def staff(db):
     """A browser of an operator with exactly these permissions: `staff("judging.view_job", …)`."""
 
     def hired(*names: str, name: str = "ann") -> Client:
-        user = User.objects.create_user(name, password="secret", is_staff=True)
-        for each in names:
-            app, codename = each.split(".")
-            user.user_permissions.add(Permission.objects.get(content_type__app_label=app, codename=codename))
-        client = Client()
-        client.force_login(user)
-        return client
+        return logged_in(StaffFactory(username=name, password="secret", permissions=names))
 
     return hired
 

@@ -6,6 +6,7 @@ import pytest
 from django.contrib.auth.models import Group, User
 
 from tests.admin.reading import words
+from tests.factories import StaffFactory
 
 pytestmark = pytest.mark.django_db
 PASSWORD = "a-long-password"
@@ -22,8 +23,7 @@ def test_a_helper_with_a_role_can_work_at_once(client):
 
 
 def test_who_loses_the_last_role_is_let_in_no_longer(client):
-    bella = User.objects.create_user("bella", is_staff=True)
-    bella.groups.add(Group.objects.get(name="balloons"))
+    bella = StaffFactory(username="bella", role="balloons")
 
     client.post(f"/admin/auth/user/{bella.id}/change/", {"username": "bella", "is_active": "on", "is_staff": "on"})
 

@@ -7,7 +7,6 @@ from datetime import timedelta
 from typing import Any
 
 import pytest
-from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
@@ -17,6 +16,7 @@ from contests.models import Activity, Assignment, Participant
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import ActivityFactory, UserFactory
 
 pytestmark = pytest.mark.django_db
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)
@@ -55,10 +55,10 @@ NAMED = {
 @pytest.fixture
 def contest():
     """A contest that was only just made, and two accounts from another one."""
-    User.objects.create_user("team18")
-    User.objects.create_user("null-1")
+    UserFactory(username="team18")
+    UserFactory(username="null-1")
     start = timezone.now() + timedelta(days=1)
-    return Activity.objects.create(slug="final", title="Final", opens_at=start, closes_at=start + timedelta(hours=4))
+    return ActivityFactory(slug="final", opens_at=start, closes_at=start + timedelta(hours=4))
 
 
 def zipped(**changed):

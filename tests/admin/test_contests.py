@@ -1,14 +1,14 @@
 """Operators make and change contests."""
 
 import pytest
-from django.contrib.auth.models import User
 
-from contests.models import Activity, Assignment, Participant, Round
+from contests.models import Activity, Assignment
 from contests.pools import routing, usage
 from judging.models import Lane
 from runners.models import Pool, Runner
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import ActivityFactory, ParticipantFactory, PoolFactory, RoundFactory
 
 pytestmark = pytest.mark.django_db
 ACTIVITIES, ROUNDS, ASSIGNMENTS = "/admin/contests/activity/", "/admin/contests/round/", "/admin/contests/assignment/"
@@ -17,8 +17,8 @@ ACTIVITIES, ROUNDS, ASSIGNMENTS = "/admin/contests/activity/", "/admin/contests/
 @pytest.fixture
 def contest():
     """An activity with one round and one assignment: (activity, round, assignment)."""
-    activity = Activity.objects.create(slug="finals", title="Finals", pools=["hall-a"])
-    main = Round.objects.create(activity=activity, position=1, title="Main")
+    activity = ActivityFactory(slug="finals", pools=["hall-a"])
+    main = RoundFactory(activity=activity)
     return activity, main, routing.assign(main, factories.work(slug="sum").problem, slug="A")
 
 
@@ -63,8 +63,8 @@ def test_a_contest_made_by_mistake_is_deleted_until_something_was_sent(client, c
     activity, _, assignment = contest
     lane = Lane.objects.get(assignment=assignment)
     factories.submission(factories.Work(assignment.problem, assignment.problem.versions.get(), lane))
-    empty = Activity.objects.create(slug="typo", title="Fnials")
-    routing.assign(Round.objects.create(activity=empty, title="Main"), assignment.problem, slug="A")
+    empty = ActivityFactory(slug="typo", title="Fnials")
+    routing.assign(RoundFactory(activity=empty), assignment.problem, slug="A")
 
     answers = [client.post(f"{ACTIVITIES}{one.id}/remove/", {"reason": "made twice"}, follow=True) for one in (activity, empty)]
 
@@ -105,8 +105,8 @@ def test_pools_that_strand_waiting_work_have_to_be_confirmed(client, contest):
 
 def test_two_parts_cannot_have_a_problem_with_the_same_letter(client, contest):
     activity, _, first = contest
-    second = Round.objects.create(activity=activity, position=2, title="Afternoon")
-    elsewhere = Round.objects.create(activity=Activity.objects.create(slug="other", title="Other"), title="Main")
+    second = RoundFactory(activity=activity, position=2, title="Afternoon")
+    elsewhere = RoundFactory()
     new = {"problem": factories.work(slug="product").problem.id, "position": 1}
 
     refused = client.post(f"{ASSIGNMENTS}add/", new | {"round": second.id, "slug": "a"})
@@ -188,8 +188,7 @@ def test_jobs_and_submissions_are_filtered_by_activity(client, contest):
 
 def test_a_list_says_who_sent_what_where(client, contest):
     activity, _, assignment = contest
-    user = User.objects.create_user("ada")
-    ada = Participant.objects.create(activity=activity, user=user, name="<b>Ada</b>")
+    ada = ParticipantFactory(activity=activity, name="<b>Ada</b>")
     factories.submission(factories.Work(assignment.problem, assignment.problem.versions.get(), assignment.lane), author=ada.id)
 
     for address in ("job", "submission"):
@@ -208,7 +207,7 @@ def test_an_activity_shows_how_many_runners_judge_it(client, contest):
 def test_a_pool_shows_what_uses_it(client, contest):
     activity, *_ = contest
     box = factories.box(tags=("hall-a",))
-    pool = Pool.objects.get_or_create(name="hall-a")[0]
+    pool = PoolFactory(name="hall-a")
 
     page = words(client.get(f"/admin/runners/pool/{pool.id}/change/"))
 
@@ -220,7 +219,7 @@ def test_a_pool_shows_what_uses_it(client, contest):
 def test_renaming_a_pool_renames_it_everywhere(client, contest):
     activity, _, assignment = contest
     box = factories.box(tags=("hall-a", "fast"))
-    pool = Pool.objects.get_or_create(name="hall-a")[0]
+    pool = PoolFactory(name="hall-a")
 
     client.post(f"/admin/runners/pool/{pool.id}/rename/", {"name": "Hall-Z", "reason": "new signs"})
 
@@ -239,7 +238,7 @@ def test_renaming_to_a_name_in_use_merges_the_two(contest):
 
 
 def test_a_pool_is_not_renamed_to_nothing(client):
-    pool = Pool.objects.create(name="hall-a")
+    pool = PoolFactory(name="hall-a")
 
     answer = client.post(f"/admin/runners/pool/{pool.id}/rename/", {"name": " hall-A ", "reason": "x"})
 

@@ -1,12 +1,12 @@
 """A new contest begins with the teams and problems of an earlier one."""
 
 import pytest
-from django.contrib.auth.models import User
 
-from contests.models import Activity, Assignment, Participant, Round
+from contests.models import Assignment
 from contests.pools import routing
 from tests import factories
 from tests.admin.reading import told
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -14,22 +14,22 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def earlier(db):
     """A contest with two problems and two teams."""
-    contest = Activity.objects.create(slug="spring", title="Spring")
-    part = Round.objects.create(activity=contest, title="Contest")
+    contest = ActivityFactory(slug="spring")
+    part = RoundFactory(activity=contest)
     for letter in "AB":
         routing.assign(part, factories.work(slug=f"problem-{letter.lower()}").problem, slug=letter, config='{"limits":{"timeMs":1500}}')
     Assignment.objects.filter(slug="B").update(color="#112233", points=3)
     for number, name in ((17, "Ravens"), (18, "Otters")):
-        user = User.objects.create_user(name.lower(), password="known")
-        Participant.objects.create(activity=contest, user=user, number=number, name=name, seat=f"B {number}", affiliation="A school")
+        user = UserFactory(username=name.lower(), password="known")
+        ParticipantFactory(activity=contest, user=user, number=number, name=name, seat=f"B {number}", affiliation="A school")
     return contest
 
 
 @pytest.fixture
 def contest(db):
     """Return a new contest in which another team has the number 17."""
-    contest = Activity.objects.create(slug="autumn", title="Autumn")
-    Participant.objects.create(activity=contest, user=User.objects.create_user("newts"), number=17, name="Newts")
+    contest = ActivityFactory(slug="autumn")
+    ParticipantFactory(activity=contest, user__username="newts", number=17, name="Newts")
     return contest
 
 

@@ -8,18 +8,18 @@ from datetime import UTC, datetime, timedelta
 from urllib.parse import unquote
 
 import pytest
-from django.contrib.auth.models import Group, User
+from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
 from contests.demo.packages import package
-from contests.models import Activity, Assignment, Clarification, Participant, Round
+from contests.models import Activity, Assignment, Clarification, Participant
 from contests.pools import routing
 from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
 from tests.admin.reading import words
-from tests.factories import Work
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
 from tests.ledger.conftest import damage
 from tests.site.conftest import with_statements
 
@@ -32,7 +32,7 @@ NOON = datetime(2026, 11, 30, 12, tzinfo=UTC)
 def contest():
     """A contest that starts tomorrow."""
     start = timezone.now() + timedelta(days=1)
-    return Activity.objects.create(slug="finals", title="Finals", opens_at=start, closes_at=start + timedelta(hours=5))
+    return ActivityFactory(slug="finals", opens_at=start, closes_at=start + timedelta(hours=5))
 
 
 @pytest.fixture
@@ -40,8 +40,8 @@ def running(contest):
     """The same, begun an hour ago, with a problem and a team: (contest, assignment, team)."""
     Activity.objects.filter(id=contest.id).update(opens_at=timezone.now() - timedelta(hours=1))
     contest.refresh_from_db()
-    task = routing.assign(Round.objects.create(activity=contest, title="Main"), factories.work().problem, slug="A")
-    team = Participant.objects.create(activity=contest, user=User.objects.create_user("blue"), name="Blue", number=17)
+    task = routing.assign(RoundFactory(activity=contest), factories.work().problem, slug="A")
+    team = ParticipantFactory(activity=contest, user__username="blue", name="Blue", number=17)
     return contest, task, team
 
 
@@ -62,11 +62,7 @@ def letters():
 
 
 def hired(role, name="ann"):
-    user = User.objects.create_user(name, password="secret", is_staff=True)
-    user.groups.add(Group.objects.get(name=role))
-    client = Client()
-    client.force_login(user)
-    return client
+    return logged_in(StaffFactory(username=name, password="secret", role=role))
 
 
 def test_dropped_packages_become_problems_with_letters_in_the_order_of_their_names(client, contest):
@@ -105,13 +101,13 @@ def test_a_zip_that_is_dropped_again_replaces_its_problem_until_the_start(client
 def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(client, contest, from_now, said):
     now, hour = timezone.now(), timedelta(hours=1)
     Activity.objects.update(opens_at=now + from_now[0] * hour, closes_at=now + from_now[1] * hour)
-    earlier = Activity.objects.create(slug="spring", title="Spring")
-    routing.assign(Round.objects.create(activity=earlier, title="Main"), factories.work().problem, slug="A")
+    earlier = ActivityFactory()
+    routing.assign(RoundFactory(activity=earlier), factories.work().problem, slug="A")
 
     bare = words(client.get(DESK))
     client.post(f"/admin/contests/activity/{contest.id}/copy-problems/", {"source": earlier.id, "reason": "as in spring"})
     without_teams = words(client.get(DESK))
-    Participant.objects.create(activity=contest, user=User.objects.create_user("blue"), name="Blue")
+    ParticipantFactory(activity=contest)
 
     assert said in bare
     assert "Copy from another contest" in bare
@@ -121,7 +117,7 @@ def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(clien
 
 
 def test_another_contest_s_problem_of_the_same_name_is_left_alone(client, contest):
-    other = Activity.objects.create(slug="other", title="Other")
+    other = ActivityFactory(slug="other")
     client.post("/admin/contest/other/problems/add", {"package": [zipped("ferry.zip", "B")]})
     drop(client, zipped("ferry.zip"))
 
@@ -197,8 +193,8 @@ def test_new_passwords_name_the_other_contests_in_which_they_change(client, runn
     contest, _, team = running
     addresses = (f"participant/{team.id}/new-password", f"activity/{contest.id}/print-passwords")
     for title, ends_in in (("Winter Cup", 1), ("Summer Cup", -1)):
-        other = Activity.objects.create(slug=title[:6], title=title, closes_at=timezone.now() + timedelta(hours=ends_in))
-        Participant.objects.create(activity=other, user=team.user, name="Blue")
+        other = ActivityFactory(title=title, closes_at=timezone.now() + timedelta(hours=ends_in))
+        ParticipantFactory(activity=other, user=team.user)
 
     for address in addresses:
         asked = words(client.get(f"/admin/contests/{address}/"))
@@ -340,7 +336,7 @@ def test_the_director_says_when_the_results_of_the_freeze_appear(client, running
 
 
 def test_the_package_in_use_can_be_downloaded_to_mend_a_test(client, contest):
-    Round.objects.create(activity=contest, title="Main")
+    RoundFactory(activity=contest)
     sent = zipped("ferry.zip")
     drop(client, sent)
     sent.seek(0)
@@ -420,8 +416,8 @@ def test_the_search_finds_a_team_a_problem_and_a_machine(client, running):
 
 def test_the_search_is_about_the_contest_of_the_page_on_which_it_is_open(client, running):
     _, task, _ = running
-    other = Activity.objects.create(slug="warm-up", title="Warm-up")
-    routing.assign(Round.objects.create(activity=other, title="Main"), task.problem, slug="A")
+    other = ActivityFactory(slug="warm-up")
+    routing.assign(RoundFactory(activity=other), task.problem, slug="A")
 
     def found(contest):
         page = {"HX-Request": "true", "HX-Current-URL": f"http://testserver/admin/contest/{contest}/"}

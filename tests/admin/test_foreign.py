@@ -12,10 +12,9 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import URLPattern, URLResolver
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.models import Operator
 from judging.models import Installation
-from runners.models import Pool
 from tests import factories
+from tests.factories import OperatorFactory, PoolFactory
 from tests.houses import OWNED, ROLES, said
 
 pytestmark = pytest.mark.django_db
@@ -52,10 +51,10 @@ def world(houses):
     """Two organizations, and one of everything that belongs to none."""
     ours, theirs = houses
     factories.box()
-    Pool.objects.get_or_create(name="hall")
+    PoolFactory(name="hall")
     Installation.objects.get_or_create(id=1)
     TOTPDevice.objects.create(user=theirs.participant.user, name="phone")
-    Operator.objects.create(user=theirs.participant.user, organization=theirs.organization)
+    OperatorFactory(user=theirs.participant.user, organization=theirs.organization)
     return ours, theirs
 
 

@@ -12,13 +12,14 @@ from django.urls import reverse
 
 from contests import participant_import
 from contests.errors import RosterMoved
-from contests.models import Activity, Participant
+from contests.models import Participant
 from judging import queue, rejudging
 from judging.admin.confirmation import CHANGED
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import ActivityFactory
 
 pytestmark = pytest.mark.django_db(transaction=True)
 JOBS = "/admin/judging/job/"
@@ -28,7 +29,7 @@ AGAIN = {"reason": "the tests were wrong", "mode": "ordinary", "repeats": "1"}
 
 @pytest.fixture
 def activity(db):
-    return Activity.objects.create(slug="finals", title="Finals")
+    return ActivityFactory(slug="finals")
 
 
 def judge(box, verdict):

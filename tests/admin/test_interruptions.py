@@ -6,12 +6,13 @@ from datetime import timedelta
 import pytest
 
 from contests import interruptions
-from contests.models import Activity, Interruption, Round
+from contests.models import Activity, Interruption
 from contests.pools import routing
 from contests.submit import database_now
 from judging.errors import NotFound
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import ActivityFactory, RoundFactory
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
@@ -35,7 +36,7 @@ def contest(db):
 def at(start):
     start = start.replace(second=0, microsecond=0)
     times = {"opens_at": start, "closes_at": start + 5 * HOUR, "freeze_at": start + 4 * HOUR, "thaw_at": start + 6 * HOUR}
-    return Activity.objects.create(slug="cup", title="Cup", **times)
+    return ActivityFactory(slug="cup", **times)
 
 
 def act(client, contest, name, said):
@@ -170,7 +171,7 @@ def test_who_looks_for_other_times_finds_how_to_stop_the_clock(client, contest):
 
 def test_the_overview_says_until_when_the_clock_is_stopped_and_then_for_how_long_it_was(client, contest, clock):
     start = contest.opens_at
-    routing.assign(Round.objects.create(activity=contest, title="Main"), factories.work().problem, slug="A")
+    routing.assign(RoundFactory(activity=contest), factories.work().problem, slug="A")
     Activity.objects.update(enrolment_open=True)
     act(client, contest, "interrupt", cut(start, 260, 280) | {"ends_later": "on"})
 
@@ -206,7 +207,7 @@ def parts(contest, *hours):
     """Give the contest parts that begin and end so many hours after its start; None: with the contest."""
     times = [[None if hour is None else contest.opens_at + hour * HOUR for hour in pair] for pair in hours]
     for place, (opens, closes) in enumerate(times, 1):
-        contest.rounds.create(title=f"Part {place}", position=place, opens_at=opens, closes_at=closes)
+        RoundFactory(activity=contest, title=f"Part {place}", position=place, opens_at=opens, closes_at=closes)
 
 
 def ends(contest):

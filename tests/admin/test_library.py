@@ -9,9 +9,10 @@ from django.urls import reverse
 
 from contests.demo.packages import package
 from judging.files.package_check import faults, is_archive
-from judging.models import Lane, Problem, ProblemVersion, StoredFile
+from judging.models import Problem, ProblemVersion, StoredFile
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import LaneFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -173,7 +174,7 @@ def test_a_problem_s_type_can_be_corrected_until_a_contest_uses_it(client):
 
     refused = words(client.post(address, said | {"problem_type": "icpc@l"}))
     client.post(address, said | {"problem_type": "icpc@1"})
-    Lane.objects.create(problem=problem, problem_type="icpc@1", pools=["default"])
+    LaneFactory(problem=problem, problem_type="icpc@1")
     client.post(address, said | {"title": "Add", "problem_type": "output-only@1"})
 
     problem.refresh_from_db()

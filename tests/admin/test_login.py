@@ -3,12 +3,13 @@
 import io
 
 import pytest
-from django.contrib.auth.models import User
 from django.core.management import CommandError, call_command
 from django.test import Client, override_settings
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_static.models import StaticToken
 from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from tests.factories import UserFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -44,7 +45,7 @@ def test_a_password_is_enough_where_the_setting_is_off(admin):
 
 
 def test_an_account_that_is_no_operator_stays_out(db):
-    User.objects.create_user("student", password="secret")
+    UserFactory(username="student", password="secret")
     client = Client()
 
     answer = log_in(client, username="student")
@@ -174,7 +175,7 @@ def test_the_command_does_not_replace_a_second_factor_by_accident(admin):
 
 
 def test_the_command_knows_operators_only(db):
-    User.objects.create_user("student")
+    UserFactory(username="student")
 
     with pytest.raises(CommandError, match="no operator"):
         made("student")

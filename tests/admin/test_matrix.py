@@ -7,19 +7,27 @@ from typing import Any
 import pytest
 from django.contrib import admin as django_admin
 from django.contrib.admin.models import LogEntry
-from django.contrib.auth.models import Group, User
-from django.test import Client
 from django.urls import reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.models import Activity, Operator, Organization, Participant, Publication, Round
+from contests.models import Publication
 from contests.pools import routing
 from judging import rejudging
 from judging.models import Installation, Job, LedgerRecord, Rejudging
 from judging.rejudging import Wanted
-from runners.models import Pool, Runner
+from runners.models import Runner
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import (
+    ActivityFactory,
+    OperatorFactory,
+    OrganizationFactory,
+    ParticipantFactory,
+    PoolFactory,
+    RoundFactory,
+    StaffFactory,
+    logged_in,
+)
 
 pytestmark = pytest.mark.django_db
 ROLES = {"A": "administrator", "C": "contest operator", "J": "judge", "O": "observer"}
@@ -111,18 +119,18 @@ SITE: dict[str, Any] = {page.model._meta.label: page for page in django_admin.si
 @pytest.fixture
 def scene(judged):
     """One of everything that a page may show; the submission that was judged, and its source."""
-    organization = Organization.objects.create(slug="school", name="School")
-    activity = Activity.objects.create(organization=organization, slug="cup", title="Cup")
-    assignment = routing.assign(Round.objects.create(activity=activity, title="Heat"), factories.work().problem, slug="A")
+    organization = OrganizationFactory()
+    activity = ActivityFactory(organization=organization, slug="cup")
+    routing.assign(RoundFactory(activity=activity), factories.work().problem, slug="A")
     source = factories.stored_file(b"x = 1")
     sent = factories.submission(factories.work(slug="sent"), source=source)
-    Participant.objects.create(activity=assignment.round.activity, user=User.objects.create_user("pupil"), name="Pupil")
+    ParticipantFactory(activity=activity)
     published = {"at": activity.created_at, "by": "user:1", "reason": "over", "document": '{"standings":[]}'}
     Publication.objects.create(activity=activity, number=1, **published)
     factories.pending_box()
-    Pool.objects.get_or_create(name="hall-a")
-    TOTPDevice.objects.create(user=User.objects.create_user("phone", is_staff=True), name="phone")
-    Operator.objects.create(user=User.objects.create_user("limited", is_staff=True), organization=organization)
+    PoolFactory(name="hall-a")
+    TOTPDevice.objects.create(user=StaffFactory(), name="phone")
+    OperatorFactory(organization=organization)
     rejudging.begin([judged[1].row.submission], by="user:1", wanted=Wanted(reason="again"))
     Installation.read()
     return sent.submission, source.id
@@ -138,11 +146,7 @@ def role(request):
 @pytest.fixture
 def client(role):
     """Return a browser of an operator in this role."""
-    user = User.objects.create_user("somebody", password="secret", is_staff=True)
-    user.groups.add(Group.objects.get(name=ROLES[role]))
-    browser = Client()
-    browser.force_login(user)
-    return browser
+    return logged_in(StaffFactory(password="secret", role=ROLES[role]))
 
 
 def route(label, page, *args):

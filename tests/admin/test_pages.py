@@ -11,11 +11,11 @@ from django.db import connection
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from contests.models import Activity, Round
 from contests.pools import routing
 from judging import queue
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import RoundFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -161,8 +161,7 @@ def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client)
 
 def test_a_list_of_assignments_asks_for_the_fleet_once(client):
     address = PAGES["contests.Assignment"][1]
-    activity = Activity.objects.create(slug="cup", title="Cup")
-    round_ = Round.objects.create(activity=activity, title="Heat")
+    round_ = RoundFactory()
     routing.assign(round_, factories.work().problem, slug="A")
     few = len(queries_of(client, address))
     for slug in "BCDE":

@@ -3,14 +3,13 @@
 import json
 
 import pytest
-from django.contrib.auth.models import User
 from django.db import connection
-from django.test import Client
 from django.test.utils import CaptureQueriesContext
 
 from judging.models import Job, Submission
 from runners.models import Runner
 from tests.benchmarks.population import populate
+from tests.factories import UserFactory, logged_in
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -26,9 +25,7 @@ def large(transactional_db):
     """An administrator's browser on an installation after a contest."""
     connection.ensure_connection()
     populate(connection.connection, SUBMISSIONS)
-    browser = Client()
-    browser.force_login(User.objects.create_superuser("root"))
-    return browser
+    return logged_in(UserFactory(superuser=True))
 
 
 def listed(client, address):

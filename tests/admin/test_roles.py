@@ -1,29 +1,22 @@
 """The rights of each role."""
 
-import itertools
 from typing import Any
 
 import pytest
 from django.contrib import admin as django_admin
-from django.contrib.auth.models import Group, User
-from django.test import Client
 from django.urls import reverse
 
 from tests import factories
+from tests.factories import StaffFactory, logged_in
 
 pytestmark = pytest.mark.django_db
 
-_names = itertools.count(1)
 SEEN_BY_ALL = ["judging_job", "judging_submission", "judging_lane", "judging_delivery", "judging_ledgerrecord", "runners_runner"]
 FOR_ADMINISTRATORS = ["auth_user", "auth_group", "otp_totp_totpdevice"]
 
 
 def hired(role):
-    user = User.objects.create_user(f"{role}-{next(_names)}", password="secret", is_staff=True)
-    user.groups.add(Group.objects.get(name=role))
-    client = Client()
-    client.force_login(user)
-    return client
+    return logged_in(StaffFactory(password="secret", role=role))
 
 
 def lists(names):
@@ -113,9 +106,7 @@ def test_nobody_edits_what_a_verb_owns(role):
 
 
 def test_somebody_who_may_see_nothing_gets_no_numbers():
-    user = User.objects.create_user("new", password="secret", is_staff=True)
-    client = Client()
-    client.force_login(user)
+    client = logged_in(StaffFactory())
 
     assert client.get("/admin/live/").status_code == 403
     assert client.get("/admin/live/tempo/").status_code == 403
@@ -131,8 +122,7 @@ def test_an_autocomplete_answers_only_those_who_may_see_its_page(staff):
 
 
 def test_an_administrator_may_do_every_act():
-    user = User.objects.create_user("chief", is_staff=True)
-    user.groups.add(Group.objects.get(name="administrator"))
+    user = StaffFactory(role="administrator")
     pages: list[Any] = list(django_admin.site._registry.values())
     acts = [
         getattr(page, name).permission for page in pages for name in page._extract_action_names([*page.actions_list, *page.actions_detail])

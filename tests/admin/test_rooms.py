@@ -6,7 +6,7 @@ import pytest
 from django.utils import timezone
 
 from contests.errors import RoomTaken
-from contests.models import Activity, Reservation, Round
+from contests.models import Reservation
 from contests.pools import reservation, routing, usage
 from judging import queue
 from judging.errors import NotFound
@@ -14,6 +14,7 @@ from judging.models import Lane
 from runners.models import Pool, Runner
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import ActivityFactory, PoolFactory, RoundFactory
 
 pytestmark = pytest.mark.django_db
 
@@ -21,8 +22,8 @@ pytestmark = pytest.mark.django_db
 @pytest.fixture
 def finals(db):
     """An activity with one assignment."""
-    activity = Activity.objects.create(slug="finals", title="Finals", pools=["hall-a"])
-    round_ = Round.objects.create(activity=activity, title="Main")
+    activity = ActivityFactory(slug="finals", pools=["hall-a"])
+    round_ = RoundFactory(activity=activity)
     routing.assign(round_, factories.work().problem, slug="A")
     return activity
 
@@ -72,7 +73,7 @@ def test_a_group_whose_name_cannot_be_typed_as_a_tag_is_refused_at_every_door(cl
     if "," not in name:
         client.post(f"/admin/runners/runner/{boxes[0].id}/retag/", {"more": name} | reason)
         client.post(f"/admin/contests/activity/{finals.id}/retag/", {"more": name, "anyway": "on"} | reason)
-    Pool.objects.get_or_create(name="hall-a")
+    PoolFactory(name="hall-a")
     client.post(f"/admin/runners/pool/{Pool.objects.get(name='hall-a').pk}/rename/", {"name": name} | reason)
     client.post(f"/api/v1/activities/{finals.slug}/tags", {"tags": [name]}, content_type="application/json")
 
@@ -101,8 +102,8 @@ def test_who_else_would_wait_for_ever_is_told_first(client, finals, boxes):
 
 def test_every_contest_that_would_have_no_machine_is_named_first(client, finals, boxes):
     for slug, minutes in (("mirror", 60), ("over", -60)):
-        contest = Activity.objects.create(slug=slug, title=slug.title(), closes_at=timezone.now() + timedelta(minutes=minutes))
-        routing.assign(Round.objects.create(activity=contest, title="Main"), factories.work().problem, slug="A")
+        contest = ActivityFactory(slug=slug, closes_at=timezone.now() + timedelta(minutes=minutes))
+        routing.assign(RoundFactory(activity=contest), factories.work().problem, slug="A")
 
     answer = words(reserve(client, finals, boxes))
 
@@ -140,7 +141,7 @@ def test_what_was_retagged_by_hand_meanwhile_only_loses_the_room_s_name(finals, 
 
 
 def test_a_machine_is_in_one_room_only(finals, boxes):
-    other = Activity.objects.create(slug="other", title="Other")
+    other = ActivityFactory()
     reservation.reserve(finals.id, runners=[boxes[0].id], pool="room-1")
 
     with pytest.raises(RoomTaken):
@@ -202,7 +203,7 @@ def test_what_is_to_be_given_back_follows_a_pool_to_its_new_name(finals, boxes, 
 
 @pytest.mark.parametrize(("old", "new"), [("hall-a", "room-1"), ("room-1", "hall-a"), ("room-1", "default")])
 def test_a_reserved_room_never_becomes_one_with_another_pool(client, room, boxes, old, new):
-    pool, _ = Pool.objects.get_or_create(name=old)
+    pool = PoolFactory(name=old)
     before = (tags(boxes), pools(room.activity))
 
     asked = words(client.get(f"/admin/runners/pool/{pool.id}/rename/"))

@@ -11,13 +11,14 @@ from contests import participant_import
 from contests.errors import RosterMoved
 from contests.models import Activity, Participant
 from tests.admin.reading import told, words
+from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
 
 pytestmark = pytest.mark.django_db
 
 
 @pytest.fixture
 def activity():
-    return Activity.objects.create(slug="finals", title="Finals")
+    return ActivityFactory(slug="finals")
 
 
 def send(client, activity, table="", **said):
@@ -42,7 +43,7 @@ def test_what_was_seen_is_taken_in(client, activity):
 
 
 def test_who_has_no_password_gets_one_that_is_shown_once(client, activity):
-    User.objects.create_user("known", password="her-own-password")
+    UserFactory(username="known", password="her-own-password")
     table = "ada, Ada Lovelace, analytical-engine\nteam-1, Blue\nteam-2, Red\nknown, Green"
 
     assert "gets a generated password" in words(send(client, activity, table))
@@ -73,7 +74,7 @@ def test_every_fault_of_every_line_is_told_and_none_is_kept(client, activity, ad
 
 
 def test_a_known_account_joins_and_keeps_its_password(client, activity):
-    User.objects.create_user("ada", password="her-own-password")
+    UserFactory(username="ada", password="her-own-password")
 
     seen = words(send(client, activity, "ada,Ada,another-password"))
     send(client, activity, "ada,Ada,another-password", sure="on")
@@ -84,7 +85,7 @@ def test_a_known_account_joins_and_keeps_its_password(client, activity):
 
 
 def test_a_login_that_the_table_does_not_name_is_never_somebody_else_s(client, activity):
-    elsewhere = User.objects.create_user("team2", password="their-own-password")
+    elsewhere = UserFactory(username="team2", password="their-own-password")
     table = "number,team\n1,Red\n2,Blue"
 
     seen = words(send(client, activity, table))
@@ -98,7 +99,7 @@ def test_a_login_that_the_table_does_not_name_is_never_somebody_else_s(client, a
 def test_a_login_that_somebody_else_takes_at_this_moment_is_not_joined(activity):
     lines = participant_import.read("team\nRed")
     participant_import.check(activity.id, lines)
-    User.objects.create_user(lines[0].login)
+    UserFactory(username=lines[0].login)
 
     with pytest.raises(RosterMoved):
         participant_import.take_in(activity.id, lines)
@@ -120,7 +121,7 @@ def test_a_contest_that_somebody_deletes_at_this_moment_gets_no_teams(activity, 
 
 
 def test_the_same_table_without_logins_finds_the_same_teams(client, activity):
-    User.objects.create_user("team1")
+    UserFactory(username="team1")
     for table in ("team\nRed\nBlue\nRed", "team\nGreen\nRed\nBlue\nRed"):
         for _ in range(2):
             send(client, activity, table, sure="on")
@@ -136,8 +137,7 @@ def test_the_number_of_another_team_here_is_a_fault(client, activity):
 
 
 def test_a_known_account_is_shown_with_its_team_elsewhere(client, activity):
-    account = User.objects.create_user("oslo-1")
-    Participant.objects.create(activity=Activity.objects.create(slug="cup", title="Winter Cup"), user=account, name="Null Pointers")
+    ParticipantFactory(activity__title="Winter Cup", user__username="oslo-1", name="Null Pointers")
 
     seen = words(send(client, activity, "team,login\nRed,\nBlue,oslo-1"))
 

@@ -13,6 +13,7 @@ from runners.errors import RunnerNotApproved
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import PoolFactory
 
 pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"
@@ -104,7 +105,7 @@ def test_revoking_the_last_runner_warns_of_the_work_it_leaves(client, held):
 
 def test_retagging_by_boxes_to_tick_and_new_names(client):
     box = factories.box(tags=("hall-a",))
-    Pool.objects.create(name="hall-b")
+    PoolFactory(name="hall-b")
 
     act(client, box, "retag", reason="new signs", pools=["hall-b"], more=" Lab-1 ,lab-1")
 
@@ -115,7 +116,7 @@ def test_retagging_by_boxes_to_tick_and_new_names(client):
 def test_retagging_that_strands_waiting_work_has_to_be_confirmed(client):
     box = factories.box(tags=("hall-a",))
     factories.submission(factories.work(pools=("hall-a",)))
-    Pool.objects.create(name="hall-b")
+    PoolFactory(name="hall-b")
 
     asked = act(client, box, "retag", reason="new signs", pools=["hall-b"])
     before = Runner.objects.get(id=box.id).tags

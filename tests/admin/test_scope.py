@@ -8,7 +8,6 @@ import pytest
 from django.contrib import admin as django_admin
 from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import User
-from django.test import Client
 from django.urls import reverse
 
 from contests.models import Activity, Assignment, Operator, Participant
@@ -16,6 +15,7 @@ from contests.pools import reservation
 from judging.models import Job, Problem, Rejudging
 from tests import factories
 from tests.admin.reading import told, words
+from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
 from tests.houses import OWNED, ROLES, route
 
 pytestmark = pytest.mark.django_db
@@ -245,10 +245,7 @@ def test_machines_are_not_for_an_operator_of_one_organization(houses, act):
 
 
 def test_a_superuser_is_limited_by_nothing(houses):
-    user = User.objects.create_superuser("chief")
-    Operator.objects.create(user=user, organization=houses[0].organization)
-    client = Client()
-    client.force_login(user)
+    client = logged_in(OperatorFactory(user__superuser=True, organization=houses[0].organization).user)
 
     assert "theirs cup" in words(client.get(route("contests.Activity", "changelist")))
     assert client.get("/admin/live/").status_code == 200
@@ -295,7 +292,7 @@ def test_what_an_operator_takes_part_in_elsewhere_stays_open(houses):
     ours, theirs = houses
     client = ours.account("contest operator")
     user = Operator.objects.get().user
-    Participant.objects.create(activity=theirs.activity, user=user, name="a guest")
+    ParticipantFactory(activity=theirs.activity, user=user)
 
     answers = [client.get(f"/api/v1/activities/theirs-cup{rest}") for rest in ("", "/submissions")]
 
@@ -318,7 +315,7 @@ def test_another_s_page_is_answered_as_one_that_is_not_there(houses):
 
 def test_a_roster_tells_nothing_of_accounts_elsewhere(houses):
     ours, _ = houses
-    User.objects.create_user("theirs-chief", is_staff=True)
+    StaffFactory(username="theirs-chief")
     client = ours.account("contest operator")
     table = (
         "theirs-pupil, One, long-enough-word\nnobody-yet, Two, long-enough-word\ntheirs-chief, Three, long-enough-word\nours-pupil, Four"

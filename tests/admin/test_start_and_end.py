@@ -5,10 +5,9 @@ from datetime import timedelta
 import pytest
 
 from contests import practice
-from contests.models import Activity, Participant, Round
 from contests.submit import database_now
 from tests.admin.reading import words
-from tests.contests.conftest import account
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
@@ -19,9 +18,9 @@ def contest(db):
     """A contest of five hours that starts in an hour; its second part begins an hour later."""
     start = database_now() + HOUR
     times = {"opens_at": start, "closes_at": start + 5 * HOUR, "freeze_at": start + 4 * HOUR, "thaw_at": start + 6 * HOUR}
-    made = Activity.objects.create(slug="cup", title="Cup", **times)
-    Round.objects.create(activity=made, position=1, title="First")
-    Round.objects.create(activity=made, position=2, title="Second", opens_at=start + HOUR)
+    made = ActivityFactory(slug="cup", **times)
+    RoundFactory(activity=made, position=1, title="First")
+    RoundFactory(activity=made, position=2, title="Second", opens_at=start + HOUR)
     return made
 
 
@@ -49,7 +48,7 @@ def times(contest):
 
 
 def test_a_contest_starts_now_and_keeps_its_length(client, contest):
-    team = Participant.objects.create(activity=contest, user=account("otters"), name="Otters")
+    team = ParticipantFactory(activity=contest)
     trial = practice.enter(team)
     assert offered(client, contest) == ["Start now"]
     before = database_now()

@@ -9,18 +9,18 @@ from django.contrib.auth.models import User
 from django.core.files.storage import default_storage
 from django.urls import reverse
 
-from contests.models import Operator, Organization
 from contests.retention import prune_activities
 from judging import queue
 from judging.admin import queries
 from judging.errors import LeaseStale
 from judging.files import blob_name
 from judging.ledger.audit import Scope, audit
-from judging.models import AuditResult, AuditScope, Job, Lane, Problem, ProblemVersion, Submission, Verification, VerificationItem
+from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submission, Verification, VerificationItem
 from judging.queue import Report
 from judging.rules.states import Priority
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
 
 pytestmark = pytest.mark.django_db
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
@@ -94,7 +94,7 @@ def test_the_dialog_says_how_many_in_how_many_languages_and_changes_nothing(clie
 
 def test_each_of_the_jury_s_submissions_becomes_a_jury_job_of_that_version(client):
     row = version()
-    newer = ProblemVersion.objects.create(problem=row.problem, number=2)
+    newer = ProblemVersionFactory(problem=row.problem, number=2)
 
     batch = begun(client, row)
 
@@ -346,12 +346,12 @@ def test_old_jobs_of_verifications_that_are_over_are_removed_and_what_was_found_
 
 
 def test_an_operator_of_one_organization_uses_the_pools_it_was_given(staff):
-    house = Organization.objects.create(slug="ours", name="Ours")
+    house = OrganizationFactory()
     row = version()
     Problem.objects.filter(id=row.problem_id).update(organization=house.id)
     Lane.objects.filter(problem=row.problem_id).update(pools=["hall"])
     client = staff("judging.view_problemversion", "judging.verify_problemversion", "judging.view_verification")
-    Operator.objects.create(user=User.objects.get(username="ann"), organization=house)
+    OperatorFactory(user=User.objects.get(username="ann"), organization=house)
 
     asked = client.get(address(row)).content.decode()
     ask(client, row, pools=["theirs"], more="mine")

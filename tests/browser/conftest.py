@@ -5,10 +5,10 @@ import re
 from pathlib import Path
 
 import pytest
-from django.contrib.auth.models import User
 
 from config import launch
 from tests.browser import scene as scenes
+from tests.factories import UserFactory
 
 FLAGS = [
     "--no-sandbox",
@@ -97,7 +97,7 @@ def scene(transactional_db):
 @pytest.fixture
 def operator(transactional_db):
     """An operator with all rights."""
-    return User.objects.create_superuser("operator", password="correct horse")
+    return UserFactory(username="operator", password="correct horse", superuser=True)
 
 
 @pytest.fixture

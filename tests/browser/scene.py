@@ -3,11 +3,10 @@
 from dataclasses import dataclass
 from datetime import timedelta
 
-from django.contrib.auth.models import User
 from django.db.models.functions import Now
 from django.utils import timezone
 
-from contests.models import Activity, Assignment, Participant, Round
+from contests.models import Activity, Assignment
 from contests.pools import routing
 from contests.submit import submit
 from judging import queue
@@ -16,6 +15,7 @@ from judging.queue import Report, SourceFile
 from judging.rules.states import JobState
 from runners.models import Runner
 from tests import factories
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 
 SOURCE = b"""#include <iostream>
 // \xe2\x80\xaereversed\xe2\x80\xac by a bidi control, and a bad byte: \xff
@@ -69,10 +69,10 @@ def play() -> Scene:
 
 def _contest():
     now = timezone.now()
-    activity = Activity.objects.create(
+    activity = ActivityFactory(
         slug="finals-2026", title="Finals 2026", opens_at=now - timedelta(hours=1), closes_at=now + timedelta(hours=4), pools=["hall-a"]
     )
-    main = Round.objects.create(activity=activity, position=1, title="Main part")
+    main = RoundFactory(activity=activity, title="Main part")
     assignments = []
     for slug, title, kind in (("A", "Sum", factories.STANDARD_IO), ("B", "Paths", factories.STANDARD_IO), ("C", "Guess", WAITING_TYPE)):
         work = factories.work(slug=f"{title.lower()}-2026", problem_type=kind, package=factories.package(title.encode()))
@@ -83,8 +83,7 @@ def _contest():
 
 
 def _participant(activity, name):
-    user = User.objects.create_user(name.lower(), password="secret")
-    return Participant.objects.create(activity=activity, user=user, name=name)
+    return ParticipantFactory(activity=activity, user__username=name.lower(), user__password="secret", name=name)
 
 
 def _send(person, assignment):

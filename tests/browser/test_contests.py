@@ -14,6 +14,7 @@ from runners.models import Runner
 from tests import factories
 from tests.browser.asking import answer, asked, told
 from tests.browser.scene import WAITING_TYPE
+from tests.factories import ActivityFactory
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 FAULTY = "login,name,password\nada,Ada,analytical-engine\n,Nobody\noperator,Root\nbad name!,Bad\nshort,Short,123\ntwice,One\ntwice,Two\n"
@@ -32,7 +33,7 @@ def csv(text):
 @pytest.fixture
 def finals(transactional_db):
     """An activity without anybody in it."""
-    return Activity.objects.create(slug="finals", title="Finals")
+    return ActivityFactory(slug="finals")
 
 
 def test_a_table_with_faults_shows_them_all_and_takes_nobody_in(visit, log_in, shoot, finals):

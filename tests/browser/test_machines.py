@@ -7,8 +7,9 @@ import pytest
 from judging import queue
 from judging.models import Installation, Job
 from judging.queue import Report
-from runners.models import Pool, Runner
+from runners.models import Runner
 from tests.browser.asking import answer, asked, told
+from tests.factories import PoolFactory
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 RUNNERS = "/admin/runners/runner/"
@@ -16,7 +17,7 @@ MAINTENANCE = "/admin/judging/installation/"
 
 
 def test_several_ticked_runners_get_other_pools_at_once(visit, log_in, shoot, scene):
-    Pool.objects.get_or_create(name="hall-b")
+    PoolFactory(name="hall-b")
     page = visit()
     log_in(page, RUNNERS)
 

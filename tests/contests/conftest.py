@@ -7,14 +7,24 @@ from dataclasses import dataclass
 from typing import Any
 
 import pytest
-from django.contrib.auth.models import Permission, User
+from django.contrib.auth.models import User
 from django.db import connections
 from django.test import Client
 
-from contests.models import Activity, Assignment, Organization, Participant, Round
+from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
-from judging.models import Problem, ProblemVersion
 from tests import factories
+from tests.factories import (
+    ActivityFactory,
+    OrganizationFactory,
+    ParticipantFactory,
+    ProblemFactory,
+    ProblemVersionFactory,
+    RoundFactory,
+    StaffFactory,
+    UserFactory,
+    logged_in,
+)
 
 PASSWORD = "a-long-password"
 API = "/api/v1"
@@ -46,22 +56,16 @@ class Contest:
 
 @pytest.fixture
 def contest(transactional_db) -> Contest:
-    organization = Organization.objects.create(slug="school", name="A school")
-    activity = Activity.objects.create(organization=organization, slug="SPRING", title="Spring", enrolment_open=True)
-    round_ = Round.objects.create(activity=activity, title="First")
-    problem = Problem.objects.create(organization=organization.id, slug="sum", title="Sum")
-    ProblemVersion.objects.create(problem=problem, number=1, package=factories.package())
+    organization = OrganizationFactory(slug="school", name="A school")
+    activity = ActivityFactory(organization=organization, slug="SPRING", enrolment_open=True)
+    round_ = RoundFactory(activity=activity, title="First")
+    problem = ProblemFactory(organization=organization.id, slug="sum", title="Sum")
+    ProblemVersionFactory(problem=problem, package=factories.package())
     return Contest(activity, round_, assign(round_, problem, slug="A"))
 
 
 def account(name: str, **more) -> User:
-    return User.objects.create_user(name, password=PASSWORD, **more)
-
-
-def logged_in(user: User) -> Client:
-    client = Client()
-    client.force_login(user)
-    return client
+    return UserFactory(username=name, password=PASSWORD, **more)
 
 
 def at_once(user: User, act: Callable[[Client], Any], *, clients: int = 4) -> list[Any]:
@@ -85,7 +89,7 @@ def at_once(user: User, act: Callable[[Client], Any], *, clients: int = 4) -> li
 
 def participant(contest: Contest, name: str) -> Client:
     user = account(name)
-    Participant.objects.create(activity=contest.activity, user=user, name=name)
+    ParticipantFactory(activity=contest.activity, user=user, name=name)
     return logged_in(user)
 
 
@@ -101,16 +105,12 @@ def rival(contest) -> Client:
 
 @pytest.fixture
 def admin(transactional_db) -> Client:
-    return logged_in(account("admin", is_staff=True, is_superuser=True))
+    return logged_in(account("admin", superuser=True))
 
 
 def operator_with(*permissions: str) -> Client:
     """Somebody on the staff with these permissions and no others."""
-    user = account("steward", is_staff=True)
-    for name in permissions:
-        app, codename = name.split(".")
-        user.user_permissions.add(Permission.objects.get(content_type__app_label=app, codename=codename))
-    return logged_in(user)
+    return logged_in(StaffFactory(username="steward", password=PASSWORD, permissions=permissions))
 
 
 def multipart(*fields: tuple[str, bytes | str, str | None], boundary: str = "b0undary") -> dict:

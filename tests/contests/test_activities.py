@@ -8,7 +8,8 @@ from django.utils import timezone
 
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
-from tests.contests.conftest import API, account, at_once, logged_in, operator_with
+from tests.contests.conftest import API, account, at_once, operator_with
+from tests.factories import ActivityFactory, RoundFactory, logged_in
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -24,7 +25,7 @@ def test_nobody_sees_anything_without_a_login(contest):
 
 
 def test_a_visitor_is_shown_what_may_be_joined_and_no_problems(contest, visitor):
-    Activity.objects.create(slug="closed-shop", title="For members")
+    ActivityFactory()
 
     listed = visitor.get(f"{API}/activities").json()["activities"]
     inside = visitor.get(contest.url).json()
@@ -111,7 +112,7 @@ def test_an_unknown_activity_is_not_found(student):
 
 def test_looking_costs_the_same_however_much_there_is(contest, student, django_assert_max_num_queries):
     for number in range(5):
-        round_ = Round.objects.create(activity=contest.activity, position=number + 2, title="More")
+        round_ = RoundFactory(activity=contest.activity, position=number + 2)
         assign(round_, contest.assignment.problem, slug="B")
         assign(round_, contest.assignment.problem, slug="C")
 

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.contests.conftest import account, logged_in
+from tests.factories import UserFactory, logged_in
 
 BODIES = {
     "nothing": b"",
@@ -44,7 +44,7 @@ def test_no_body_is_an_error_of_ours(contest, admin, name):
     "path", ["activities/\x00", "activities/%ff", "activities/" + "x" * 5000, "activities/SPRING/submissions/..", "identity/login/"]
 )
 def test_no_path_is_an_error_of_ours(contest, path):
-    client = logged_in(account("visitor"))
+    client = logged_in(UserFactory())
     client.raise_request_exception = False
 
     assert client.get(f"/api/v1/{path}").status_code in (400, 404)

@@ -14,7 +14,7 @@ from contests import publishing
 from contests.audited import audited_of
 from contests.erase import erase_participant
 from contests.errors import ResultsUnproved
-from contests.models import Activity, Assignment, Interruption, Participant, Round
+from contests.models import Activity, Assignment, Interruption, Participant
 from contests.pools.routing import configure
 from contests.publishing import Override
 from contests.standings import Scoring
@@ -27,6 +27,7 @@ from judging.rejudging import Wanted
 from judging.text import instant
 from tests import factories
 from tests.contests.conftest import send
+from tests.factories import ActivityFactory, RoundFactory
 from tests.ledger.conftest import altered, another, damage, diverged, equal, unconstrained
 from tests.queue.conftest import ACCEPTED
 
@@ -165,8 +166,8 @@ def test_an_audit_names_a_change_that_a_later_one_covers_up(contest):
 
 
 def test_a_row_never_moves_to_another_contest(contest, student):
-    other = Activity.objects.create(slug="other", title="Other")
-    round_ = Round.objects.create(activity=other, title="First")
+    other = ActivityFactory()
+    round_ = RoundFactory(activity=other)
     moves = (lambda: Participant.objects.update(activity=other), lambda: Assignment.objects.update(round=round_))
     for move in moves:
         with pytest.raises(DatabaseError, match="keeps its id and its place"), transaction.atomic():

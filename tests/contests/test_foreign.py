@@ -10,7 +10,6 @@ from collections.abc import Iterator
 from uuid import uuid4
 
 import pytest
-from django.contrib.auth.models import User
 from django.db import connection
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
@@ -20,7 +19,8 @@ from judging import queue
 from judging.channel import tokens
 from judging.notify import Poll
 from tests import factories, houses
-from tests.contests.conftest import logged_in, program
+from tests.contests.conftest import program
+from tests.factories import UserFactory, logged_in
 from tests.houses import ROLES, House
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -127,7 +127,7 @@ def caller(kind: str, ours: House) -> Client:
     if kind == "nobody":
         return Client()
     if kind == "visitor":
-        return logged_in(User.objects.get_or_create(username="visitor")[0])
+        return logged_in(UserFactory())
     if kind == "pupil":
         return logged_in(ours.participant.user)
     return ours.account(kind)

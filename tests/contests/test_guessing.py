@@ -91,7 +91,7 @@ def test_nobody_keeps_a_team_with_a_generated_password_out(few):
 
 def test_nobody_keeps_an_operator_out_who_shows_the_code(few, settings):
     settings.OPERATOR_2FA = True
-    device = TOTPDevice.objects.create(user=account("ada", is_staff=True, is_superuser=True), name="phone")
+    device = TOTPDevice.objects.create(user=account("ada", superuser=True), name="phone")
     guess()
     code = f"{TOTP(device.bin_key, device.step, device.t0, device.digits).token():06d}"
 
@@ -172,7 +172,7 @@ def test_a_customer_s_many_ipv6_addresses_are_one(few):
 
 
 def test_the_admin_s_login_slows_down_too(few):
-    account("ada", is_staff=True, is_superuser=True)
+    account("ada", superuser=True)
     guess()
 
     refused = browser().post("/admin/login/", {"username": "ada", "password": PASSWORD})

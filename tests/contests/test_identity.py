@@ -11,7 +11,8 @@ from django_otp.plugins.otp_static.models import StaticDevice
 from django_otp.plugins.otp_totp.models import TOTPDevice
 from django_structlog.signals import bind_extra_request_metadata
 
-from tests.contests.conftest import API, PASSWORD, account, logged_in
+from tests.contests.conftest import API, PASSWORD, account
+from tests.factories import logged_in
 
 LOGIN = f"{API}/identity/login?useSessionCookies=true"
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -189,7 +190,7 @@ def test_the_log_names_the_client_s_address_and_no_header_s(client):
 
 @pytest.mark.parametrize("query", ["", "?useSessionCookies=true"])
 def test_an_operator_stays_logged_in_for_a_shift(client, settings, query):
-    account("admin", is_staff=True, is_superuser=True)
+    account("admin", superuser=True)
 
     client.post(f"{API}/identity/login{query}", {"email": "admin", "password": PASSWORD}, content_type="application/json")
 
@@ -209,7 +210,7 @@ def test_whoever_became_an_operator_has_a_shift_from_the_next_login_on(client, s
 
 
 def test_an_operator_without_the_second_factor_that_is_due_is_none(client):
-    account("admin", is_staff=True, is_superuser=True)
+    account("admin", superuser=True)
     with override_settings(OPERATOR_2FA=True):
         login(client, "admin")
 
@@ -218,7 +219,7 @@ def test_an_operator_without_the_second_factor_that_is_due_is_none(client):
 
 @pytest.fixture
 def second_factor():
-    device = StaticDevice.objects.create(user=account("admin", is_staff=True, is_superuser=True), confirmed=True)
+    device = StaticDevice.objects.create(user=account("admin", superuser=True), confirmed=True)
     device.token_set.create(token="right")
 
 

@@ -21,6 +21,7 @@ from judging.rules.states import Priority
 from tests import factories
 from tests.admin.reading import told, words
 from tests.contests.conftest import PASSWORD, program, send
+from tests.factories import RoundFactory
 from tests.protocol.test_live import Server
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -115,7 +116,7 @@ def test_a_late_submission_goes_to_the_round_that_was_there_and_not_to_one_that_
     Round.objects.update(closes_at=clock.now())
     from contests.pools.routing import assign
 
-    coming = Round.objects.create(activity=contest.activity, title="Second", position=2, opens_at=Now() + timedelta(hours=1))
+    coming = RoundFactory(activity=contest.activity, position=2, opens_at=Now() + timedelta(hours=1))
     assign(coming, contest.assignment.problem, slug="A")
 
     send(student, contest)

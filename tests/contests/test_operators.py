@@ -11,7 +11,8 @@ from judging.models import Installation, Job, LedgerRecord
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
-from tests.contests.conftest import API, account, logged_in, operator_with, program, send
+from tests.contests.conftest import API, account, operator_with, program, send
+from tests.factories import logged_in
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -208,7 +209,7 @@ def test_saying_it_again_keeps_the_first_time_and_reason(admin):
 
 
 def test_operators_can_log_in_to_end_a_maintenance(transactional_db):
-    account("admin", is_staff=True, is_superuser=True)
+    account("admin", superuser=True)
     account("student")
     Installation.objects.create(level="closed")
     login = {"password": "a-long-password"}

@@ -7,9 +7,10 @@ from django.utils import timezone
 
 from contests.api import packages
 from contests.pools.routing import assign
-from judging.models import Lane, Problem, ProblemVersion, StoredFile
+from judging.models import Lane, ProblemVersion, StoredFile
 from runners.models import Runner
 from tests import factories
+from tests.factories import ProblemVersionFactory
 from tests.protocol.conftest import Api, refused
 
 SOON, BEFORE = timedelta(minutes=5), -timedelta(minutes=5)
@@ -69,7 +70,7 @@ def test_only_runners_that_could_be_given_the_submissions_are_told(api, contest)
 
 def test_it_is_the_version_that_submissions_are_judged_by(api, contest):
     old = ProblemVersion.objects.get()
-    new = ProblemVersion.objects.create(problem=old.problem, number=2, package=factories.package(b"PK newer"))
+    new = ProblemVersionFactory(problem=old.problem, number=2, package=factories.package(b"PK newer"))
     assert [one["fileId"] for one in listed(api)] == [str(new.package_id)]
 
     type(contest.assignment).objects.update(version=old)
@@ -77,9 +78,7 @@ def test_it_is_the_version_that_submissions_are_judged_by(api, contest):
 
 
 def test_a_problem_without_a_package_and_other_files_stay_away(api, contest):
-    problem = Problem.objects.create(slug="bare", title="Bare")
-    ProblemVersion.objects.create(problem=problem, number=1)
-    assign(contest.round, problem, slug="B")
+    assign(contest.round, ProblemVersionFactory().problem, slug="B")
 
     assert len(listed(api)) == 1
     refused(api.get(f"runner/packages/{factories.stored_file().id}"), 404, "not_found")
@@ -89,8 +88,7 @@ def test_a_problem_without_a_package_and_other_files_stay_away(api, contest):
 def test_of_very_many_problems_some_are_listed(api, contest, monkeypatch):
     monkeypatch.setattr(packages, "MOST", 2)
     for letter in "BCD":
-        problem = Problem.objects.create(slug=letter.lower(), title=letter)
-        ProblemVersion.objects.create(problem=problem, number=1, package=factories.package(letter.encode()))
-        assign(contest.round, problem, slug=letter)
+        version = ProblemVersionFactory(package=factories.package(letter.encode()))
+        assign(contest.round, version.problem, slug=letter)
 
     assert len(listed(api)) == 2

@@ -13,7 +13,7 @@ from django.db import DatabaseError, connection
 from contests import publishing
 from contests.audited import audited_of
 from contests.errors import ResultsMoved, ResultsOpen, ResultsUnproved
-from contests.models import Activity, Assignment, Operator, Organization, Participant, Publication
+from contests.models import Activity, Assignment, Participant, Publication
 from contests.publishing import Override
 from judging import queue, rejudging
 from judging.admin.confirmation import CHANGED
@@ -24,7 +24,8 @@ from judging.queue import NewSubmission, Report, exclude
 from judging.rejudging import Wanted
 from tests import factories
 from tests.admin.reading import words
-from tests.contests.conftest import API, account, logged_in, operator_with, send
+from tests.contests.conftest import API, operator_with, send
+from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
 from tests.ledger.conftest import damage
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -224,7 +225,7 @@ def test_participants_read_it_byte_for_byte_and_nobody_else_does(contest, studen
     audit()
     made = publish(contest)
     answer = student.get(f"{contest.url}/publications/1")
-    stranger = logged_in(account("stranger"))
+    stranger = logged_in(UserFactory())
 
     assert hashlib.sha256(answer.content).hexdigest() == made.sha256
     assert stranger.get(f"{contest.url}/publications/1").status_code == 404
@@ -284,14 +285,9 @@ def test_only_who_may_publish_publishes(contest, judged):
 def test_another_organization_s_publication_is_not_found(contest, judged):
     audit()
     made = publish(contest)
-    Activity.objects.filter(id=contest.activity.id).update(organization=Organization.objects.create(slug="other", name="Other"))
+    Activity.objects.filter(id=contest.activity.id).update(organization=OrganizationFactory())
     steward = operator_with("contests.view_publication", "contests.view_activity")
-    steward_of(steward, "elsewhere")
+    OperatorFactory(user=User.objects.get(username="steward"))
 
     assert steward.get(f"/admin/contests/publication/{made.id}/results.json").status_code == 404
     assert steward.get(f"{contest.url}/publications").status_code == 404
-
-
-def steward_of(client, slug):
-    organization = Organization.objects.create(slug=slug, name=slug)
-    Operator.objects.create(user=User.objects.get(username="steward"), organization=organization)

@@ -8,30 +8,30 @@ from django.core.management import call_command
 from django.core.management.base import CommandError
 
 from contests.erase import reset_rehearsal
-from contests.models import Activity, Round
+from contests.models import Activity
 from contests.pools.routing import assign
 from contests.retention import prune_activities
 from judging import queue
 from judging.errors import LeaseStale, NotFound
-from judging.models import Job, Problem, ProblemVersion, Submission
+from judging.models import Job, Submission
 from runners import authentication
 from runners.keys import new_id
 from runners.models import Nonce
 from tests import factories
-from tests.factories import Work
+from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory, Work
 
 
 @pytest.fixture
 def activity(transactional_db) -> Activity:
-    return Activity.objects.create(slug="rehearsal", title="Rehearsal", demo=True)
+    return ActivityFactory(slug="rehearsal", demo=True)
 
 
 @pytest.fixture
 def lane(activity) -> Work:
     """An assignment's lane in the activity, as the factories take work."""
-    problem = Problem.objects.create(slug="a", title="A")
-    version = ProblemVersion.objects.create(problem=problem, number=1)
-    return Work(problem, version, assign(Round.objects.create(activity=activity, title="One"), problem, slug="A").lane)
+    problem = ProblemFactory()
+    version = ProblemVersionFactory(problem=problem)
+    return Work(problem, version, assign(RoundFactory(activity=activity), problem, slug="A").lane)
 
 
 def test_the_rows_of_an_activity_that_ended_long_ago_leave(activity, lane, clock):

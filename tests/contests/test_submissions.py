@@ -12,13 +12,14 @@ from django.utils import timezone
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
 from judging import files, queue
-from judging.models import Job, Lane, ProblemVersion, StoredFile, Submission, SubmissionFile
+from judging.models import Job, Lane, StoredFile, Submission, SubmissionFile
 from judging.notify import Judged, Poll
 from judging.queue import Report, exclude
 from runners.agent.judging.language_table import languages
 from runners.keys import new_id
 from tests import factories
-from tests.contests.conftest import API, PYTHON, account, at_once, logged_in, multipart, operator_with, participant, program, send
+from tests.contests.conftest import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
+from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -175,7 +176,7 @@ def test_an_unknown_problem_and_an_unknown_activity_are_not_found(contest, stude
 
 
 def test_only_who_takes_part_may_send(contest):
-    answers = [client.post(contest.sending, **program()) for client in (logged_in(account("visitor")), Client())]
+    answers = [client.post(contest.sending, **program()) for client in (logged_in(UserFactory()), Client())]
 
     assert [(answer.status_code, answer.json()["code"]) for answer in answers] == [
         (403, "activity.notEnrolled"),
@@ -298,11 +299,11 @@ def test_another_program_under_a_used_key_is_refused(contest, student):
 def test_a_repeat_is_the_first_submission_whatever_version_came_out_or_round_opened_since(contest, student):
     first = student.post(contest.sending, **program(), headers={"Idempotency-Key": "k"})
     problem = contest.assignment.problem
-    ProblemVersion.objects.create(problem=problem, number=2, package=factories.package(b"PK second"))
+    ProblemVersionFactory(problem=problem, number=2, package=factories.package(b"PK second"))
     assert repeated(student, contest) == first.json()["id"]
 
     Round.objects.update(closes_at=timezone.now() - timedelta(hours=1))
-    assign(Round.objects.create(activity=contest.activity, title="Second", position=2), problem, slug="A")
+    assign(RoundFactory(activity=contest.activity, position=2), problem, slug="A")
     assert repeated(student, contest) == first.json()["id"]
 
 
@@ -451,13 +452,13 @@ def test_foreign_unknown_and_deleted_submissions_are_one_answer(contest, student
 
     places = [f"{contest.url}/submissions/{id_}" for id_ in (receipt["id"], uuid4(), deleted["id"])]
     answers = [rival.get(place) for place in places]
-    stranger = logged_in(account("visitor")).get(places[0])
+    stranger = logged_in(UserFactory()).get(places[0])
 
     assert {(answer.status_code, answer.content) for answer in [*answers, stranger]} == {(404, answers[0].content)}
 
 
 def test_a_submission_is_found_in_its_own_activity_only(contest, student, admin):
-    Activity.objects.create(slug="OTHER", title="Other", enrolment_open=True)
+    ActivityFactory(slug="OTHER", enrolment_open=True)
     student.post(f"{API}/activities/OTHER/enrolment")
     receipt = send(student, contest)
 

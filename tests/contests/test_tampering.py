@@ -9,7 +9,7 @@ from django.db.models.functions import Now
 
 from contests import publishing
 from contests.audited import audited_of
-from contests.models import Activity, Interruption, Participant, Round
+from contests.models import Activity, Interruption, Participant
 from contests.pools.routing import assign
 from contests.publishing import Override
 from judging import queue, rejudging, sql
@@ -20,6 +20,7 @@ from judging.queue.run_rejudgings import work_off
 from judging.rejudging import Wanted
 from tests import factories
 from tests.contests.conftest import participant, send
+from tests.factories import ActivityFactory, RoundFactory
 from tests.ledger.conftest import equal, past_the_triggers, role_of_application
 from tests.queue.conftest import ACCEPTED, WRONG
 
@@ -143,8 +144,8 @@ def judge(box, said):
 def over(contest, student):
     """A contest of two teams with everything that can decide about places, published twice and once withdrawn."""
     rival, box = participant(contest, "rival"), factories.box()
-    other = Activity.objects.create(slug="other", title="Other")
-    assign(Round.objects.create(activity=other, title="Elsewhere"), Problem.objects.get(), slug="B")
+    other = ActivityFactory(slug="other")
+    assign(RoundFactory(activity=other), Problem.objects.get(), slug="B")
     Activity.objects.update(opens_at=Now() - timedelta(hours=5), closes_at=Now() + timedelta(hours=1))
     Interruption.objects.create(
         activity=contest.activity, starts_at=Now() - timedelta(hours=4), ends_at=Now() - timedelta(hours=2), reason="power cut"

@@ -7,21 +7,31 @@ from dataclasses import dataclass
 from datetime import timedelta
 
 import pytest
-from django.contrib.auth.models import Group, User
 from django.test import Client
 from pypdf import PdfWriter
 
 from contests import publishing
 from contests.access import Role
 from contests.demo.packages import package
-from contests.models import Activity, Organization, Participant, Publication, Round
+from contests.models import Activity, Participant, Publication
 from contests.pools.routing import assign
 from contests.standings import submissions
 from contests.submit import database_now, submit
 from judging import queue
-from judging.models import Problem, ProblemVersion, Submission
+from judging.models import Problem, Submission
 from judging.queue import Report, SourceFile
 from tests import factories
+from tests.factories import (
+    ActivityFactory,
+    OrganizationFactory,
+    ParticipantFactory,
+    ProblemFactory,
+    ProblemVersionFactory,
+    RoundFactory,
+    StaffFactory,
+    UserFactory,
+    logged_in,
+)
 from tests.ledger.conftest import damage
 
 HOUR = timedelta(hours=1)
@@ -67,16 +77,13 @@ class Cup:
 
     def browser(self, role: Role) -> Client:
         """Return a browser: the Ravens' for a team."""
-        client = Client()
         if role is Role.TEAM:
-            client.force_login(self.ravens.user)
+            return logged_in(self.ravens.user)
         if role is Role.JURY:
-            client.force_login(User.objects.create_user("chief", is_staff=True, is_superuser=True))
+            return logged_in(UserFactory(username="chief", superuser=True))
         if role is Role.HELPER:
-            helper = User.objects.create_user("helper", is_staff=True)
-            helper.groups.add(Group.objects.get(name="clarifications"))
-            client.force_login(helper)
-        return client
+            return logged_in(StaffFactory(username="helper", role="clarifications"))
+        return Client()
 
     def at(self, phase: str) -> None:
         """Put the contest's times so that it is in this phase now."""
@@ -112,7 +119,7 @@ class Cup:
         """Replace the problem's package, by one with these statements if there are any."""
         problem = Problem.objects.get()
         content = with_statements(package("A"), files) if files else package("B")
-        ProblemVersion.objects.create(problem=problem, number=2, package=factories.package(content))
+        ProblemVersionFactory(problem=problem, number=2, package=factories.package(content))
 
     def change_verdict(self, verdict: str, *, team: Participant) -> None:
         """Let a team's only result be another, as if it had been better or worse."""
@@ -153,13 +160,10 @@ PHASES = {
 
 @pytest.fixture
 def cup(transactional_db) -> Cup:
-    organization = Organization.objects.create(slug="school", name="A school")
-    activity = Activity.objects.create(organization=organization, slug="cup", title="Spring cup", public=True)
-    problem = Problem.objects.create(organization=organization.id, slug="sum", title="Zebra crossing")
-    ProblemVersion.objects.create(problem=problem, number=1, package=factories.package(package("A")))
-    assign(Round.objects.create(activity=activity, title="First"), problem, slug="A")
-    teams = [
-        Participant.objects.create(activity=activity, user=User.objects.create_user(name), name=name.title())
-        for name in ("otters", "ravens")
-    ]
+    organization = OrganizationFactory(slug="school", name="A school")
+    activity = ActivityFactory(organization=organization, slug="cup", title="Spring cup", public=True)
+    problem = ProblemFactory(organization=organization.id, slug="sum", title="Zebra crossing")
+    ProblemVersionFactory(problem=problem, package=factories.package(package("A")))
+    assign(RoundFactory(activity=activity, title="First"), problem, slug="A")
+    teams = [ParticipantFactory(activity=activity, user__username=name, name=name.title()) for name in ("otters", "ravens")]
     return Cup(activity, *teams)

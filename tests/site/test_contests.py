@@ -17,6 +17,7 @@ from contests.standings.compute import NO_TIME
 from contests.submit import database_now
 from judging.ledger.audit import audit
 from tests.admin.reading import words
+from tests.factories import ActivityFactory, ParticipantFactory
 from tests.site.conftest import HOUR
 
 
@@ -117,7 +118,7 @@ def test_the_dialog_that_publishes_names_each_rejudging_on_hold(cup):
 def test_a_team_finds_its_own_contest_at_the_top_though_another_runs(cup):
     cup.at("before")
     now = database_now()
-    Activity.objects.create(slug="open", title="Open marathon", public=True, opens_at=now - HOUR, closes_at=now + HOUR)
+    ActivityFactory(title="Open marathon", public=True, opens_at=now - HOUR, closes_at=now + HOUR)
 
     tops = {role: cup.browser(role).get("/").context["next"].title for role in (Role.PUBLIC, Role.TEAM)}
 
@@ -126,9 +127,9 @@ def test_a_team_finds_its_own_contest_at_the_top_though_another_runs(cup):
 
 def test_a_login_leads_to_the_contest_that_runs_else_to_the_next_else_to_the_last(cup):
     """Times of a warm-up, the finals and a course without a start, in hours from now, and where the Ravens are led."""
-    others = [Activity.objects.create(slug=slug, title=slug) for slug in ("finals", "course")]
+    others = [ActivityFactory(slug=slug) for slug in ("finals", "course")]
     for contest in others:
-        Participant.objects.create(activity=contest, user=cup.ravens.user, name="Ravens")
+        ParticipantFactory(activity=contest, user=cup.ravens.user)
 
     def led(cup_at, finals_at, course_ends):
         now = database_now()

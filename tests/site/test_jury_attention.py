@@ -3,7 +3,6 @@
 import re
 
 import pytest
-from django.contrib.auth.models import User
 
 from contests import printing
 from contests.access import Role
@@ -14,6 +13,7 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import ParticipantFactory
 
 OVERVIEW = "/admin/contest/cup/"
 
@@ -90,8 +90,7 @@ def test_a_judge_error_names_the_team_and_leads_to_its_submission(cup, jury):
     ],
 )
 def test_a_problem_that_many_tried_and_nobody_solved_is_named_with_its_test(cup, jury, test, question, button):
-    for number in range(10):
-        team = Participant.objects.create(activity=cup.activity, user=User.objects.create_user(f"t{number}"), name=f"Team {number}")
+    for team in ParticipantFactory.create_batch(10, activity=cup.activity):
         cup.judged(team, "Wrong answer", props={"failedTest": test})
 
     assert f"Nobody has solved A: 10 tries by 10 teams{question}" in words(jury.get(OVERVIEW))

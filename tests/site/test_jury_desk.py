@@ -7,9 +7,7 @@ from datetime import timedelta
 from html import unescape
 
 import pytest
-from django.contrib.auth.models import Group, Permission, User
 from django.db import connection
-from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
@@ -23,6 +21,7 @@ from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.site.conftest import judged_with
 
 LIST = "/admin/contest/cup/submissions/"
@@ -324,10 +323,7 @@ def test_a_second_rejudging_leaves_out_what_the_first_has_and_is_listed_above_it
 
 def test_only_who_may_rejudge_can(cup, jury):
     cup.judged(cup.ravens, "Wrong answer")
-    observer = User.objects.create_user("observer", is_staff=True)
-    observer.user_permissions.add(Permission.objects.get(codename="view_submission"))
-    looks = Client()
-    looks.force_login(observer)
+    looks = logged_in(StaffFactory(permissions=["judging.view_submission"]))
 
     assert looks.get(LIST).status_code == 200
     assert looks.post("/admin/contest/cup/rejudge/?problem=A", {"reason": "me too"}).status_code == 403
@@ -338,10 +334,7 @@ def test_a_balloon_is_delivered_by_a_click_and_comes_back_when_the_verdict_chang
     cup.ravens.seat = "B 12"
     cup.ravens.save()
     cup.judged(cup.ravens, "Accepted")
-    helper = User.objects.create_user("helper", is_staff=True)
-    helper.groups.add(Group.objects.get(name="balloons"))
-    brings = Client()
-    brings.force_login(helper)
+    brings = logged_in(StaffFactory(username="helper", role="balloons"))
 
     assert "B 12 Ravens A first" in words(brings.get("/admin/contest/cup/balloons/"))
     address = f"/admin/contest/cup/balloons/{cup.ravens.id}/A/"
@@ -390,11 +383,7 @@ def test_a_contest_is_deleted_from_its_settings(cup, jury):
 
 @pytest.mark.parametrize("page", CONTEST, ids=lambda page: page.title)
 def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
-    operator = User.objects.create_user("helper", is_staff=True)
-    app, name = page.permission.split(".")
-    operator.user_permissions.add(Permission.objects.get(content_type__app_label=app, codename=name))
-    looks = Client()
-    looks.force_login(operator)
+    looks = logged_in(StaffFactory(permissions=[page.permission]))
 
     found = looks.get(reverse(page.route, args=["cup"]))
 
@@ -404,7 +393,7 @@ def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
 
 
 def test_an_announcement_is_for_the_contest_whose_page_it_was_begun_on(cup, jury):
-    Activity.objects.create(slug="warm-up", title="Warm-up")
+    ActivityFactory(slug="warm-up")
     announce = found_in(jury.get("/admin/contest/cup/").content.decode(), r'hx-get="([^"]*/announce/[^"]*)"')
     jury.get("/admin/contest/warm-up/")
 
@@ -414,7 +403,7 @@ def test_an_announcement_is_for_the_contest_whose_page_it_was_begun_on(cup, jury
 
 
 def test_a_page_that_refreshes_itself_does_not_change_the_contest_of_the_side_bar(cup, jury):
-    Activity.objects.create(slug="warm-up", title="Warm-up")
+    ActivityFactory(slug="warm-up")
     jury.get("/admin/contest/warm-up/")
     jury.get("/admin/contest/cup/")
 

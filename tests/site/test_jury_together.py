@@ -13,6 +13,7 @@ from contests.access import Role
 from contests.models import Activity, Clarification, Participant, TakenMatter
 from contests.submit import database_now
 from tests.admin.reading import words
+from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.site.conftest import HOUR
 
 PAGE = "/admin/contest/cup/clarifications/"
@@ -27,11 +28,7 @@ def jury(cup):
 @pytest.fixture
 def answers(transactional_db):
     """Return the browser of an account that can only answer clarifications."""
-    anna = User.objects.create_user("anna", is_staff=True)
-    anna.groups.add(Group.objects.get(name="clarifications"))
-    client = Client()
-    client.force_login(anna)
-    return client
+    return logged_in(StaffFactory(username="anna", role="clarifications"))
 
 
 def test_a_question_is_answered_by_one_who_sees_nothing_else(cup, jury, answers):
@@ -54,7 +51,7 @@ def test_who_answers_or_brings_balloons_reads_the_statement_and_changes_between_
     task = cup.activity.rounds.get().assignments.get()
     Activity.objects.update(public=False)
     now = database_now()
-    Activity.objects.create(slug="other", title="Autumn cup", opens_at=now - HOUR, closes_at=now + HOUR)
+    ActivityFactory(slug="other", title="Autumn cup", opens_at=now - HOUR, closes_at=now + HOUR)
     clarifications.ask(cup.ravens, "Which animal?", about=task)
 
     page = answers.get(PAGE).content.decode()
@@ -86,8 +83,7 @@ def test_who_takes_a_question_is_named_to_the_others_for_a_while(cup, jury, answ
 def test_an_alert_is_taken_too_and_only_by_who_may_act(cup, jury, answers):
     cup.sent(cup.ravens)
     task = cup.activity.rounds.get().assignments.get()
-    watcher = Client()
-    watcher.force_login(User.objects.create_user("watcher", is_staff=True))
+    watcher = logged_in(StaffFactory())
 
     assert watcher.post("/admin/contest/cup/take", {"matter": f"waiting {task.id}"}).status_code == 403
     assert answers.get("/admin/contest/cup/take").status_code == 405

@@ -3,14 +3,13 @@
 import re
 
 import pytest
-from django.contrib.auth.models import Group, User
 from django.core.files.uploadedfile import SimpleUploadedFile
-from django.test import Client
 
 from contests import printing
 from contests.access import Role
 from contests.models import Printout
 from tests.admin.reading import words
+from tests.factories import StaffFactory, logged_in
 
 PAGE, LIST = "/contests/cup/printing", "/admin/contest/cup/balloons/"
 
@@ -27,11 +26,7 @@ def team(cup):
 
 @pytest.fixture
 def helper(transactional_db):
-    user = User.objects.create_user("helper", is_staff=True)
-    user.groups.add(Group.objects.get(name="balloons"))
-    client = Client()
-    client.force_login(user)
-    return client
+    return logged_in(StaffFactory(username="helper", role="balloons"))
 
 
 def test_a_file_is_printed_and_brought_to_its_team_by_two_clicks(team, helper):
@@ -99,8 +94,7 @@ def test_a_contest_without_printing_has_no_such_page(cup, team, helper):
 def test_only_who_brings_balloons_reads_what_teams_print(cup, team):
     team.post(PAGE, {"text": "x"})
     address = f"/admin/contest/cup/printouts/{Printout.objects.get().id}/"
-    asked = Client()
-    asked.force_login(User.objects.create_user("other", is_staff=True))
+    asked = logged_in(StaffFactory())
 
     assert asked.get(address).status_code == asked.post(address).status_code == 403
     assert re.match("/admin/login", team.get(address).headers["Location"])

@@ -7,7 +7,7 @@ from django.test import Client
 
 from contests import clarifications
 from contests.access import Role
-from contests.models import Activity, Participant, Round
+from contests.models import Activity, Participant
 from contests.pools.routing import assign
 from contests.standings import board as boards
 from contests.submit import database_now
@@ -15,7 +15,7 @@ from judging import queue
 from judging.queue import Report
 from tests import factories
 from tests.admin.reading import words
-from tests.contests.conftest import account
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
 from tests.ledger.conftest import damage
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -24,20 +24,18 @@ pytestmark = pytest.mark.django_db(transaction=True)
 @pytest.fixture
 def contest(transactional_db):
     now = database_now()
-    return Activity.objects.create(
-        slug="finals", title="Finals", public=True, opens_at=now - timedelta(minutes=90), closes_at=now + timedelta(minutes=90)
-    )
+    return ActivityFactory(slug="finals", public=True, opens_at=now - timedelta(minutes=90), closes_at=now + timedelta(minutes=90))
 
 
 @pytest.fixture
 def problem(contest):
     work = factories.work()
-    return assign(Round.objects.create(activity=contest, title="Final"), work.problem, slug="A")
+    return assign(RoundFactory(activity=contest), work.problem, slug="A")
 
 
 @pytest.fixture
 def team(contest):
-    return Participant.objects.create(activity=contest, user=account("sailors"), name="Segfault Sailors", affiliation="TU Lindau")
+    return ParticipantFactory(activity=contest, user__username="sailors", name="Segfault Sailors", affiliation="TU Lindau")
 
 
 def solved(problem, team):
@@ -81,8 +79,7 @@ def test_before_the_first_solve_there_are_teams_and_no_places(contest, problem, 
 def test_a_hall_shows_two_columns_of_thirty_teams_or_one_where_names_need_the_room(contest, problem, problems, columns, said):
     for letter in "BCDEFGHIJKL"[: problems - 1]:
         assign(problem.round, problem.problem, slug=letter)
-    for number in range(61):
-        Participant.objects.create(activity=contest, user=account(f"team{number}"), name=f"Team {number}")
+    ParticipantFactory.create_batch(61, activity=contest)
 
     page = Client().get(f"/contests/{contest.slug}/hall").content.decode()
 
@@ -94,7 +91,7 @@ def test_a_contest_that_is_not_public_is_unknown_to_other_accounts_and_known_to_
     Activity.objects.update(public=False)
     client, other = Client(), Client()
     client.force_login(team.user)
-    other.force_login(account("stranger"))
+    other.force_login(UserFactory())
 
     assert board(contest, other).status_code == 404
     assert board(contest, client).status_code == 200

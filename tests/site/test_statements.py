@@ -9,8 +9,8 @@ from contests.access import Role
 from contests.demo.packages import package
 from contests.models import Assignment, Round
 from contests.pools.routing import assign
-from judging.models import Problem, ProblemVersion
 from tests import factories
+from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
 from tests.site.conftest import Cup, pdf, with_statements
 
 
@@ -20,8 +20,8 @@ def add(cup: Cup):
 
     def one_more(files: dict[str, bytes], title: str = "Harbour", into: Round | None = None) -> Assignment:
         letter = "ABCDEFGH"[Assignment.objects.count()]
-        problem = Problem.objects.create(slug=f"problem-{letter.lower()}", title=title, organization=cup.activity.organization_id)
-        ProblemVersion.objects.create(problem=problem, number=1, package=factories.package(with_statements(package("A"), files)))
+        problem = ProblemFactory(title=title, organization=cup.activity.organization_id)
+        ProblemVersionFactory(problem=problem, package=factories.package(with_statements(package("A"), files)))
         return assign(into or Round.objects.get(), problem, slug=letter)
 
     cup.at("running")
@@ -76,6 +76,6 @@ def test_the_form_that_reads_best_is_shown_on_the_page_of_a_problem(cup, files, 
 
 
 def test_problems_of_a_later_part_are_not_among_them(cup, add):
-    add({}, title="Harbour", into=Round.objects.create(activity=cup.activity, title="Second", position=2, opens_at=cup.activity.closes_at))
+    add({}, title="Harbour", into=RoundFactory(activity=cup.activity, title="Second", position=2, opens_at=cup.activity.closes_at))
 
     assert "Harbour" not in cup.browser(Role.TEAM).get("/contests/cup/statements").content.decode()

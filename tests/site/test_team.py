@@ -22,11 +22,12 @@ from contests.models import Activity, Assignment, Clarification
 from contests.pools.routing import assign
 from judging import queue
 from judging.files.images import IMAGE_TYPE
-from judging.models import Problem, ProblemVersion, Submission
+from judging.models import Problem, Submission
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.admin.reading import words
+from tests.factories import ProblemFactory, ProblemVersionFactory
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
 PROGRAM = "print(sum(map(int, input().split())))\n"
@@ -158,8 +159,8 @@ def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
     [("B.py", "B"), ("b2.py", "B"), ("zebra_final.py", "A"), ("DRIFT-ICE.py", "B"), ("ice.py", ""), ("my_drift.py", ""), ("2.py", "")],
 )
 def test_a_file_is_named_for_a_problem_by_its_letter_or_its_title(cup, team, name, letter):
-    other = Problem.objects.create(slug="ice", title="Drift Ice")
-    ProblemVersion.objects.create(problem=other, number=1, package=factories.package(package("B")))
+    other = ProblemFactory(slug="ice", title="Drift Ice")
+    ProblemVersionFactory(problem=other, package=factories.package(package("B")))
     assign(cup.activity.rounds.get(), other, slug="B")
 
     answer = team.post("/contests/cup/submit", {"key": "one", "file": SimpleUploadedFile(name, PROGRAM.encode())})

@@ -7,7 +7,6 @@ import sys
 
 import pytest
 from django.conf import settings
-from django.contrib.auth.models import User
 from django.core.management import call_command
 from django.test import Client
 
@@ -21,6 +20,7 @@ from judging.queue import Report
 from tests import factories
 from tests.contests.conftest import contest, program  # noqa: F401 - a fixture
 from tests.contests.conftest import participant as client_of
+from tests.factories import UserFactory
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
 
@@ -76,7 +76,7 @@ def teams_on_board(jury, contest):  # noqa: F811
 def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):  # noqa: F811
     Activity.objects.update(scoring=Scoring.POINTS_AND_TIME)
     jury = Client()
-    jury.force_login(User.objects.create_superuser("chief"))
+    jury.force_login(UserFactory(username="chief", superuser=True))
     ravens = Participant.objects.get(name="ravens")
     assert teams_on_board(jury, contest) == ["ravens", "otters"]
 
