@@ -57,7 +57,8 @@ class ChannelClient(Client, Protocol):
     def lose(self, job: Id, token: Id) -> Silence:
         """The holder is connected and was silent for the whole heartbeat timeout.
 
-        Does nothing when more of its lease is left than such silence leaves: then it was heard elsewhere.
+        A run over its hard limit is cancelled. The answer is `job_timeout_exceeded` then, also if another call cancelled it for that.
+        Otherwise it does nothing when more of its lease is left than such silence leaves: then it was heard elsewhere.
         """
 
     def finish(self, job: Id, runner: Id, token: Id | None, *, verdict: str | None = "Accepted", in_course: bool = False) -> Id | None:

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from contextlib import contextmanager
+from datetime import timedelta
 from pathlib import Path
 from typing import IO
 from uuid import UUID
@@ -9,7 +10,7 @@ from uuid import UUID
 import structlog
 from django.core.files.storage import FileSystemStorage, default_storage
 from django.db import connection
-from django.db.models import Exists, F, OuterRef
+from django.db.models import Exists, F, OuterRef, Q
 
 from judging.errors import Refusal, StorageUnavailable
 from judging.models import Attachment, Job, StoredFile
@@ -69,7 +70,9 @@ def readable_by(runner: UUID, file: UUID) -> StoredFile | None:
 
     That is the version's package, the submission's files, and what the current delivery has attached itself.
     """
-    held = Job.objects.filter(runner=runner, state=JobState.RUNNING, lease_until__gt=Clock())
+    # An earlier release stored deadlines before the end of the granted lease: the later of the two holds.
+    live = Q(lease_until__gt=Clock()) | Q(claimed_at__gt=Clock() - F("granted") * timedelta(seconds=1))
+    held = Job.objects.filter(live, runner=runner, state=JobState.RUNNING)
     own = Attachment.objects.filter(delivery__job__in=held, delivery=F("delivery__job__token"), file=OuterRef("pk"))
     needed = (
         Exists(held.filter(version__package=OuterRef("pk"))) | Exists(held.filter(submission__files__file=OuterRef("pk"))) | Exists(own)

@@ -11,13 +11,13 @@ from django.conf import settings
 
 from judging.errors import NotFound, NotStarted
 from judging.files import run_outputs
-from judging.models import Delivery, Job, Outcome, OutcomeKind, ProblemVersion
+from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.process_outcome import is_live
 from judging.queue.reap import end_overdue
 from judging.queue.renew import hear
 from judging.rules.job import JobRow, Scalar
-from judging.rules.limits import Overdue, head_of, overdue
+from judging.rules.limits import head_of
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import over_limit
 from judging.text import cut, storable
@@ -151,7 +151,7 @@ def _take_again(word: Word) -> Word:
     """Hand a job that waits again to the runner that contact was lost with: its run is over, and the outcome is there."""
     token, seconds = uuid4(), int(settings.LIMITS.channel_lease.total_seconds())
     runner = str(word.runner)
-    lease: dict[str, Scalar] = {"channel": True, "first": seconds, "granted": seconds, "runner": runner, "token": str(token)}
+    lease: dict[str, Scalar] = {"channel": True, "granted": seconds, "runner": runner, "token": str(token)}
     row = word.locked.move(word.row.id, RecordType.LEASED, actor=f"runner:{runner}", **lease)
     return Word(word.locked, row, token, word.runner)
 
@@ -257,7 +257,8 @@ def lose(job: UUID, *, token: UUID) -> Silence:
     """End a delivery whose runner was silent for the whole heartbeat timeout: over its limit the job is cancelled, else
     it goes back to the queue, or fails at its cap.
 
-    Does nothing when another connection has renewed the lease under this token: then the deadline is later than this silence allows.
+    Within the limit it does nothing when another connection has renewed the lease under this token: then the deadline is later than
+    this silence allows.
     """
     with one_transaction():
         try:
@@ -265,15 +266,20 @@ def lose(job: UUID, *, token: UUID) -> Silence:
         except NotFound:
             return Silence.HEARTBEAT_TIMEOUT
         row = locked.jobs[job]
-        if row.token != token or not row.channel or row.outcome is not None or _heard_elsewhere(locked, row):
-            return Silence.HEARTBEAT_TIMEOUT
-        limit_exceeded = overdue(row, locked.at, limits=settings.LIMITS) is Overdue.LIMIT
-        if end_overdue(locked, row, actor="system") is None:
+        in_hand = row.token == token and row.channel and row.outcome is None
+        if in_hand and end_overdue(locked, row, actor="system") is None and not _heard_elsewhere(locked, row):
             free = settings.LIMITS.free_refunds
             locked.move(job, RecordType.REQUEUED, actor="system", cause=Cause.SILENT, token=str(token), free=free)
             locked.returned(job, actor="system")
         locked.write()
-    return Silence.JOB_TIMEOUT_EXCEEDED if limit_exceeded else Silence.HEARTBEAT_TIMEOUT
+        return Silence.JOB_TIMEOUT_EXCEEDED if _ended_by_limit(locked.jobs[job], token) else Silence.HEARTBEAT_TIMEOUT
+
+
+def _ended_by_limit(row: JobRow, token: UUID) -> bool:
+    """Return True if the hard limit ended this delivery. A sweep usually cancels the run before its socket times out."""
+    last = Delivery.objects.filter(token=token, job=row.id, fence=row.fence)
+    exceeded = LedgerRecord.objects.filter(job=row.id, type=RecordType.CANCELLED, data__limit__gt=0)
+    return row.state is JobState.CANCELLED and last.exists() and exceeded.exists()
 
 
 def _heard_elsewhere(locked: LockedThread, row: JobRow) -> bool:

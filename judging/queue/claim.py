@@ -3,7 +3,7 @@
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass
-from datetime import datetime, timedelta
+from datetime import datetime
 from enum import Enum
 from typing import Any
 from uuid import UUID
@@ -15,7 +15,7 @@ from judging.notify import Fits
 from judging.queue.lock import COLUMNS, LockedThread, lock_job, read
 from judging.queue.reap import expire_running
 from judging.rules.job import JobRow
-from judging.rules.limits import granted_lease
+from judging.rules.limits import granted_lease, promised_until
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import row_of
 from judging.transactions import one_statement, one_transaction
@@ -72,9 +72,8 @@ class ClaimedJob:
 
     @property
     def until(self) -> datetime:
-        """When the lease that was granted ends; it ends sooner if nothing is heard of the runner."""
-        assert self.row.claimed_at is not None
-        return self.row.claimed_at + timedelta(seconds=self.row.granted or 0)
+        """Return the deadline that the runner is told."""
+        return promised_until(self.row, limits=settings.LIMITS)
 
     @property
     def outside_id(self) -> str | None:

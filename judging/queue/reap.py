@@ -19,7 +19,7 @@ from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
 from judging.rules.job import JobRow
-from judging.rules.limits import Overdue, overdue
+from judging.rules.limits import is_overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.transactions import one_read, one_transaction
 from runners.models import Runner, RunnerState
@@ -119,9 +119,11 @@ RETURNING 1
 """
 _LAPSED = """
 SELECT id FROM judging_job WHERE state = 'running' AND outcome IS NULL
-    AND (lease_until <= judge_now() OR started_at + make_interval(secs => timeout::double precision + %s + 1) <= judge_now())
+    AND (lease_until <= judge_now() AND claimed_at + make_interval(secs => granted) <= judge_now()
+        OR started_at + make_interval(secs => timeout::double precision + %s + 1) <= judge_now())
 ORDER BY lease_until
 """
+"""An earlier release stored deadlines before the end of the granted lease, so both times must have passed."""
 
 
 Act = Callable[[LockedThread, UUID], Ended | None]
@@ -149,16 +151,12 @@ def expire(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
 
 
 def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | None:
-    """End a held run that is over its hard limit: cancelled, or lost when contact was lost before; None when it is not."""
-    limits = settings.LIMITS
-    match overdue(row, locked.at, limits=limits):
-        case Overdue.LOST:
-            return expire(locked, row, actor=actor)
-        case Overdue.LIMIT:
-            limit = limits.hard_limit(row.timeout)
-            reason = f"the run exceeded its limit of {limit} seconds"
-            return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)
-    return None
+    """Cancel a held run that is over its hard limit, even if its lease lapsed first. Return None for any other job."""
+    if not is_overdue(row, locked.at, limits=settings.LIMITS):
+        return None
+    limit = settings.LIMITS.hard_limit(row.timeout)
+    reason = f"the run exceeded its limit of {limit} seconds"
+    return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)
 
 
 def sweep() -> Swept:

@@ -10,14 +10,14 @@ from judging.errors import JobAdmitted, MalformedRequest
 from judging.queue.lock import LockedThread
 from judging.queue.refusals import lock_by_lease
 from judging.rules.job import JobRow
-from judging.rules.limits import granted_lease
+from judging.rules.limits import granted_lease, promised_until
 from judging.rules.states import RecordType
 from judging.text import storable
 
 
 @dataclass(frozen=True, slots=True)
 class Lease:
-    """The answer to a renewal: the state of the lease."""
+    """The answer to a renewal. `until` is the deadline that the runner is told."""
 
     job: UUID
     token: UUID
@@ -33,9 +33,8 @@ def renew(job: UUID, *, token: UUID | None, runner: UUID, lease_seconds: float |
         row = locked.gate(job, token=token, runner=runner)
         row = extend(locked, row, lease_seconds=lease_seconds)
         locked.write()
-    assert row.lease_until is not None
     assert row.token is not None
-    return Lease(job, row.token, row.lease_until)
+    return Lease(job, row.token, promised_until(row, limits=settings.LIMITS))
 
 
 def extend(locked: LockedThread, row: JobRow, *, lease_seconds: float | None) -> JobRow:

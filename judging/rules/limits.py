@@ -4,7 +4,6 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from enum import Enum
 from operator import attrgetter
 from typing import ClassVar
 from uuid import UUID
@@ -96,23 +95,23 @@ def granted_lease(asked_seconds: float | None, *, default: timedelta, limits: Li
     return timedelta(seconds=int(min(max(asked_seconds, low), high)))
 
 
-class Overdue(Enum):
-    """Why the clock ends a run on the channel."""
+def promised_until(row: JobRow, *, limits: Limits) -> datetime:
+    """Return the `leaseExpiresAt` of a held job: until then its runner keeps it without another call.
 
-    LOST = "contact was lost before the limit was reached"
-    LIMIT = "the limit was exceeded"
-
-
-def overdue(row: JobRow, at: datetime, *, limits: Limits) -> Overdue | None:
-    """Return whether a held run is over its hard limit, and if so, whether contact had been lost before that.
-
-    A lease that lapsed before the limit was reached means lost, however late anybody looks.
+    On the channel that is earlier than the stored deadline, because a silent socket and the hard limit also end a delivery.
     """
-    limit = limits.hard_limit(row.timeout)
-    if row.outcome is not None or row.started_at is None or not over_limit(row.started_at, at, seconds=limit):
-        return None
-    reached = row.started_at + timedelta(seconds=limit + 1)
-    return Overdue.LOST if row.lease_until is not None and row.lease_until < reached else Overdue.LIMIT
+    assert row.claimed_at is not None
+    assert row.lease_until is not None
+    if not row.channel:
+        return row.lease_until
+    silent_at = max(row.claimed_at + limits.heartbeat, row.lease_until - limits.silent_lease)
+    limit_at = (row.started_at or row.claimed_at) + timedelta(seconds=limits.hard_limit(row.timeout))
+    return min(row.lease_until, silent_at, limit_at)
+
+
+def is_overdue(row: JobRow, at: datetime, *, limits: Limits) -> bool:
+    """Return True if a run has begun, has sent no outcome, and is over its hard limit."""
+    return row.outcome is None and row.started_at is not None and over_limit(row.started_at, at, seconds=limits.hard_limit(row.timeout))
 
 
 @dataclass(frozen=True, slots=True)

@@ -96,9 +96,9 @@ _QUEUED, _RUNNING = JobState.QUEUED, JobState.RUNNING
 
 
 def leased(row: JobRow, move: Move) -> JobRow:
-    """A waiting job with deliveries left is held under a new token for `granted` seconds, once its runner has been heard.
+    """A waiting job with deliveries left is held under a new token for `granted` seconds.
 
-    Until then it is held for `first` seconds: a runner whose connection broke while it waited never learned of the job.
+    Only records of an earlier release have `first`, a shorter deadline. Their digests cover it, so a replay must apply it.
     """
     require(row.state is _QUEUED, "leased while not queued")
     require(row.deliveries < row.cap, "leased past the cap")
@@ -121,7 +121,7 @@ def leased(row: JobRow, move: Move) -> JobRow:
 
 
 def _hear(row: JobRow) -> JobRow:
-    """Mark the delivery heard. From the first time on its lease is as long as it was granted."""
+    """Mark the delivery heard. A deadline that `first` shortened (see `leased`) becomes the one that was granted."""
     if row.heard or row.claimed_at is None or row.lease_until is None:
         return row
     return row._replace(heard=True, lease_until=max(row.lease_until, row.claimed_at + timedelta(seconds=row.granted or 0)))

@@ -21,7 +21,6 @@ RETURNS TABLE (answer text, thread uuid, leased text, problem_type varchar, pack
 LANGUAGE plpgsql VOLATILE AS $$
 DECLARE
     held record;
-    first integer;
     who record;
     switches record;
     others_first uuid[];
@@ -95,9 +94,11 @@ BEGIN
     END IF;
 
     -- Expired leases come last: while there is other work, the sweep ends them, which is never more than seconds away.
+    -- An earlier release stored deadlines before the end of the granted lease, so both times must have passed.
     IF held.id IS NULL THEN
         SELECT j.thread_id INTO thread FROM judging_job j JOIN judging_thread t ON t.id = j.thread_id
             WHERE j.state = 'running' AND j.lease_until <= judge_now() AND j.outcome IS NULL
+                AND j.claimed_at + make_interval(secs => j.granted) <= judge_now()
             ORDER BY j.lease_until LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
         answer := CASE WHEN thread IS NOT NULL THEN 'expired' WHEN passed THEN 'passed' ELSE 'nothing' END;
         RETURN NEXT;
@@ -106,13 +107,10 @@ BEGIN
 
     answer := 'ready';
     thread := held.id;
-    -- Clients renew at a quarter of the lease, and may be silent until then. One more minute covers a call that hangs. Who is
-    -- not heard by then never got the job. On the channel the runner is heard as soon as it is sent the job.
-    first := CASE WHEN p_channel THEN p_granted ELSE least(p_granted, p_granted / 4 + 60) END;
     moment := greatest(judge_now(), held.last_at);
     SELECT j.id, j.attempt, j.priority, j.urgent, j.cap, j.created_at, j.place, j.fence + 1 AS fence, j.deliveries + 1 AS deliveries, j.releases,
             j.refunds, j.admitted, j.outside_id, j.marked, j.closed_at_seq, j.lane_id, j.version_id, j.submission_id, j.timeout,
-            gen_random_uuid() AS token, moment + make_interval(secs => first) AS lease_until,
+            gen_random_uuid() AS token, moment + make_interval(secs => p_granted) AS lease_until,
             EXISTS (SELECT 1 FROM judging_job o WHERE o.thread_id = held.id AND o.state = 'queued' AND o.id <> j.id) AS more INTO r
         FROM judging_job j WHERE j.id = held.head AND j.state = 'queued' AND j.deliveries < j.cap;
     IF r.id IS NULL OR p_granted IS NULL THEN
@@ -134,7 +132,7 @@ BEGIN
         coalesce(to_json(r.outside_id)::text, 'null'), r.place, r.priority, r.refunds, r.releases, p_runner, r.submission_id, held.id, r.timeout,
         r.token, r.urgent::text, r.version_id);
     after := sha256(convert_to(leased, 'UTF8'));
-    data := format('{"channel":%s,"first":%s,"granted":%s,"runner":"%s","token":"%s"}', p_channel::text, first, p_granted, p_runner, r.token);
+    data := format('{"channel":%s,"granted":%s,"runner":"%s","token":"%s"}', p_channel::text, p_granted, p_runner, r.token);
     chained := sha256(held.tail || convert_to(format(
         '{"actor":"runner:%s","after":"%s","at":"%s","data":%s,"job":"%s","n":%s,"thread":"%s","type":"leased","v":1}',
         p_runner, encode(after, 'hex'), written, data, r.id, held.n + 1, held.id), 'UTF8'));

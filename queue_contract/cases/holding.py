@@ -191,31 +191,18 @@ class Holding(Case):
         assert queue.claim(box_2) is None
         assert report(queue, delivery).state == "completed"
 
-    @pytest.mark.parametrize(("asked", "first"), [(600, 210), (3600, 960), (80, 80), (60, 60)])
-    def test_a_delivery_that_nobody_has_heard_of_is_taken_back_soon(self, store, queue, lane, box_1, box_2, asked, first):
-        """Soon after a client that renews at a quarter of its lease would have called."""
+    @pytest.mark.parametrize("asked", [60, 600, 3600])
+    def test_a_runner_that_never_responds_keeps_its_job_until_the_deadline_it_was_told(self, store, queue, lane, box_1, box_2, asked):
         receipt = queue.submit(lane)
-        claimed(queue, box_1, lease_seconds=asked)
-        store.forward(first - 5)
+        delivery = claimed(queue, box_1, lease_seconds=asked)
+        assert queue.job(receipt.job).until == delivery.until
+        store.forward(asked - 5)
+        assert queue.sweep().lapsed == 0
         assert queue.claim(box_2) is None
         store.forward(5)
 
         assert claimed(queue, box_2).job == receipt.job
         assert queue.job(receipt.job).deliveries == 1
-
-    @pytest.mark.parametrize("verb", ["renew", "progress", "attach"])
-    def test_once_heard_a_lease_is_as_long_as_it_was_granted(self, store, queue, lane, box_1, verb):
-        queue.submit(lane)
-        delivery = claimed(queue, box_1)
-        store.forward(LEASE / 4)
-        if verb == "renew":
-            assert renew(queue, delivery, 60) == delivery.until
-        else:
-            call(queue, verb, delivery.job, delivery.token, box_1)
-        until = queue.job(delivery.job).until
-
-        assert until is not None
-        assert until >= delivery.until
 
     def test_a_renewed_lease_is_not_taken_at_its_first_deadline(self, store, queue, lane, box_1, box_2):
         queue.submit(lane)

@@ -7,7 +7,7 @@ from collections.abc import Callable
 from queue_contract.channel import Heard, Run, Silence
 from queue_contract.interface import Delivery, Id
 from queue_contract.model.holders import Holders
-from queue_contract.model.store import Store
+from queue_contract.model.store import OVER_LIMIT, Store
 from queue_contract.model.things import Entry, Lease, Outcome, refuse
 
 HEARTBEAT = 90
@@ -68,14 +68,13 @@ class Channel(Holders):
     def lose(self, job, token) -> Silence:
         with self.store.lock:
             row = self.store.jobs.get(job)
-            if row is None or row.lease is None or not row.in_hand(token):
+            if row is None:
                 return "heartbeat_timeout"
-            if row.lease.until - self.store.clock > CHANNEL_LEASE - HEARTBEAT:
-                return "heartbeat_timeout"
-            if self.store.end_over_limit(row):
-                return "job_timeout_exceeded" if row.state == "cancelled" else "heartbeat_timeout"
-            self.store.lose_contact(row)
-            return "heartbeat_timeout"
+            silent = row.lease is not None and row.lease.until - self.store.clock <= CHANNEL_LEASE - HEARTBEAT
+            if row.in_hand(token) and not self.store.end_over_limit(row) and silent:
+                self.store.lose_contact(row)
+            exceeded = row.state == "cancelled" and row.cause == OVER_LIMIT and row.hands[-1][1] == token
+            return "job_timeout_exceeded" if exceeded else "heartbeat_timeout"
 
     def _word(self, job: Id, runner: Id, token: Id | None) -> tuple[Entry, Id] | None:
         """The job that a terminal message is about and the delivery it comes from, if it was ever this runner's."""

@@ -9,8 +9,6 @@ from queue_contract.model.store import GRACE, LONGEST_VERDICT, Store
 from queue_contract.model.things import Entry, Lease, Sent, Thread, refuse
 
 DEFAULT_LEASE, SHORTEST_LEASE, LONGEST_LEASE = 600, 60, 3600
-UNHEARD = 60
-"""Seconds beyond a quarter of its lease, for which a runner that was never heard of keeps a job."""
 LONGEST_OUTSIDE = 200
 
 
@@ -75,15 +73,14 @@ class Holders:
     def _deliver(self, job: Entry, runner: Id, granted: float, *, channel: bool) -> Delivery:
         now = self.store.clock
         latest = now + job.thread.lane.timeout + GRACE if channel else math.inf
-        first = granted if channel else min(granted, granted // 4 + UNHEARD)
         number = self.store.number()
         token = self.store.new("token")
-        lease = Lease(token, runner, granted, now + first, now + granted, latest, claimed=number, moved=number, channel=channel)
+        lease = Lease(token, runner, granted, now + granted, latest, claimed=number, moved=number, channel=channel)
         job.hands.append((runner, token))
         job.state, job.lease, job.cause = "running", lease, ""
         job.fence += 1
         job.deliveries += 1
-        return Delivery(job.id, job.submission, job.attempt, lease.token, runner, granted, lease.whole, job.outside)
+        return Delivery(job.id, job.submission, job.attempt, lease.token, runner, granted, lease.until, job.outside)
 
     def undo_delivery(self, job, token) -> None:
         with self.store.lock:
@@ -103,8 +100,6 @@ class Holders:
             refuse("runner.lease.foreign")
         if row.outcome is not None:
             refuse("job.state")
-        if not row.lease.heard and row.lease.whole > row.lease.until:
-            row.lease.until, row.lease.moved = row.lease.whole, row.lease.claimed
         row.lease.heard = True
         return row, row.lease
 

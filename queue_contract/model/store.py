@@ -14,6 +14,7 @@ LONGEST_VERDICT = 64
 CONNECTED = 120
 """Seconds for which a runner that was seen counts as there."""
 UNDONE = "delivery undone"
+OVER_LIMIT = "over its limit"
 LEFT_OVER = 60
 """Seconds after which a sweep processes an outcome that is still unprocessed. Stores may choose another number."""
 DEFAULT_POOL = frozenset({"default"})
@@ -153,15 +154,10 @@ class Store(Timed):
         return int(self.clock - job.lease.began) > job.thread.lane.timeout + GRACE
 
     def end_over_limit(self, job: Entry) -> bool:
-        """Cancelled, or lost when its lease had lapsed before the limit was reached; whether it was over."""
+        """Cancel a run that is over its limit, even if its lease lapsed first. Return True if it was over."""
         if not self.is_over_limit(job):
             return False
-        assert job.lease is not None
-        assert job.lease.began is not None
-        if job.lease.until <= job.lease.began + job.thread.lane.timeout + GRACE:
-            self.lose_contact(job)
-        else:
-            job.end("cancelled", "over its limit")
+        job.end("cancelled", OVER_LIMIT)
         return True
 
     def end_lapsed(self, most: int | None = None, *, over_limit: bool = False) -> list[Entry]:

@@ -45,8 +45,6 @@ class Lease:
     runner: Id
     granted: float
     until: float
-    whole: float
-    """When it ends once its runner was heard."""
     latest: float
     claimed: int
     moved: int

@@ -5,9 +5,10 @@ import threading
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
+from datetime import datetime
 
 import pytest
-from django.db import connection, connections, transaction
+from django.db import connections, transaction
 
 from judging import queue
 from judging.channel import messages
@@ -17,10 +18,13 @@ from judging.rules.run_output import Iteration
 from runners.models import Runner
 from tests import factories
 from tests.channel.conftest import ACCEPTED, OPERATOR, Hall, is_quiet, outcome_of, serving, stored
+from tests.ledger.conftest import equal
 from tests.locks import until_waiting
 from tests.patience import until
 
 LAPSED = 101
+OVER_LIMIT = 3661
+EXCEEDED = ("cancelled", "the run exceeded its limit of 3660 seconds")
 
 
 @pytest.fixture(scope="module")
@@ -162,23 +166,60 @@ def test_a_silent_runner_of_a_job_at_its_cap_fails_it_and_may_still_deliver(hast
     until(lambda: stored(job).state == "completed")
 
 
-def test_a_silent_runner_over_its_limit_is_cancelled(hasty, clock):
-    runner = hasty.runner()
-    wire = hasty.connect(runner)
+@pytest.mark.parametrize("finder", ["socket", "sweep", "claim"])
+def test_a_silent_runner_over_its_limit_is_cancelled(hasty, clock, finder):
+    wire, other = hasty.connect(hasty.runner()), hasty.runner()
     job = hasty.running(wire)
-    # Not the clock, which would let the lease lapse before the limit: the limit itself is made to have been reached.
-    backdate(job, seconds=3661)
+    clock.forward(seconds=OVER_LIMIT)
+    if finder == "sweep":
+        queue.sweep()
+    if finder == "claim":
+        queue.claim(other)
 
     assert wire.closed() == (1000, '"job_timeout_exceeded"')
 
-    assert stored(job).state == "cancelled"
+    assert (stored(job).state, stored(job).reason) == EXCEEDED
+    equal()
 
 
-def backdate(job, *, seconds):
-    """Let a run have begun earlier, past the triggers that forbid it."""
-    with transaction.atomic(), connection.cursor() as cursor:
-        cursor.execute("SET LOCAL session_replication_role = replica")
-        cursor.execute("UPDATE judging_job SET started_at = started_at - make_interval(secs => %s) WHERE id = %s", [seconds, job])
+@pytest.mark.parametrize("finder", ["sweep", "ready", "heartbeat", "completed"])
+def test_a_cut_run_over_its_limit_is_cancelled(hall, runner, wire, clock, finder):
+    job = hall.running(wire)
+    wire = reconnected(hall, runner, wire)
+    clock.forward(seconds=OVER_LIMIT)
+
+    match finder:
+        case "sweep":
+            queue.sweep()
+        case "ready":
+            assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
+        case "heartbeat":
+            assert wire.ask("heartbeat") == {"event": "cancel"}
+        case "completed":
+            assert wire.ask("completed", job=job, results=ACCEPTED)["event"] == "ack"
+
+    assert (stored(job).state, stored(job).reason) == EXCEEDED
+    equal()
+
+
+@pytest.mark.slow
+def test_a_silent_runner_keeps_its_job_until_the_deadline_in_the_frame(hasty):
+    wire = hasty.connect(hasty.runner())
+    job = hasty.claimed(wire)
+
+    wire.closed()
+
+    assert stored(job).delivery_set.get().ended_at >= datetime.fromisoformat(wire.seen[0]["claim"]["leaseExpiresAt"])
+
+
+@pytest.mark.parametrize(("timeout", "seconds"), [(3600, 90), (5, 65)])
+def test_the_deadline_in_the_frame_is_the_heartbeat_timeout_or_an_earlier_hard_limit(hall, wire, timeout, seconds):
+    Problem.objects.update(timeout_seconds=timeout)
+    job = hall.claimed(wire)
+
+    told = datetime.fromisoformat(wire.seen[0]["claim"]["leaseExpiresAt"])
+
+    assert (told - stored(job).claimed_at).total_seconds() == seconds
 
 
 @pytest.mark.slow

@@ -150,7 +150,10 @@ class PostgresClient:
 
     def renew(self, job, token, runner, *, lease_seconds=None) -> float:
         with refusals():
-            return queue.renew(job, token=token, runner=runner, lease_seconds=lease_seconds).until.timestamp()
+            told = queue.renew(job, token=token, runner=runner, lease_seconds=lease_seconds).until
+            # The contract is about the stored deadline. On the channel a runner is told an earlier one, for its socket's timeout.
+            stored = JobRow.objects.filter(token=token, channel=True).values_list("lease_until", flat=True).first()
+            return (stored or told).timestamp()
 
     def progress(self, job, token, runner, *, outside=None) -> None:
         with refusals():
@@ -273,7 +276,7 @@ def handed(job: ClaimedJob | Nothing) -> Delivery | None:
     assert row.token is not None
     assert row.runner is not None
     assert row.granted is not None
-    until = job.until.timestamp()
+    until = job.row.lease_until.timestamp()
     return Delivery(row.id, row.submission, row.attempt, row.token, row.runner, row.granted, until, job.outside_id)
 
 
