@@ -14,10 +14,10 @@ from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.process_outcome import is_live
-from judging.queue.reap import end_overdue
+from judging.queue.reap import cancel_over_limit, end_overdue
 from judging.queue.renew import hear
 from judging.rules.job import JobRow, Scalar
-from judging.rules.limits import head_of
+from judging.rules.limits import head_of, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import over_limit
 from judging.text import cut, storable
@@ -267,7 +267,10 @@ def lose(job: UUID, *, token: UUID) -> Silence:
             return Silence.HEARTBEAT_TIMEOUT
         row = locked.jobs[job]
         in_hand = row.token == token and row.channel and row.outcome is None
-        if in_hand and end_overdue(locked, row, actor="system") is None and not _heard_elsewhere(locked, row):
+        if in_hand and overdue(row, locked.at, limits=settings.LIMITS):
+            # Even if its lease lapsed first: the socket was open all the time, so the runner had no result to send.
+            cancel_over_limit(locked, row, actor="system")
+        elif in_hand and not _heard_elsewhere(locked, row):
             free = settings.LIMITS.free_refunds
             locked.move(job, RecordType.REQUEUED, actor="system", cause=Cause.SILENT, token=str(token), free=free)
             locked.returned(job, actor="system")

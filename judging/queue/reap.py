@@ -19,7 +19,7 @@ from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
 from judging.rules.job import JobRow
-from judging.rules.limits import is_overdue
+from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.transactions import one_read, one_transaction
 from runners.models import Runner, RunnerState
@@ -151,9 +151,17 @@ def expire(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
 
 
 def end_overdue(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow | None:
-    """Cancel a held run that is over its hard limit, even if its lease lapsed first. Return None for any other job."""
-    if not is_overdue(row, locked.at, limits=settings.LIMITS):
-        return None
+    """End a held run that is over its hard limit: cancelled, or lost when contact was lost before; None when it is not."""
+    match overdue(row, locked.at, limits=settings.LIMITS):
+        case Overdue.LOST:
+            return expire(locked, row, actor=actor)
+        case Overdue.LIMIT:
+            return cancel_over_limit(locked, row, actor=actor)
+    return None
+
+
+def cancel_over_limit(locked: LockedThread, row: JobRow, *, actor: str) -> JobRow:
+    """Cancel a held run with its hard limit as the reason."""
     limit = settings.LIMITS.hard_limit(row.timeout)
     reason = f"the run exceeded its limit of {limit} seconds"
     return locked.move(row.id, RecordType.CANCELLED, actor=actor, reason=reason, limit=limit)

@@ -4,6 +4,7 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from enum import Enum
 from operator import attrgetter
 from typing import ClassVar
 from uuid import UUID
@@ -109,9 +110,23 @@ def promised_until(row: JobRow, *, limits: Limits) -> datetime:
     return min(row.lease_until, silent_at, limit_at)
 
 
-def is_overdue(row: JobRow, at: datetime, *, limits: Limits) -> bool:
-    """Return True if a run has begun, has sent no outcome, and is over its hard limit."""
-    return row.outcome is None and row.started_at is not None and over_limit(row.started_at, at, seconds=limits.hard_limit(row.timeout))
+class Overdue(Enum):
+    """Why the clock ends a run on the channel."""
+
+    LOST = "contact was lost before the limit was reached"
+    LIMIT = "the limit was exceeded"
+
+
+def overdue(row: JobRow, at: datetime, *, limits: Limits) -> Overdue | None:
+    """Return whether a held run is over its hard limit, and if so, whether contact had been lost before that.
+
+    A lease that lapsed before the limit was reached means lost: the server may have been down, and the result may still come.
+    """
+    limit = limits.hard_limit(row.timeout)
+    if row.outcome is not None or row.started_at is None or not over_limit(row.started_at, at, seconds=limit):
+        return None
+    reached = row.started_at + timedelta(seconds=limit + 1)
+    return Overdue.LOST if row.lease_until is not None and row.lease_until < reached else Overdue.LIMIT
 
 
 @dataclass(frozen=True, slots=True)

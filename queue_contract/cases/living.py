@@ -220,19 +220,14 @@ class Limited(Channel):
         store.forward(2)
         return delivery
 
-    def silently_over(self, store, queue, box) -> Delivery:
-        """Return a run that is over its limit and whose lease lapsed long before that."""
-        delivery = running(queue, box)
-        store.forward(LIMIT + 2)
-        return delivery
-
     @pytest.mark.parametrize("message", ["start", "beat", "take_up", "finish", "fail", "abandon", "lose", "sweep"])
-    @pytest.mark.parametrize("run", ["beating", "silent"])
-    def test_every_message_finds_a_run_over_its_limit_cancelled(self, store, queue, box_1, message, run):
-        queue.submit(store.lane(timeout=TIMEOUT))
-        delivery = (self.over if run == "beating" else self.silently_over)(store, queue, box_1)
+    def test_every_message_finds_a_run_over_its_limit_cancelled(self, store, queue, lane, box_1, message):
+        queue.submit(lane)
+        delivery = self.over(store, queue, box_1)
         ids = delivery.job, delivery.token
         whose = delivery.job, box_1, delivery.token
+        if message == "lose":
+            store.forward(HEARTBEAT)
         said = {
             "finish": lambda: queue.finish(*whose, in_course=True),
             "fail": lambda: queue.fail(*whose, error="no disk"),
@@ -282,23 +277,44 @@ class Limited(Channel):
 
         assert queue.job(delivery.job).state == "running"
 
-    @pytest.mark.parametrize("finder", ["sweep", "claim"])
-    def test_a_silent_runner_is_told_of_the_limit_after_its_run_was_cancelled_for_it(self, store, queue, lane, box_1, finder):
-        queue.submit(lane)
-        delivery = self.silently_over(store, queue, box_1)
-        if finder == "sweep":
-            queue.sweep()
-        else:
-            assert queue.claim(store.runner()) is None
+    def test_contact_that_was_lost_before_the_limit_makes_it_lost_however_late_the_sweep(self, store, queue, last_chance, box_1):
+        queue.submit(last_chance)
+        delivery = running(queue, box_1)
+        store.forward(LIMIT + 60)
+        queue.sweep()
 
+        assert (queue.job(delivery.job).state, queue.run(delivery.job).lost) == ("failed", delivery.token)
+        assert queue.finish(delivery.job, box_1, None) is not None
+
+    def test_a_message_over_the_limit_of_a_run_that_was_lost_before_finds_it_lost(self, store, queue, last_chance, box_1):
+        queue.submit(last_chance)
+        delivery = running(queue, box_1)
+        store.forward(LIMIT + 60)
+
+        assert queue.beat(delivery.job, delivery.token) == "ack"
+        assert queue.run(delivery.job).lost == delivery.token
+
+    def test_silence_on_an_open_channel_over_the_limit_cancels_though_the_lease_lapsed_first(self, store, queue, lane, box_1):
+        queue.submit(lane)
+        delivery = running(queue, box_1)
+        store.forward(LIMIT + 2)
+
+        assert queue.lose(delivery.job, delivery.token) == "job_timeout_exceeded"
         assert queue.job(delivery.job).state == "cancelled"
+
+    def test_a_silent_runner_is_told_of_the_limit_after_a_sweep_cancelled_its_run(self, store, queue, lane, box_1):
+        queue.submit(lane)
+        delivery = self.over(store, queue, box_1)
+        queue.sweep()
+        store.forward(HEARTBEAT)
+
         assert queue.lose(delivery.job, delivery.token) == "job_timeout_exceeded"
 
     def test_an_earlier_holder_is_not_told_of_the_limit_of_a_later_run(self, store, queue, lane, box_1, box_2):
         queue.submit(lane)
         earlier = running(queue, box_1)
         store.forward(LEASE)
-        self.silently_over(store, queue, box_2)
+        self.over(store, queue, box_2)
         queue.sweep()
 
         assert queue.lose(earlier.job, earlier.token) == "heartbeat_timeout"

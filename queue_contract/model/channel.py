@@ -71,7 +71,9 @@ class Channel(Holders):
             if row is None:
                 return "heartbeat_timeout"
             silent = row.lease is not None and row.lease.until - self.store.clock <= CHANNEL_LEASE - HEARTBEAT
-            if row.in_hand(token) and not self.store.end_over_limit(row) and silent:
+            if row.in_hand(token) and self.store.is_over_limit(row):
+                row.end("cancelled", OVER_LIMIT)
+            elif row.in_hand(token) and silent:
                 self.store.lose_contact(row)
             exceeded = row.state == "cancelled" and row.cause == OVER_LIMIT and row.hands[-1][1] == token
             return "job_timeout_exceeded" if exceeded else "heartbeat_timeout"

@@ -154,10 +154,15 @@ class Store(Timed):
         return int(self.clock - job.lease.began) > job.thread.lane.timeout + GRACE
 
     def end_over_limit(self, job: Entry) -> bool:
-        """Cancel a run that is over its limit, even if its lease lapsed first. Return True if it was over."""
+        """Cancelled, or lost when its lease had lapsed before the limit was reached; whether it was over."""
         if not self.is_over_limit(job):
             return False
-        job.end("cancelled", OVER_LIMIT)
+        assert job.lease is not None
+        assert job.lease.began is not None
+        if job.lease.until <= job.lease.began + job.thread.lane.timeout + GRACE:
+            self.lose_contact(job)
+        else:
+            job.end("cancelled", OVER_LIMIT)
         return True
 
     def end_lapsed(self, most: int | None = None, *, over_limit: bool = False) -> list[Entry]:

@@ -286,12 +286,20 @@ def test_the_sweep_cancels_what_is_over_its_hard_limit_though_its_lease_lives(ca
     assert case.ask("heartbeat") == {"event": "cancel"}
 
 
-def test_a_run_that_was_found_lost_before_its_limit_may_deliver_after_it(case, clock):
+def test_who_was_lost_before_the_limit_is_lost_however_late_anybody_looks(case, clock):
     limited(case, cap=1, seconds=60)
-    clock.forward(seconds=LAPSED)
+    clock.forward(seconds=LAPSED + 60)
+
     queue.sweep()
+
     assert stored(case.job).lost == case.token
-    clock.forward(seconds=60)
+    case.ask("completed")
+    until(lambda: case.state == "processed")
+
+
+def test_an_outcome_that_is_the_first_to_find_its_run_lost_before_the_limit_still_counts(case, clock):
+    limited(case, cap=1, seconds=60)
+    clock.forward(seconds=LAPSED + 60)
 
     case.ask("completed")
 

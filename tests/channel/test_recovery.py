@@ -166,15 +166,18 @@ def test_a_silent_runner_of_a_job_at_its_cap_fails_it_and_may_still_deliver(hast
     until(lambda: stored(job).state == "completed")
 
 
-@pytest.mark.parametrize("finder", ["socket", "sweep", "claim"])
+@pytest.mark.parametrize("finder", ["socket", "sweep"])
 def test_a_silent_runner_over_its_limit_is_cancelled(hasty, clock, finder):
-    wire, other = hasty.connect(hasty.runner()), hasty.runner()
+    wire = hasty.connect(hasty.runner())
     job = hasty.running(wire)
-    clock.forward(seconds=OVER_LIMIT)
+    # A lease that lasts to the limit, as after an hour of heartbeats.
+    held = stored(job)
+    queue.renew(job, token=held.token, runner=held.runner_id, lease_seconds=3600)
+    clock.forward(seconds=OVER_LIMIT - 90)
+    queue.beat(job, token=held.token)
+    clock.forward(seconds=90)
     if finder == "sweep":
         queue.sweep()
-    if finder == "claim":
-        queue.claim(other)
 
     assert wire.closed() == (1000, '"job_timeout_exceeded"')
 
@@ -182,23 +185,15 @@ def test_a_silent_runner_over_its_limit_is_cancelled(hasty, clock, finder):
     equal()
 
 
-@pytest.mark.parametrize("finder", ["sweep", "ready", "heartbeat", "completed"])
-def test_a_cut_run_over_its_limit_is_cancelled(hall, runner, wire, clock, finder):
+def test_a_result_counts_that_could_not_be_delivered_until_after_the_limit(hall, runner, wire, clock):
     job = hall.running(wire)
     wire = reconnected(hall, runner, wire)
     clock.forward(seconds=OVER_LIMIT)
+    queue.sweep()
 
-    match finder:
-        case "sweep":
-            queue.sweep()
-        case "ready":
-            assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
-        case "heartbeat":
-            assert wire.ask("heartbeat") == {"event": "cancel"}
-        case "completed":
-            assert wire.ask("completed", job=job, results=ACCEPTED)["event"] == "ack"
+    wire.ask("completed", job=job, results=ACCEPTED)
 
-    assert (stored(job).state, stored(job).reason) == EXCEEDED
+    until(lambda: stored(job).state == "completed")
     equal()
 
 
