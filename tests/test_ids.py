@@ -1,0 +1,24 @@
+"""New ids are UUIDs of version 7, in order."""
+
+import time
+import uuid
+
+from runners import keys
+
+
+def test_an_id_begins_with_its_time(monkeypatch):
+    monkeypatch.setattr(keys, "_id_clock", keys._IdClock())
+    monkeypatch.setattr(time, "time_ns", lambda: 0x017F22E279B0 * 1_000_000 + 500_000)
+    made = keys.new_id()
+
+    assert str(made).startswith("017f22e2-79b0-7800-")
+    assert (made.version, made.variant) == (7, uuid.RFC_4122)
+
+
+def test_ids_keep_their_order_when_the_clock_is_set_back_and_stands_still(monkeypatch):
+    made = [keys.new_id() for _ in range(100)]
+    monkeypatch.setattr(time, "time_ns", lambda: 0)
+    made += [keys.new_id() for _ in range(5000)]
+
+    assert made == sorted(set(made))
+    assert {one.version for one in made} == {7}
