@@ -25,7 +25,8 @@ _BLANKS = re.compile(r"[ \t\n\r]*")
 _STRING = re.compile(r'"[^"\\]*(?:\\.[^"\\]*)*"', re.DOTALL)
 _STRING_OR_BLANKS = re.compile(rf"{_STRING.pattern}|[ \t\n\r]+", re.DOTALL)
 _LONG_NUMBER = re.compile(rf"[0-9]{{{DIGITS + 1}}}")
-_STRING_OR_BRACKET = re.compile(rf"{_STRING.pattern}|[\[\]{{}}]", re.DOTALL)
+# The closing quote is optional: a string without an end would be searched again from every escaped quote in it.
+_STRING_OR_BRACKET = re.compile(rf"{_STRING.pattern}?|[\[\]{{}}]", re.DOTALL)
 _SURROGATE = re.compile(r"[\ud800-\udfff]")
 _RAW_MEMBERS = msgspec.json.Decoder(dict[str, msgspec.Raw])
 

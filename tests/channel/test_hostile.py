@@ -116,7 +116,8 @@ def test_cutting_long_frames_changes_no_message(seed):
 def test_depth_is_no_way_in(hall, wire):
     hall.running(wire)
     wire.send('{"event": "completed", "x": ' + "[" * 200_000)
-    wire.send('{"event": "heartbeat", "x": ' + "[" * 100_000 + "]" * 100_000 + "}")
+    # From Python 3.14 on, the size of the stack decides whether such a member can be skipped.
+    wire.send('{"x": ' + "[" * 100_000 + "]" * 100_000 + ', "event": "completed"}')
     assert wire.is_silent()
 
     assert wire.ask("heartbeat") == {"event": "ack"}

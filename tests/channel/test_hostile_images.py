@@ -11,7 +11,6 @@ from dataclasses import replace
 
 import httpx
 import pytest
-from django.contrib.auth.models import User
 from django.test import Client
 
 from judging.channel import tokens
@@ -23,8 +22,10 @@ from judging.models import ImageBlob, JudgeImage, Problem, ProblemVersion
 from runners.keys import new_id
 from tests import factories
 from tests.channel.pushing import a_manifest, ask, json_of, push_blob, put
+from tests.factories import ProblemFactory, UserFactory
 
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
+UNCLOSED = b"[]" * 200 + b'\\"' * 200_000
 UNKNOWN = "sha256:" + "0" * 64
 
 
@@ -39,10 +40,16 @@ def test_credentials_that_are_no_text_open_nothing(hall, credentials):
         assert answer.status_code == 401
 
 
-@pytest.mark.parametrize("document", [DEEP, b'{"a": "\xff", ', b'{"annotations": ' + DEEP + b", "], ids=["deep", "no text", "deep inside"])
+@pytest.mark.parametrize(
+    "document",
+    [DEEP, b'{"a": "\xff", ', b'{"annotations": ' + DEEP + b", ", b'{"a": ' + b"[" * 200 + b"]" * 200 + b", ", UNCLOSED],
+    ids=["deep", "no text", "deep inside", "within Python's own limit", "unclosed"],
+)
 def test_a_manifest_that_cannot_be_kept_is_refused(hall, key, problem, document):
     good = json_of(a_manifest(hall, key, problem))
-    answer = ask(hall, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document if document is DEEP else document + good[1:])
+    answer = ask(
+        hall, key, "PUT", f"/v2/{problem.id}/manifests/latest", content=document if document in (DEEP, UNCLOSED) else document + good[1:]
+    )
 
     assert (answer.status_code, answer.json()["errors"][0]["code"]) == (400, "MANIFEST_INVALID")
 
@@ -216,11 +223,11 @@ def test_no_job_is_given_up_because_its_image_could_not_be_read_for_a_moment(hal
 
 
 def test_a_problem_made_by_mistake_is_deleted_with_its_image(hall, author):
-    problem = Problem.objects.create(slug="a-mistake", title="A mistake", problem_type=IMAGE_TYPE)
+    problem = ProblemFactory(slug="a-mistake", title="A mistake", problem_type=IMAGE_TYPE)
     key = tokens.mint_push(f"user:{author.pk}", problem=problem.id)
     assert put(hall, key, problem, a_manifest(hall, key, problem)).status_code == 201
     client = Client()
-    client.force_login(User.objects.create_superuser("chief"))
+    client.force_login(UserFactory(superuser=True))
 
     client.post(f"/admin/judging/problem/{problem.id}/remove/", {"reason": "a mistake"})
 

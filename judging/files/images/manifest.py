@@ -7,6 +7,7 @@ import msgspec
 from msgspec import Meta, Struct
 
 from judging.errors import ImageUnusable
+from judging.json_documents import must_be_shallow
 
 OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json"
 OCI_CONFIG = "application/vnd.oci.image.config.v1+json"
@@ -89,6 +90,7 @@ def digest_of(content: bytes) -> str:
 def read_manifest(document: bytes) -> Manifest:
     """Return what a manifest says. Raises ImageUnusable, also for an index, which names the images of several platforms."""
     try:
+        must_be_shallow(document.decode())
         found = msgspec.json.decode(document.decode(), type=Manifest)
     except _UNREADABLE as error:
         is_index = b'"manifests"' in document
@@ -107,6 +109,7 @@ def read_manifest(document: bytes) -> Manifest:
 def read_config(document: bytes, *, layers: int) -> dict[str, Any]:
     """Return an image's configuration. Raises ImageUnusable unless a Linux machine can run it."""
     try:
+        must_be_shallow(document.decode())
         found = msgspec.json.decode(document, type=_Config)
         config = msgspec.json.decode(document, type=dict[str, Any])
     except _UNREADABLE as error:
