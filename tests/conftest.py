@@ -2,10 +2,8 @@
 
 import fcntl
 import functools
-import importlib.util
 import logging
 import os
-import subprocess
 from datetime import datetime, timedelta
 from pathlib import Path
 
@@ -22,6 +20,7 @@ from config import dev_postgres, launch
 from db_backend.base import lives
 from db_backend.call import Call, begin
 from tests.progress import Progress
+from tests.support import needs
 from tests.template_database import drop_remains, template
 
 DATABASE_SLOTS = 32
@@ -72,26 +71,6 @@ def _set_up() -> None:
 _set_up()
 
 
-@functools.cache
-def _no_browser() -> str | None:
-    if importlib.util.find_spec("playwright") is None:
-        return "needs Playwright: pip install -r requirements.txt"
-    if not Path(os.environ.get("ASSIZE_CHROMIUM", "/usr/bin/chromium")).exists():
-        return "needs Chromium: apt-get install chromium, or set ASSIZE_CHROMIUM to its path"
-    return None
-
-
-@functools.cache
-def _no_box() -> str | None:
-    try:
-        tried = subprocess.run(["bwrap", "--ro-bind", "/", "/", "--unshare-all", "true"], capture_output=True, text=True, check=False)
-    except FileNotFoundError:
-        return "needs bubblewrap: apt-get install bubblewrap"
-    if tried.returncode != 0:
-        return f"bubblewrap cannot make namespaces here: {tried.stderr.strip()}"
-    return None
-
-
 def _wait_as_a_command(**_: object) -> None:
     """Forget how long the last request might still wait for the database: a server forgets it with the request's context."""
     begin(Call())
@@ -136,9 +115,12 @@ def django_db_modify_db_settings(request, django_db_modify_db_settings_parallel_
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skip what this machine lacks the programs for, saying what to install."""
-    for marker, lack in (("browser", _no_browser), ("box", _no_box)):
-        if item.get_closest_marker(marker) and (reason := lack()):
-            pytest.skip(reason)
+    if item.get_closest_marker("browser"):
+        needs.browser()
+    if item.get_closest_marker("box"):
+        needs.sandbox()
+    for marker in item.iter_markers("languages"):
+        needs.languages(*marker.args)
 
 
 KEPT = {"django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions", "test_clock"}

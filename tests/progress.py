@@ -32,10 +32,11 @@ class Progress:
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
         """Name a failure; the reason follows at the end."""
         if report.failed:
-            self._terminal.write_line(f"FAILED {report.nodeid}", red=True)
+            word = "FAILED" if report.when == "call" else "ERROR"
+            self._terminal.write_line(f"{word} {report.nodeid}", red=True)
 
     @pytest.hookimpl(wrapper=True)
     def pytest_report_teststatus(self) -> Any:
-        """Print no dot."""
-        category, _, _ = yield
-        return category, "", ""
+        """Print no dot. The word stays: each line of the summary begins with it."""
+        category, _, word = yield
+        return category, "", word

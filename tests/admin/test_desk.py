@@ -378,9 +378,9 @@ def test_every_time_is_in_the_person_s_zone_which_is_named(client, judged):
 
 @pytest.mark.parametrize("zone", ["", "../etc/passwd", "Mars/Olympus", "\x00"])
 def test_a_zone_that_is_none_is_utc(client, contest, zone):
-    client.cookies["time_zone"] = zone
+    cookies = "".join(f"{name}={cookie.value}; " for name, cookie in client.cookies.items())
 
-    assert "UTC" in words(client.get(DESK))
+    assert "UTC" in words(client.get(DESK, headers={"Cookie": f"{cookies}time_zone={zone}"}))
 
 
 @pytest.mark.parametrize(

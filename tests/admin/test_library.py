@@ -64,7 +64,7 @@ def test_a_package_becomes_the_problem_s_next_version(client):
 
 def test_every_fault_is_told_with_file_and_line_and_nothing_is_kept(client):
     problem = factories.work().problem
-    content = zipped(**{"config.yml": "a: 1\nb: [", "tests__limits.json": '{\n "a": 1,\n}', "fine.json": "{}"})
+    content = zipped(**{"config.yml": "a: 1\nb: [", "tests__limits.json": '{\n "a": 1,\n b}', "fine.json": "{}"})
 
     answer = words(publish(client, problem, content))
 

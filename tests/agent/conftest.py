@@ -19,6 +19,7 @@ from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox import BoxSettings, Command, Limits, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.patience import until
+from tests.support import needs
 
 PLAIN = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups:\n- {group: 1, points: 100}\n"
 GROUPED = "limits: {timeMs: 2000, memoryBytes: 134217728}\ngroups:\n- {group: 1, points: 40, examples: true}\n- {group: 2, points: 60}\n"
@@ -38,6 +39,7 @@ def toolchains():
 @pytest.fixture(scope="session")
 def isolated_box(tmp_path_factory):
     """One proven box for the whole run."""
+    needs.sandbox()
     return open_box(BoxSettings(tmp_path_factory.mktemp("box") / "scratch", f"t{os.getpid()}"))
 
 
@@ -64,7 +66,7 @@ def processes_named(key):
 @pytest.fixture
 def run(box):
     """`run(code)`: a Python program in the box; its outcome with `text` and closed blobs."""
-    return lambda code, **how: ran(box, ("/usr/bin/python3", "-c", code), **how)
+    return lambda code, **how: ran(box, (needs.PYTHON, "-c", code), **how)
 
 
 class Ran:
@@ -119,6 +121,7 @@ def judge(box, toolchains, tmp_path):
     bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
 
     def judged(folder, language, name, source, config=None, *, cancelled=never, evidence=None):
+        needs.languages(language)
         source = source if isinstance(source, bytes) else source.encode()
         trial = Judge(box, toolchains, bench, cancelled, evidence=evidence or Evidence())
         with contextlib.closing(Blob.of(source)) as blob:

@@ -8,6 +8,7 @@ import json
 import sys
 from pathlib import Path
 
+from runners.agent.judging.languages import tool_path
 from runners.agent.sandbox import BoxSettings, Command, Limits, open_box
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -87,7 +88,7 @@ def found(box, name, times=3):
 def ran(box, code, given):
     stdin = Blob.of(given)
     with holding(stdin):
-        outcome = box.run(Command(("/usr/bin/python3", "-c", code), Limits(3000, 256 << 20, 1 << 20), stdin=stdin), lambda: False)
+        outcome = box.run(Command((tool_path("python3"), "-c", code), Limits(3000, 256 << 20, 1 << 20), stdin=stdin), lambda: False)
     with holding(outcome.stdout):
         return outcome.stdout.read().decode() + outcome.stderr.decode()
 

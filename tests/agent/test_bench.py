@@ -14,6 +14,7 @@ from tests.agent.conftest import never
 pytestmark = pytest.mark.box
 
 
+@pytest.mark.languages("c")
 def test_the_table_shows_tests_a_second_in_the_box_beside_those_without_one(tmp_path, monkeypatch):
     monkeypatch.setattr(bench, "TESTS", 6)
     out = io.StringIO()
@@ -26,6 +27,7 @@ def test_the_table_shows_tests_a_second_in_the_box_beside_those_without_one(tmp_
     assert all(int(rate) > 0 for row in rows for rate in row[1:])
 
 
+@pytest.mark.languages("c")
 def test_measuring_can_be_stopped(tmp_path):
     with pytest.raises(Interrupted):
         bench.bench(BoxSettings(tmp_path / "scratch", f"b{os.getpid()}"), io.StringIO(), lambda: True)

@@ -20,6 +20,7 @@ from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
 from tests.agent.conftest import Ran, never, ran
 from tests.patience import until
+from tests.support import needs
 
 pytestmark = pytest.mark.box
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")
@@ -32,6 +33,7 @@ def run_c(box):
     """`run_c(source)`: a C program compiled and run in the box."""
 
     def compiled(source, **how):
+        needs.languages("c")
         code = Blob.of(source.encode())
         built = ran(
             box, GCC, cpu_ms=20_000, memory=1 << 30, output=64 << 20, files={"main.c": code}, environ={"PATH": "/usr/bin"}, keep="main"
@@ -372,7 +374,7 @@ def test_data_is_readable_under_its_name_and_cannot_be_changed(run):
 )
 def test_an_artefact_that_is_no_plain_file_is_not_taken(box, leave, why):
     with pytest.raises(BadArtefact, match=why):
-        ran(box, ("/usr/bin/python3", "-c", f"import os\n{leave}"), output=32 << 20, keep="main", keep_bytes=1 << 20)
+        ran(box, (needs.PYTHON, "-c", f"import os\n{leave}"), output=32 << 20, keep="main", keep_bytes=1 << 20)
 
 
 def test_a_folder_of_artefacts_is_taken_with_its_names(run):
@@ -452,7 +454,7 @@ def test_two_runs_at_once_share_nothing(box):
         code = f"""import os, time
 open('/box/f', 'w').write('{number}'); time.sleep(.3)
 print(os.listdir('/box'), open('/box/f').read(), len([p for p in os.listdir('/proc') if p.isdigit()]))"""
-        outcomes.append((number, ran(box, ("/usr/bin/python3", "-c", code)).text))
+        outcomes.append((number, ran(box, (needs.PYTHON, "-c", code)).text))
 
     threads = [threading.Thread(target=one, args=(n,)) for n in range(3)]
     for thread in threads:
@@ -476,7 +478,7 @@ except TimeoutError:
 except OSError:
     socket.socket(socket.AF_UNIX).connect('\\0assize-meeting'); print('spoke')"""
 
-    threads = [threading.Thread(target=lambda: outcomes.append(ran(box, ("/usr/bin/python3", "-c", code)).text)) for _ in range(2)]
+    threads = [threading.Thread(target=lambda: outcomes.append(ran(box, (needs.PYTHON, "-c", code)).text)) for _ in range(2)]
     for thread in threads:
         thread.start()
     for thread in threads:
@@ -499,9 +501,9 @@ print('all taken', flush=True); time.sleep(2)"""
 
 @pytest.mark.slow
 def test_a_program_cannot_take_the_signals_that_another_one_needs(box):
-    greedy = threading.Thread(target=ran, args=(box, ("/usr/bin/python3", "-c", GREEDY)))
+    greedy = threading.Thread(target=ran, args=(box, (needs.PYTHON, "-c", GREEDY)))
     greedy.start()
-    outcome = ran(box, ("/usr/bin/python3", "-c", TIMERS))
+    outcome = ran(box, (needs.PYTHON, "-c", TIMERS))
     greedy.join()
 
     assert outcome.text == "0\n"
@@ -509,8 +511,8 @@ def test_a_program_cannot_take_the_signals_that_another_one_needs(box):
 
 def test_two_programs_talk_to_each_other_through_their_pipes(box):
     limits = Limits(1000, 64 << 20, 1 << 20)
-    one = Command(("/usr/bin/python3", "-c", "print(1, flush=True); a = int(input()); print(a + 1, flush=True); exit(7)"), limits)
-    other = Command(("/usr/bin/python3", "-c", "a = int(input()); print(a + 1, flush=True); b = int(input()); exit(b)"), limits)
+    one = Command((needs.PYTHON, "-c", "print(1, flush=True); a = int(input()); print(a + 1, flush=True); exit(7)"), limits)
+    other = Command((needs.PYTHON, "-c", "a = int(input()); print(a + 1, flush=True); b = int(input()); exit(b)"), limits)
 
     first, second = box.converse(one, other, never)
 
@@ -522,7 +524,7 @@ def test_two_programs_talk_to_each_other_through_their_pipes(box):
 def test_in_a_dialogue_nobody_can_take_the_right_to_open_the_pipes_and_elsewhere_a_program_may_change_rights(box, run):
     change = "import os\nopen('x', 'w')\ntry: os.chmod('x', 0); os.fchmod(1, 0)\nexcept PermissionError: exit(9)"
     limits = Limits(1000, 64 << 20, 1 << 20)
-    sides = [Command(("/usr/bin/python3", "-c", code), limits) for code in (change, "input()")]
+    sides = [Command((needs.PYTHON, "-c", code), limits) for code in (change, "input()")]
 
     outcomes = box.converse(*sides, never)
 
@@ -559,7 +561,7 @@ TALK = Limits(2000, 64 << 20, 1 << 20)
 
 def talk(box, one, other):
     """The outcomes of two Python programs that talk, and whether the first ended first."""
-    outcomes = box.converse(*(Command(("/usr/bin/python3", "-c", code), TALK) for code in (one, other)), never)
+    outcomes = box.converse(*(Command((needs.PYTHON, "-c", code), TALK) for code in (one, other)), never)
     return [Ran(outcome) for outcome in outcomes], outcomes[0].ended_at < outcomes[1].ended_at
 
 

@@ -1,11 +1,14 @@
 """The agent as the first process of a container, whose children only it can wait for."""
 
+import os
 import signal
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
+
+from tests.support import needs
 
 ROOT = Path(__file__).resolve().parents[2]
 START = ["unshare", "--map-root-user", "--user", "--pid", "--fork", "--mount-proc", "--kill-child", sys.executable, "-c"]
@@ -29,6 +32,7 @@ def zombies():
 
 
 def begun(code):
+    needs.namespaces()
     return subprocess.Popen([*START, HEAD + code], cwd=ROOT, stdout=subprocess.PIPE, text=True)
 
 
@@ -72,7 +76,7 @@ sys.exit(below_an_init(work))
 
     children = Path(f"/proc/{process.pid}/task/{process.pid}/children").read_text().split()
     first = int(children[0])
-    subprocess.run(["kill", f"-{signal.SIGTERM.value}", str(first)], check=True)
+    os.kill(first, signal.SIGTERM)
 
     assert process.communicate(timeout=60)[0] == "told to stop\n"
 

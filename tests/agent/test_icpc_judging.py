@@ -105,6 +105,7 @@ else: print(sum(map(int, input().split())) if sys.argv[1:] in ([], ['--add', 'a 
 
 
 @pytest.mark.slow
+@pytest.mark.languages("cpp")
 def test_what_is_included_is_compiled_along_and_may_be_what_is_started(judge):
     driver = "#include <iostream>\nint add(int, int);\nint main() { int a, b; std::cin >> a >> b; std::cout << add(a, b); }\n"
     main = "from a import add\nprint(add(*map(int, input().split())))\n"
@@ -202,6 +203,7 @@ def test_all_of_several_validators_must_accept(judge):
 
 
 @pytest.mark.slow
+@pytest.mark.languages("cpp")
 def test_a_validator_may_bring_its_own_build_script(judge):
     build = "#!/bin/sh -e\ng++ -O1 -o checker parts/check.cc\nprintf '#!/bin/sh\\nexec ./checker \"$@\"\\n' > run\nchmod +x run\n"
     code = "#include <iostream>\nint main(int c, char **v) { int n; std::cin >> n; return c == 4 && n == 7 ? 42 : 43; }\n"
@@ -212,6 +214,7 @@ def test_a_validator_may_bring_its_own_build_script(judge):
         judge(new(**{"output_validator/v/build": "#!/bin/sh\nfalse\n"}), "print(7)")
 
 
+@pytest.mark.languages("cpp")
 def test_a_validator_of_several_cpp_files_is_compiled_together(judge):
     files = new(
         **{

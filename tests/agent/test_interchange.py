@@ -97,6 +97,7 @@ def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, j
 
 @pytest.mark.slow
 @pytest.mark.box
+@pytest.mark.languages("cpp")
 def test_the_model_solutions_are_verified(published, tmp_path):
     out = io.StringIO()
 

@@ -204,6 +204,7 @@ def checked(package):
     ("output", "verdict", "score"),
     [("3.0000001", "Accepted", 100), ("4", "Wrong answer", 0), ("words", "Wrong answer", 0), ("50", "Partial", 50)],
 )
+@pytest.mark.languages("cpp")
 def test_a_checker_decides(checked, judge, output, verdict, score):
     judgement = judge(checked, "python3", "a.py", f"print('{output}')")
 
@@ -211,17 +212,20 @@ def test_a_checker_decides(checked, judge, output, verdict, score):
 
 
 @pytest.mark.parametrize("output", ["66", "11"])
+@pytest.mark.languages("cpp")
 def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, output):
     with pytest.raises(InfrastructureFailure, match="checker"):
         judge(checked, "python3", "a.py", f"print({output})")
 
 
+@pytest.mark.languages("cpp")
 def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judge, monkeypatch):
     monkeypatch.setattr("runners.agent.judging.base.LIMITS", replace(checkers.LIMITS, cpu_ms=300))
     with pytest.raises(InfrastructureFailure, match="stopped: cpu"):
         judge(checked, "python3", "a.py", "print(77)")
 
 
+@pytest.mark.languages("cpp")
 def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
     judgement = judge(checked, "python3", "a.py", "print('words')")
 
@@ -238,6 +242,7 @@ def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
         judge(root, "python3", "a.py", "print(3)")
 
 
+@pytest.mark.languages("cpp")
 def test_a_checker_that_does_not_compile_is_an_infrastructure_failure(package, judge):
     root = package(CHECKED, SUM, {"checker/check.cpp": "int main( {"})
     with pytest.raises(InfrastructureFailure, match="does not compile"):
@@ -279,6 +284,7 @@ def test_nobody_escapes_a_verdict_by_an_output_that_the_checker_cannot_bear(pack
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
+@pytest.mark.languages("cpp")
 def test_a_checker_is_built_once(checked, judge, monkeypatch):
     judge(checked, "python3", "a.py", "print(3)")
     monkeypatch.setattr(checkers, "build", None)
@@ -364,6 +370,7 @@ def test_a_participant_that_does_not_listen_cannot_break_the_interactor(package,
 @pytest.mark.parametrize(
     ("name", "language", "interactor"), [("i.cpp", "cpp", ENDLESS), ("i.py", "python3", "while True: print('?' * 99, flush=True)")]
 )
+@pytest.mark.languages("cpp")
 def test_a_participant_that_leaves_an_interactor_which_never_notices_left_too_early(package, judge, name, language, interactor):
     config = PLAIN + f"interactor: {{source: {name}, language: {language}}}\n"
     root = package(config, {"1a": ("77", None)}, {f"interactor/{name}": interactor})

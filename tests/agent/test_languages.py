@@ -27,15 +27,9 @@ def roomy(mebibytes):
     return PLAIN.replace("67108864", str(mebibytes << 20)).replace("1000", "3000")
 
 
-def skip_without(toolchains, name):
-    if name not in toolchains.languages:
-        pytest.skip(f"this machine has no tools for {name}")
-
-
 @pytest.mark.box
 @pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.slow] * (one.id in LONG)) for one in languages()])
-def test_every_language_reads_and_prints_letters_beyond_ascii(package, judge, toolchains, name):
-    skip_without(toolchains, name)
+def test_every_language_reads_and_prints_letters_beyond_ascii(package, judge, name):
     language = TABLE[name]
 
     assert judge(package(roomy(128), ECHO), name, f"main{language.extensions[0]}", language.trial).verdict == "Accepted"
@@ -77,8 +71,7 @@ print("done")""",
 @pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("name", GARBAGE)
-def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(package, judge, toolchains, name):
-    skip_without(toolchains, name)
+def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(package, judge, name):
     root = package(roomy(256).replace("3000", "20000"), {"1a": ("150", "done"), "1b": ("400", "done")})
     judgement = judge(root, name, f"A{TABLE[name].extensions[0]}", GARBAGE[name])
 
@@ -106,8 +99,7 @@ def test_a_submission_and_a_configuration_may_use_any_of_the_names(package, judg
 @pytest.mark.box
 @pytest.mark.parametrize("language", ["python3", "pypy3"])
 @pytest.mark.parametrize("module", ["types", "heapq", "tokenize", "py_compile"])
-def test_a_python_program_can_be_called_like_a_module_that_the_compiler_needs(package, judge, toolchains, language, module):
-    skip_without(toolchains, language)
+def test_a_python_program_can_be_called_like_a_module_that_the_compiler_needs(package, judge, language, module):
 
     assert judge(package(), language, f"{module}.py", ADD).verdict == "Accepted"
     assert judge(package(), language, f"{module}.py", "print(").verdict == "Compilation error"
@@ -131,8 +123,7 @@ MAIN = "public static void main(String[] a) { var in = new java.util.Scanner(Sys
         ("x.java", f"class Ferry {{ {MAIN} }}"),
     ],
 )
-def test_a_java_class_may_have_any_name_whatever_its_file_is_called(package, judge, toolchains, name, source):
-    skip_without(toolchains, "java")
+def test_a_java_class_may_have_any_name_whatever_its_file_is_called(package, judge, name, source):
 
     assert judge(package(roomy(128)), "java", name, source).verdict == "Accepted"
 

@@ -62,6 +62,7 @@ def prefetch(server, workshop, tmp_path):
     http.close()
 
 
+@pytest.mark.languages("python3", "cpp")
 def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, workshop):
     content = listed()
     prefetch.look()
@@ -80,6 +81,7 @@ def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed
     assert {path.name for path in (workshop.cache.root / "entries").glob("program-*")} == programs
 
 
+@pytest.mark.languages("python3", "cpp")
 def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, workshop):
     listed()
     with workshop.places.job():
@@ -113,6 +115,7 @@ def test_a_server_that_tells_of_none_is_no_trouble(server, listed, prefetch, how
 
 
 @pytest.mark.slow
+@pytest.mark.languages("cpp")
 def test_an_agent_with_nothing_to_do_looks_for_packages(server, listed, tmp_path):
     listed()
     code = "import sys\nfrom runners.agent import cli, worker\nimport runners.agent.worker.prefetch\n"

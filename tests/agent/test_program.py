@@ -42,7 +42,8 @@ def start(server, tmp_path):
     started, names = [], set()
 
     def begin(name="one", *options, command=()):
-        names.add(name)
+        if "--unsafe" not in options:
+            names.add(name)
         log = (tmp_path / f"{name}.log").open("ab")
         arguments = ["--server", server.url, "--state", str(tmp_path / name), "--name", name, "--wait-seconds", "2", *options]
         started.append(
@@ -56,9 +57,8 @@ def start(server, tmp_path):
         process.kill()
         process.wait()
     # As the next start of an agent of the same state would.
-    hierarchy = find_hierarchy()
     for name in names:
-        sweep(hierarchy, Settings(server="", state=tmp_path / name, name=name).box().key)
+        sweep(find_hierarchy(), Settings(server="", state=tmp_path / name, name=name).box().key)
 
 
 @pytest.fixture
@@ -103,6 +103,7 @@ def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package)
     assert b"standard-io@1" in next(data for _, role, data in server.attached if role == "details")
 
 
+@pytest.mark.languages("python3")
 def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, start, package, tmp_path):
     server.submit(package, ACCEPTED)
     start("one", "--unsafe")
@@ -231,6 +232,7 @@ def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start,
     assert "Traceback" not in (tmp_path / "one.log").read_text() + (tmp_path / "two.log").read_text()
 
 
+@pytest.mark.languages("python3")
 def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path):
     root = written(tmp_path / "icpc", legacy())
     server.submit(zipped(root, tmp_path / "icpc.zip").read_bytes(), ACCEPTED, problemType="icpc@1")
@@ -260,6 +262,7 @@ def test_an_agent_killed_while_it_made_its_key_starts_again_under_the_same_numbe
 
 
 @pytest.mark.skipif(os.cpu_count() == 1, reason="needs two cores")
+@pytest.mark.languages("python3")
 def test_told_so_an_agent_runs_tests_of_one_submission_at_the_same_time(server, start, package, tmp_path):
     """Each test waits until another one has begun, which a program without isolation can see."""
     met = tmp_path / "met"

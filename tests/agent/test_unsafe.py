@@ -1,6 +1,7 @@
 """`--unsafe`: no isolation, but the same words, and nothing left behind."""
 
 import os
+import sys
 
 import pytest
 
@@ -13,7 +14,7 @@ from tests.patience import until
 @pytest.fixture
 def unsafe(tmp_path):
     box = open_box(BoxSettings(tmp_path / "scratch", "u", unsafe=True))
-    yield lambda code, **how: ran(box, ("/usr/bin/python3", "-c", code), **how)
+    yield lambda code, **how: ran(box, (sys.executable, "-c", code), **how)
     assert list((tmp_path / "scratch").iterdir()) == []
 
 

@@ -5,7 +5,6 @@ import subprocess
 import sys
 
 import pytest
-from django.contrib.auth.models import User
 from django.test import Client
 from django.urls import reverse
 
@@ -21,6 +20,7 @@ from tests.admin.reading import words
 from tests.agent.conftest import zipped
 from tests.agent.icpc import ADD, legacy, written
 from tests.channel.conftest import serving
+from tests.factories import UserFactory
 from tests.patience import until
 
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
@@ -55,11 +55,12 @@ def agent(movable_clock, clock, tmp_path):
 
 
 @pytest.mark.slow
+@pytest.mark.languages("cpp")
 def test_an_agent_of_the_pool_judges_the_jurys_own_submissions_and_the_page_compares(agent, tmp_path):
     packed = zipped(written(tmp_path / "package", legacy(**JURY)), tmp_path / "package.zip")
     row = factories.work(problem_type="icpc@1", package=factories.package(packed.read_bytes())).version
     client = Client()
-    client.force_login(User.objects.create_superuser("root", password="secret"))
+    client.force_login(UserFactory(superuser=True))
 
     asked = reverse("admin:judging_problemversion_change", args=[row.id]).replace("change/", "verify/")
     client.post(asked, {"reason": "before the contest", "pools": ["default"]})

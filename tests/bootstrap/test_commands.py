@@ -1,6 +1,9 @@
-"""`manage.py test`: the arguments that pytest gets."""
+"""`manage.py test`: the arguments that pytest gets, and the summary."""
 
 import importlib.util
+import os
+import subprocess
+import sys
 
 import pytest
 
@@ -37,3 +40,19 @@ def test_the_whole_suite_runs_on_all_processors_also_with_the_long_tests(monkeyp
 
     assert manage.run_tests(given) == 0
     assert got == passed_on
+
+
+def test_each_line_of_the_summary_says_what_became_of_its_test(tmp_path):
+    (tmp_path / "conftest.py").write_text(
+        "from tests.progress import Progress\n"
+        "def pytest_sessionstart(session):\n"
+        "    plugins = session.config.pluginmanager\n"
+        "    plugins.register(Progress(plugins.getplugin('terminalreporter')), 'progress')\n"
+    )
+    (tmp_path / "test_three.py").write_text("import pytest\ndef test_a(): 1 / 0\ndef test_b(missing): pass\ndef test_c(): pytest.skip()\n")
+    env = os.environ | {"PYTHONPATH": str(PROJECT), "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"}
+    command = [sys.executable, "-m", "pytest", "-ra", "--color=no", "-p", "xdist.plugin"]
+    done = subprocess.run(command, cwd=tmp_path, env=env, capture_output=True, text=True, check=False)
+
+    summary = done.stdout.partition("short test summary info")[2].splitlines()[1:-1]
+    assert sorted(line.split()[0] for line in summary) == ["ERROR", "FAILED", "SKIPPED"]

@@ -9,6 +9,7 @@ import pytest
 from config import launch
 from tests.browser import scene as scenes
 from tests.factories import UserFactory
+from tests.support import needs
 
 FLAGS = [
     "--no-sandbox",
@@ -48,7 +49,7 @@ def chromium():
     before = os.environ.get("DJANGO_ALLOW_ASYNC_UNSAFE")
     os.environ["DJANGO_ALLOW_ASYNC_UNSAFE"] = "1"
     with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=os.environ.get("ASSIZE_CHROMIUM", "/usr/bin/chromium"), args=FLAGS)
+        browser = playwright.chromium.launch(executable_path=needs.browser(), args=FLAGS)
         yield browser
         browser.close()
     if before is None:

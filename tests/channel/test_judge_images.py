@@ -3,7 +3,6 @@
 import gzip
 import io
 import json
-import shutil
 import subprocess
 import tarfile
 from pathlib import Path
@@ -25,10 +24,8 @@ from tests.admin.reading import words
 from tests.channel.conftest import stored
 from tests.channel.pushing import a_manifest, ask, package, push_blob, put
 from tests.patience import until
+from tests.support import needs
 
-needs_tools = pytest.mark.skipif(
-    not all(map(shutil.which, ["skopeo", "busybox", "bwrap"])), reason="needs skopeo, busybox-static and bubblewrap"
-)
 SUM = "read a b\necho $((a + b))\n"
 PROGRAMS = [
     (SUM, "Accepted"),
@@ -37,6 +34,12 @@ PROGRAMS = [
     ("trap '' TERM\nwhile :; do :; done\n", "Time limit exceeded"),
     (f"cat /judge/package.zip >/tmp/answers || exit 3\n{SUM}", "Runtime error"),
 ]
+
+
+@pytest.fixture(scope="session")
+def tools():
+    needs.programs("skopeo", "busybox", "bwrap", install="skopeo busybox-static bubblewrap")
+    needs.namespaces()
 
 
 @pytest.fixture(scope="session")
@@ -92,7 +95,7 @@ def run(image: Path, root: Path, *, rights: tuple[str, ...] = RIGHTS) -> list[di
 
 
 @pytest.mark.slow
-@needs_tools
+@pytest.mark.usefixtures("tools")
 def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, example, key, problem, tmp_path):
     assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
     version = ProblemVersion.objects.filter(problem=problem)[0]
@@ -112,7 +115,7 @@ def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, 
 
 
 @pytest.mark.slow
-@needs_tools
+@pytest.mark.usefixtures("tools")
 def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, example, key, problem, tmp_path):
     assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
     work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
@@ -126,7 +129,7 @@ def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, 
     until(lambda: stored(job).state == "failed")
 
 
-@needs_tools
+@pytest.mark.usefixtures("tools")
 def test_a_tool_that_logs_in_pushes_with_the_key_as_its_password(hall, example, key, problem):
     done = pushed(hall, example, problem, f"--dest-creds=author:{key}")
 
@@ -239,7 +242,7 @@ def test_a_key_is_the_password_where_a_tool_logs_in(hall, key):
     assert httpx.get(realm, auth=("author", "password")).status_code == 401
 
 
-@needs_tools
+@pytest.mark.usefixtures("tools")
 def test_a_tool_that_logs_in_pulls_with_the_jobs_token_as_its_password(hall, key, problem, tmp_path):
     put(hall, key, problem, a_manifest(hall, key, problem, layers=(tar(),)))
     version = ProblemVersion.objects.filter(problem=problem)[0]
@@ -304,7 +307,7 @@ def page(author, problem):
     return lambda act, **said: client.post(f"/admin/judging/problem/{problem.id}/{act}/", {"reason": "a new judge", **said})
 
 
-@needs_tools
+@pytest.mark.usefixtures("tools")
 @pytest.mark.parametrize("kind", ["docker-archive", "oci-archive"])
 def test_an_image_is_uploaded_as_an_archive(example, page, problem, tmp_path, kind):
     assert skopeo(f"oci:{example}", f"{kind}:{tmp_path}/image.tar:judge:1").returncode == 0

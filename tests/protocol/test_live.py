@@ -13,7 +13,6 @@ from pathlib import Path
 import httpx
 import pytest
 from django.conf import settings
-from django.contrib.auth.models import User
 from django.db import connection
 from django.test import Client
 from psycopg.conninfo import make_conninfo
@@ -22,7 +21,7 @@ from judging import queue
 from judging.models import Job, Maintenance
 from runners.models import BearerToken, Runner
 from tests import factories
-from tests.factories import Box
+from tests.factories import Box, UserFactory
 from tests.patience import SOON, until
 
 PROJECT = Path(__file__).resolve().parents[2]
@@ -291,7 +290,7 @@ def first_words(server, path: str, *, length: int, headers: dict[str, str]) -> b
 def cookie_of(name: str, **more) -> dict[str, str]:
     """The session of a new account that has logged in."""
     client = Client()
-    client.force_login(User.objects.create_user(name, **more))
+    client.force_login(UserFactory(username=name, **more))
     return {"Cookie": f"sessionid={client.cookies['sessionid'].value}"}
 
 
@@ -317,7 +316,7 @@ def test_a_participant_is_asked_for_a_program_and_an_operator_for_a_package(serv
 
 def test_everybody_is_asked_for_a_login_and_for_no_more(server, box):
     assert first_words(server, "/api/v1/identity/login", length=1000, headers=JSON) == b"100 Continue"
-    assert first_words(server, "/api/v1/identity/login", length=1_000_000, headers=JSON) == b"413 Request Entity Too Large"
+    assert first_words(server, "/api/v1/identity/login", length=1_000_000, headers=JSON).startswith(b"413 ")
 
 
 RAW = {

@@ -3,7 +3,7 @@ import os
 import shutil
 
 gained = []
-for identity in (0, 1, 65534):
+for identity in {0, 1, 65534} - {os.getuid() or None}:
     for call in (os.setuid, os.setgid, os.seteuid, lambda number: os.setgroups([number])):
         try:
             call(identity)

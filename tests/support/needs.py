@@ -1,0 +1,60 @@
+"""Skip a test that needs more than Python, and say what to install."""
+
+import functools
+import os
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import pytest
+
+from runners.agent.errors import Unavailable
+from runners.agent.judging.language_table import find_language
+from runners.agent.judging.languages import tool_path
+from runners.agent.sandbox import BoxSettings, open_box
+from runners.agent.sandbox.selftest import REMEDY_NAMESPACES
+
+PYTHON = tool_path("python3")
+"""The Python that a program in the sandbox can see."""
+
+
+def browser():
+    """Return the path of Chromium."""
+    path = shutil.which(os.environ.get("ASSIZE_CHROMIUM", "chromium"))
+    return path or pytest.skip("needs Chromium: apt-get install chromium, or set ASSIZE_CHROMIUM to its path")
+
+
+def languages(*names):
+    for language in filter(None, map(find_language, names)):
+        if missing := [tool for tool in language.tools if not tool_path(tool, sees=language.sees)]:
+            pytest.skip(f"needs {' and '.join(missing)} below /usr: install the system's package for {language.family}")
+
+
+def programs(*names, install):
+    if not all(map(shutil.which, names)):
+        pytest.skip(f"needs {', '.join(names)}: apt-get install {install}")
+
+
+def namespaces():
+    programs("unshare", install="util-linux")
+    command = ["unshare", "--map-root-user", "--pid", "--fork", "--mount-proc", "true"]
+    if subprocess.run(command, capture_output=True, check=False).returncode != 0:
+        pytest.skip(f"needs user namespaces. Remedy: {REMEDY_NAMESPACES}")
+
+
+def sandbox():
+    if refusal := _sandbox_refusal():
+        pytest.skip(f"needs the sandbox, but {refusal.reason}. Remedy: {refusal.remedy}")
+    languages("python3")
+
+
+@functools.cache
+def _sandbox_refusal():
+    """Open a sandbox as a runner does: bubblewrap alone is not enough. CI fails on this skip where the sandbox must work."""
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            open_box(BoxSettings(Path(folder), f"n{os.getpid()}")).close()
+        except Unavailable as refusal:
+            return refusal
+    return None
