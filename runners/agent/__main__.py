@@ -2,6 +2,10 @@
 
 import sys
 
+if sys.platform != "linux" or sys.version_info < (3, 11):
+    sys.stderr.write("assize-agent needs Python 3.11 or newer on Linux (WSL 2 on Windows, a virtual machine on macOS).\n")
+    sys.exit(2)
+
 from runners.agent.worker.init import below_an_init
 
 try:

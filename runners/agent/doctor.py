@@ -15,9 +15,10 @@ from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, Toolchains, find_toolchains
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Ended, Limits, open_box
 from runners.agent.sandbox.cgroup import NEEDED
-from runners.agent.sandbox.hierarchy import find_hierarchy
+from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.sandbox.seccomp import program
+from runners.agent.sandbox.selftest import prove_kernel
 from runners.agent.sandbox.sweep import remove_tree
 from runners.agent.text import first_line
 
@@ -61,6 +62,11 @@ def examine(settings: BoxSettings, out: TextIO, cancelled: Cancelled = lambda: F
 
 def findings(settings: BoxSettings, cancelled: Cancelled) -> Iterator[Finding]:
     """The parts first, so that a failure names the part; then the box as a whole, its cost, and the languages."""
+    try:
+        prove_kernel()
+    except Unavailable as error:
+        yield Finding("kernel", False, error.reason, error.remedy)
+        return
     if not settings.unsafe:
         yield _tried("libseccomp", lambda: f"filter of {len(program())} bytes")
         yield _tried("control groups", lambda: _control_groups(settings))
@@ -84,8 +90,7 @@ def _tried(what: str, probe: Callable[[], str]) -> Finding:
 
 
 def _control_groups(settings: BoxSettings) -> str:
-    hierarchy = find_hierarchy(settings.cgroup)
-    hierarchy.prepare()
+    hierarchy = open_hierarchy(settings.cgroup)
     return f"v{hierarchy.version}, {', '.join(NEEDED)}"
 
 

@@ -1,5 +1,6 @@
 """Finding and using control groups, v2 on a recorded tree."""
 
+import errno
 import os
 from pathlib import Path
 
@@ -135,6 +136,21 @@ def test_the_agent_steps_into_a_leaf_of_its_delegated_group(v2):
     Hierarchy2(own).prepare()
 
     assert (own / "agent" / "cgroup.procs").read_text() == str(os.getpid())
+
+
+def test_a_process_that_starts_in_the_group_meanwhile_is_moved_too(v2, monkeypatch):
+    own = v2 / "system.slice" / "assize.service"
+    (own / "cgroup.procs").write_text(f"{os.getpid()}\n")
+
+    def enable(_, folder):
+        if folder == own and (own / "agent" / "cgroup.procs").read_text() != "42":
+            (own / "cgroup.procs").write_text("42\n")
+            raise OSError(errno.EBUSY, "Device or resource busy")
+
+    monkeypatch.setattr(Hierarchy2, "_enable", enable)
+    Hierarchy2(own).prepare()
+
+    assert (own / "agent" / "cgroup.procs").read_text() == "42"
 
 
 def test_at_the_top_of_what_a_container_sees_there_is_nothing_above_to_hand_down(v2):

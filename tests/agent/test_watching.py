@@ -7,7 +7,6 @@ import pytest
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox import Command, Ended, Limits, Outcome, selftest
 from runners.agent.sandbox.bwrap import BwrapBox
-from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.run import Usage
 from runners.agent.sandbox.running import until_decided
@@ -120,7 +119,7 @@ def test_a_run_that_hardly_ever_got_a_processor_is_the_machines_fault_and_no_ver
 def test_an_old_bubblewrap_is_refused(monkeypatch):
     monkeypatch.setattr(selftest, "bwrap_version", lambda _: (0, 7, 1))
     with pytest.raises(Unavailable, match="too old"):
-        selftest.prove(BwrapBox("bwrap", find_hierarchy(), "x", None))
+        selftest.prove(BwrapBox("bwrap", None, "x", None))
 
 
 STATUS = "Seccomp:\t2\nNoNewPrivs:\t1\nCapEff:\t0000000000000000\nCapBnd:\t0000000000000000\n    lo: " + "0 " * 16 + "\n"
@@ -147,9 +146,23 @@ def test_a_machine_where_bubblewrap_does_nothing_is_refused(tmp_path):
         "#!/bin/sh\n[ \"$1\" = --version ] && echo bubblewrap 0.8.0 && exit 0\necho 'bwrap: no namespaces here' >&2; exit 1\n"
     )
     broken.chmod(0o755)
-    for folder in (tmp_path, *list(tmp_path.parents)[:3]):
-        folder.chmod(folder.stat().st_mode | 0o055)
-    hierarchy = find_hierarchy()
-    hierarchy.prepare()
     with pytest.raises(Unavailable, match="no namespaces here"):
-        selftest.prove(BwrapBox(str(broken), hierarchy, "x", None))
+        selftest.prove(BwrapBox(str(broken), None, "x", None))
+
+
+@pytest.mark.box
+def test_a_slow_machine_is_told_that_it_is_slow(box, monkeypatch):
+    monkeypatch.setattr(selftest, "PROBE", Limits(cpu_ms=1, memory_bytes=1 << 30, output_bytes=1 << 30))
+    with pytest.raises(Unavailable, match="too slow") as refusal:
+        selftest._prove_memory(box)
+
+    assert "memory" not in refusal.value.remedy
+
+
+@pytest.mark.box
+def test_a_memory_limit_that_does_not_hold_is_blamed_on_the_control_group(box, monkeypatch):
+    monkeypatch.setattr(selftest, "PROBE", Limits(cpu_ms=30_000, memory_bytes=1 << 30, output_bytes=1 << 20))
+    with pytest.raises(Unavailable) as refusal:
+        selftest._prove_memory(box)
+
+    assert refusal.value.remedy == "enable the kernel's memory control group"

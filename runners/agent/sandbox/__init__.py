@@ -10,9 +10,9 @@ from pathlib import Path
 from runners.agent.errors import Unavailable
 from runners.agent.sandbox import seccomp
 from runners.agent.sandbox.bwrap import BwrapBox
-from runners.agent.sandbox.hierarchy import find_hierarchy
+from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.run import Box, Cancelled, Command, Ended, Limits, Outcome
-from runners.agent.sandbox.selftest import prove
+from runners.agent.sandbox.selftest import prove, prove_kernel
 from runners.agent.sandbox.sweep import remove_tree, sweep
 from runners.agent.sandbox.unsafe import UnsafeBox
 
@@ -42,18 +42,19 @@ def open_box(settings: BoxSettings) -> Box:
     settings.scratch.mkdir(parents=True, exist_ok=True, mode=0o700)
     for left in settings.scratch.iterdir():
         remove_tree(left)
+    prove_kernel()
     if settings.unsafe:
         return UnsafeBox(found("prlimit", "apt-get install util-linux"), settings.scratch)
+    bwrap = found("bwrap", "apt-get install bubblewrap")
     seccomp.program()
     # For sending descriptors to the process that starts boxes: the kernel refuses that to a user of whom more than this limit
     # are under way, and a submission that runs as the same user can send 4096 to itself.
     most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
     resource.setrlimit(resource.RLIMIT_NOFILE, (most, most))
-    hierarchy = find_hierarchy(settings.cgroup)
-    hierarchy.prepare()
+    hierarchy = open_hierarchy(settings.cgroup)
     sweep(hierarchy, settings.key)
     box = BwrapBox(
-        bwrap=found("bwrap", "apt-get install bubblewrap"),
+        bwrap=bwrap,
         hierarchy=hierarchy,
         key=settings.key,
         uid=settings.uid if os.geteuid() == 0 else None,

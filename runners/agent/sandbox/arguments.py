@@ -5,6 +5,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from runners.agent.sandbox import seccomp
+from runners.agent.sandbox.memfd import memfd_create
 from runners.agent.sandbox.process import Passed
 from runners.agent.sandbox.run import HOME, SLACK_BYTES, Command
 
@@ -84,7 +85,7 @@ def arguments(command: Command, passed: Passed, *, host_name: str) -> list[str]:
 
 def _filter(command: Command) -> int:
     """The seccomp program on a descriptor of its own: bwrap reads it from where the offset stands."""
-    fd = os.memfd_create("seccomp", os.MFD_CLOEXEC)
+    fd = memfd_create("seccomp")
     os.write(fd, seccomp.program(*(seccomp.RIGHTS if command.talks else ())))
     os.lseek(fd, 0, os.SEEK_SET)
     return fd

@@ -27,6 +27,7 @@ from runners.agent.sandbox.prepared import Prepared
 from runners.agent.sandbox.process import Descriptors, Passed, Vessel, readable
 from runners.agent.sandbox.run import HOME, Command, Usage
 from runners.agent.sandbox.running import VesselBox
+from runners.agent.sandbox.start_boxes import pidfd_kill, pidfd_open
 from runners.agent.sandbox.starter import ENDED, Starter
 from runners.agent.text import first_line
 
@@ -106,7 +107,7 @@ class BwrapVessel:
         wanted = self._command.limits
         self._group = self._box.hierarchy.create(self._name, memory_bytes=wanted.memory_bytes, processes=wanted.processes)
         self._first_pid = pid = self._child_pid()
-        self._init = self._ours.add(os.pidfd_open(pid))
+        self._init = self._ours.add(pidfd_open(pid))
         self._take_home(pid)
         self._starter.limit(self._name, pid, limits.wanted(wanted), self._gate)
         self._group.add(pid)
@@ -212,7 +213,7 @@ class BwrapVessel:
         """The first process of a process namespace takes all others with it, at once and wherever they hide."""
         if self._init >= 0:
             with contextlib.suppress(ProcessLookupError):
-                signal.pidfd_send_signal(self._init, signal.SIGKILL)
+                pidfd_kill(self._init)
 
     def settle(self) -> int:
         if not self._settled:

@@ -4,6 +4,7 @@ One interface for cgroup v2 and v1. A run gets a group of its own, which is gone
 """
 
 import contextlib
+import errno
 import itertools
 import os
 import re
@@ -20,6 +21,7 @@ MOUNTS = Path("/sys/fs/cgroup")
 NEEDED = ("cpu", "memory", "pids")
 PARENT = "assize"
 EMPTY_WITHIN_S = 10.0
+TAKE_OVER_TRIES = 20
 PIECE = 4096
 REMEDY = "run the agent as root, or under systemd with Delegate=yes, or name a group this user may write with --cgroup"
 
@@ -83,6 +85,11 @@ def mounted(mountinfo: str) -> Mounted:
         elif kind == "cgroup":
             controllers |= {option: point for option in options.split(",") if option in {"memory", "pids", "cpuacct"}}
     return Mounted(unified, controllers)
+
+
+def own_path() -> str:
+    """Return the path of this process's group in the unified hierarchy."""
+    return next((line[3:] for line in Path("/proc/self/cgroup").read_text().splitlines() if line.startswith("0::")), "/")
 
 
 def read(folder: Path | str, name: str) -> str:
@@ -334,22 +341,35 @@ class Hierarchy2:
     def prepare(self) -> None:
         try:
             self.parent.mkdir(exist_ok=True)
-            self._leave_for_leaf()
-            for above in (self.parent.parent, self.parent):
-                self._enable(above)
+            self._enable(self.parent.parent)
+            self._take_over()
         except OSError as error:
             raise unavailable(f"no control groups can be made: {error}") from error
         lacking = set(NEEDED) - set(read(self.parent, "cgroup.subtree_control").split())
         if lacking:
             raise unavailable(f"{self.parent} is not given the controllers {', '.join(sorted(lacking))}")
 
+    def _take_over(self) -> None:
+        """Empty the parent and hand its controllers down. A process that starts there in between makes it busy again."""
+        for tries_left in reversed(range(TAKE_OVER_TRIES)):
+            self._leave_for_leaf()
+            try:
+                self._enable(self.parent)
+            except OSError as error:
+                if error.errno != errno.EBUSY or not tries_left:
+                    raise
+                time.sleep(0.05)
+            else:
+                return
+
     def _leave_for_leaf(self) -> None:
-        """When the parent is the agent's own delegated group, step aside into a leaf of it."""
-        if os.getpid() in read_pids(self.parent):
-            leaf = self.parent / AGENT_LEAF
+        """When the parent is the agent's own delegated group, step aside into a leaf of it. Another agent may have begun that."""
+        leaf = self.parent / AGENT_LEAF
+        if os.getpid() in (*read_pids(self.parent), *read_pids(leaf)):
             leaf.mkdir(exist_ok=True)
             for pid in read_pids(self.parent):
-                write(leaf, "cgroup.procs", pid)
+                with contextlib.suppress(ProcessLookupError):
+                    write(leaf, "cgroup.procs", pid)
 
     def _enable(self, folder: Path) -> None:
         """Hand the controllers down. Above the parent this may be another's to do, and done already.

@@ -3,8 +3,21 @@
 import os
 from pathlib import Path
 
-from runners.agent.sandbox import cgroup
+from runners.agent.sandbox import cgroup, systemd
 from runners.agent.sandbox.cgroup import AGENT_LEAF, Hierarchy1, Hierarchy2
+
+
+def open_hierarchy(parent: str | None = None) -> cgroup.Hierarchy:
+    """Return the place for this agent's groups, ready to use. Raises Unavailable.
+
+    On v2 an ordinary user's agent first moves into a scope of its own, unless its group is delegated already.
+    """
+    hierarchy = find_hierarchy(parent)
+    if isinstance(hierarchy, Hierarchy2) and not parent and os.geteuid() != 0 and not systemd.is_delegated(hierarchy.parent):
+        systemd.enter_delegated_scope()
+        hierarchy = find_hierarchy()
+    hierarchy.prepare()
+    return hierarchy
 
 
 def find_hierarchy(parent: str | None = None, *, mountinfo: str | None = None, own: str | None = None) -> cgroup.Hierarchy:
@@ -33,10 +46,5 @@ def _parent2(unified: Path, parent: str | None, own: str | None) -> Path:
         return unified / parent.strip("/")
     if os.geteuid() == 0:
         return unified / cgroup.PARENT
-    path = own if own is not None else _own_path(Path("/proc/self/cgroup").read_text())
+    path = own if own is not None else cgroup.own_path()
     return unified / path.strip("/").removesuffix(f"/{AGENT_LEAF}")
-
-
-def _own_path(text: str) -> str:
-    """The path in the unified hierarchy, from the text of /proc/self/cgroup."""
-    return next((line[3:] for line in text.splitlines() if line.startswith("0::")), "/")

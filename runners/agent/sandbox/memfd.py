@@ -8,20 +8,35 @@ through /proc finds it sealed.
 from __future__ import annotations
 
 import contextlib
+import ctypes
 import fcntl
 import os
 from collections.abc import Iterator
 from pathlib import Path
 
 PIECE = 1 << 20
-SEALS = fcntl.F_SEAL_SEAL | fcntl.F_SEAL_SHRINK | fcntl.F_SEAL_GROW | fcntl.F_SEAL_WRITE
+
+# Linux's own numbers and the C library's function: some builds of Python, such as conda-forge's, lack them.
+MFD_CLOEXEC, MFD_ALLOW_SEALING = 1, 2
+F_ADD_SEALS = 1033
+F_SEAL_SEAL, F_SEAL_SHRINK, F_SEAL_GROW, F_SEAL_WRITE = 1, 2, 4, 8
+SEALS = F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+
+def memfd_create(name: str) -> int:
+    """Return the descriptor of a new file in memory, which can be sealed. Raises OSError."""
+    fd: int = LIBC.memfd_create(name.encode(), MFD_CLOEXEC | MFD_ALLOW_SEALING)
+    if fd < 0:
+        raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return fd
 
 
 class Capture:
     """A blob being written; refuses to grow past `limit` bytes."""
 
     def __init__(self, limit: int | None = None) -> None:
-        self._fd = os.memfd_create("assize", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING)
+        self._fd = memfd_create("assize")
         self._limit = limit
         self.size = 0
 
@@ -41,7 +56,7 @@ class Capture:
 
     def seal(self) -> Blob:
         """End the writing. The capture must not be used afterwards."""
-        fcntl.fcntl(self._fd, fcntl.F_ADD_SEALS, SEALS)
+        fcntl.fcntl(self._fd, F_ADD_SEALS, SEALS)
         return Blob(self._fd, os.fstat(self._fd).st_size)
 
     def discard(self) -> None:
@@ -103,13 +118,13 @@ class Blank(Blob):
     """An empty file that can be opened before it has its bytes."""
 
     def __init__(self) -> None:
-        super().__init__(os.memfd_create("assize", os.MFD_CLOEXEC | os.MFD_ALLOW_SEALING), 0)
+        super().__init__(memfd_create("assize"), 0)
 
     def fill(self, blob: Blob) -> None:
         """Copy the bytes, which can no longer change from then on."""
         while self.size < blob.size:
             self.size += os.sendfile(self.fd, blob.fd, self.size, blob.size - self.size)
-        fcntl.fcntl(self.fd, fcntl.F_ADD_SEALS, SEALS)
+        fcntl.fcntl(self.fd, F_ADD_SEALS, SEALS)
 
 
 @contextlib.contextmanager

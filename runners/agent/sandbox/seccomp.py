@@ -13,6 +13,7 @@ import socket
 from collections.abc import Sequence
 
 from runners.agent.errors import Unavailable
+from runners.agent.sandbox.memfd import memfd_create
 
 REMEDY = "apt-get install libseccomp2"
 ALLOW = 0x7FFF0000
@@ -130,7 +131,7 @@ def _rule(library: ctypes.CDLL, context: ctypes.c_void_p, name: str, number: int
 
 
 def _exported(library: ctypes.CDLL, context: ctypes.c_void_p) -> bytes:
-    fd = os.memfd_create("seccomp")
+    fd = memfd_create("seccomp")
     try:
         if library.seccomp_export_bpf(context, fd) != 0:
             raise Unavailable("libseccomp cannot write its filter", REMEDY)

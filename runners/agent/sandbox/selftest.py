@@ -1,18 +1,34 @@
 """Proof, at every start, that the box holds what it promises on this machine."""
 
+import os
 import re
 import subprocess
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.sandbox.bwrap import BwrapBox
+from runners.agent.sandbox.memfd import memfd_create
 from runners.agent.sandbox.run import Command, Ended, Limits, Outcome
+from runners.agent.sandbox.start_boxes import pidfd_open
 
 OLDEST = (0, 8)
-PROBE = Limits(cpu_ms=2000, memory_bytes=64 << 20, output_bytes=1 << 20)
+PROBE = Limits(cpu_ms=30_000, memory_bytes=64 << 20, output_bytes=1 << 20)
+"""A probe usually ends within a tenth of a second. The long time is for emulated and very slow machines."""
+
+OUT_OF_TIME = {Ended.CPU, Ended.IDLE, Ended.STARVED}
 LOOK_AROUND = "cat /proc/self/status /proc/net/dev; tr '\\0' '\\n' </proc/1/environ; touch /usr/x /x 2>/dev/null && echo WRITABLE; exit 7"
 REMEDY_NAMESPACES = "allow unprivileged user namespaces: sysctl user.max_user_namespaces=10000, and on Ubuntu an AppArmor profile for bwrap"
 REMEDY_REINSTALL = "apt-get install --reinstall bubblewrap"
 REMEDY_UPGRADE = "install bubblewrap 0.8 or newer"
+
+
+def prove_kernel() -> None:
+    """Raise Unavailable if the system calls that every run needs, even without isolation, are missing or forbidden."""
+    try:
+        os.close(memfd_create("probe"))
+        os.close(pidfd_open(os.getpid()))
+    except (OSError, AttributeError) as error:
+        remedy = "use Linux 5.8 and glibc 2.27 or newer; in a container, allow these two calls"
+        raise Unavailable(f"this system has no memfd_create or no pidfd_open: {error}", remedy) from error
 
 
 def prove(box: BwrapBox) -> None:
@@ -43,11 +59,15 @@ def bwrap_version(program: str) -> tuple[int, ...]:
 
 def _probe(box: BwrapBox, script: str) -> Outcome:
     try:
-        return box.run(Command(("/bin/sh", "-c", script), PROBE), lambda: False)
+        (outcome,) = box.run_once([Command(("/bin/sh", "-c", script), PROBE)], lambda: False)
     except InfrastructureFailure as error:
         raise Unavailable(str(error), REMEDY_NAMESPACES) from error
     except OSError as error:
         raise Unavailable(f"the box cannot be set up: {error}", "run `python -m runners.agent doctor` as the user who judges") from error
+    if outcome.ended in OUT_OF_TIME:
+        outcome.close()
+        raise Unavailable("this machine is too slow or too busy to finish the self-test", "stop other work on it, or use a faster one")
+    return outcome
 
 
 def _wrongs(said: str) -> list[tuple[str, str]]:

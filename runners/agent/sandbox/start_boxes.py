@@ -28,6 +28,9 @@ MOST_DESCRIPTORS, MOST_BYTES = 250, 1 << 15
 """So many go into one message. The kernel takes 253 descriptors."""
 
 NEW_MOUNTS, NEW_USER, NEW_NETWORK = 0x20000, 0x10000000, 0x40000000
+SYS_PIDFD_SEND_SIGNAL, SYS_PIDFD_OPEN = 424, 434
+"""Called by number, which is the same on x86 and Arm: conda-forge's Python and glibc before 2.36 have no functions for them."""
+
 LIBC = ctypes.CDLL(None, use_errno=True)
 
 
@@ -55,17 +58,28 @@ def _enter(view: list[str]) -> str:
         if not pid:
             return (builder.communicate()[1] or b"no reason given").decode(errors="replace")
         try:
-            _called(LIBC.setns(os.pidfd_open(int(pid)), NEW_MOUNTS | NEW_USER))
+            _called(LIBC.setns(pidfd_open(int(pid)), NEW_MOUNTS | NEW_USER))
         except OSError as error:
             return f"its namespaces cannot be entered: {error}"
         builder.communicate(b"\n")
     return ""
 
 
-def _called(result: int) -> None:
-    """Raise what a function of the C library says went wrong."""
-    if result != 0:
+def _called(result: int) -> int:
+    """Return the result of a function of the C library, or raise what it says went wrong."""
+    if result < 0:
         raise OSError(ctypes.get_errno(), os.strerror(ctypes.get_errno()))
+    return result
+
+
+def pidfd_open(pid: int) -> int:
+    """Return a descriptor of a process. It is closed on exec. Raises OSError."""
+    return _called(LIBC.syscall(*map(ctypes.c_long, (SYS_PIDFD_OPEN, pid, 0))))
+
+
+def pidfd_kill(process: int) -> None:
+    """Kill the process of a descriptor. Raises ProcessLookupError if it is gone."""
+    _called(LIBC.syscall(*map(ctypes.c_long, (SYS_PIDFD_SEND_SIGNAL, process, signal.SIGKILL, 0, 0))))
 
 
 class Networks:
@@ -120,7 +134,7 @@ def _serve(agent: socket.socket) -> None:
             networks.leave(box, is_over=is_over)
             if process := boxes.pop(box, 0):
                 with contextlib.suppress(ProcessLookupError):
-                    signal.pidfd_send_signal(process, signal.SIGKILL)
+                    pidfd_kill(process)
                 os.close(process)
         for first, limits in order["limits"]:
             _limit(first, limits)
@@ -171,7 +185,7 @@ def _start(order: dict[str, Any], passed: list[int], networks: Networks) -> int:
         # The kernel gave the lowest free numbers, in order, and 0 is taken: so none is overwritten before it was copied.
         copies = [(os.POSIX_SPAWN_DUP2, fd, number) for number, fd in enumerate(passed[: order["descriptors"]])]
         # A program in the box can read bwrap's own environment, at /proc/1/environ: it is empty.
-        return os.pidfd_open(os.posix_spawn(order["command"][0], order["command"], {}, file_actions=copies, setsigdef=[signal.SIGCHLD]))
+        return pidfd_open(os.posix_spawn(order["command"][0], order["command"], {}, file_actions=copies, setsigdef=[signal.SIGCHLD]))
     except OSError as error:
         for stderr in passed[2:3]:
             os.write(stderr, str(error).encode())

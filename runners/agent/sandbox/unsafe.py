@@ -20,6 +20,7 @@ from runners.agent.sandbox.memfd import Blob
 from runners.agent.sandbox.process import Descriptors, Vessel
 from runners.agent.sandbox.run import Command, Usage
 from runners.agent.sandbox.running import VesselBox
+from runners.agent.sandbox.start_boxes import pidfd_open
 from runners.agent.sandbox.sweep import remove_tree, session_pids
 
 LOOK_EVERY_S = 0.02
@@ -77,7 +78,7 @@ class UnsafeVessel:
                 cwd=self._home,
                 start_new_session=True,
             )
-        self.done = self._ours.add(os.pidfd_open(self._process.pid))
+        self.done = self._ours.add(pidfd_open(self._process.pid))
 
     def _place(self, theirs: Descriptors) -> list[int]:
         passed = []
