@@ -9,6 +9,8 @@ PROJECT = Path(__file__).resolve().parent
 
 if sys.version_info < (3, 11):
     sys.exit("Assize needs Python 3.11 or newer; this is %d.%d (%s)." % (*sys.version_info[:2], sys.executable))
+if sys.platform != "linux":
+    sys.exit("Assize runs on Linux only: use WSL 2 on Windows, and a Linux virtual machine on macOS or another system.")
 
 
 def main() -> None:

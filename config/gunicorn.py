@@ -47,6 +47,8 @@ control_socket_disable = True
 accesslog = None
 errorlog = "-"
 
+# Linux's number. conda-forge's Python is built without this name.
+TCP_NOTSENT_LOWAT = 25
 # A runner on the channel may be silent for ever, and so may a dead one: the kernel asks, because the channel must not.
 KEEPALIVE = (
     (socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1),
@@ -56,7 +58,7 @@ KEEPALIVE = (
     # A client that reads nothing must not keep its answer in memory either.
     (socket.IPPROTO_TCP, socket.TCP_USER_TIMEOUT, 120_000),
     # The kernel would take megabytes for one that takes nothing.
-    (socket.IPPROTO_TCP, socket.TCP_NOTSENT_LOWAT, 128 * 1024),
+    (socket.IPPROTO_TCP, TCP_NOTSENT_LOWAT, 128 * 1024),
 )
 
 

@@ -5,6 +5,7 @@ unless it ends, or is told something. A server that vanished without a word is n
 (keepalives), and before that by the first call that waits for it.
 """
 
+import atexit
 import select
 from time import monotonic
 from typing import Any
@@ -50,6 +51,9 @@ class DatabaseWrapper(base.DatabaseWrapper):
 
     def _out_of_pool(self, *, until: float) -> Connection:
         """Get a connection from the pool. Raises PoolTimeout. After a restart of the database server only the idle ones are dead."""
+        if self.pool.closed:
+            # From Python 3.14 on, the pool's own finalizer comes too late to join its threads, and prints a traceback.
+            atexit.register(self.pool.close)
         self.pool.open()
         while True:
             connection = self._lent(until - monotonic())

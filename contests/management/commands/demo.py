@@ -12,6 +12,7 @@ from django.core.management.base import BaseCommand, CommandError
 from rich.console import Console
 
 from contests.demo.api_client import Unexpected
+from contests.demo.own_python import offer_own_python
 from contests.demo.processes import Died
 from contests.demo.programs import Programs, alone_in, free_port
 from contests.demo.progress_table import Output
@@ -46,6 +47,7 @@ class Command(BaseCommand):
             with alone_in(folder):
                 if options["reset"]:
                     forget(folder)
+                offer_own_python(folder)
                 port = free_port(options["port"], usual=USUAL_PORT)
                 programs = Programs(port=port, folder=folder, say=output.say, transport=options["transport"])
                 code = Demo(programs, output).run(with_runners=not options["no_runners"], stay=not options["exit"])
