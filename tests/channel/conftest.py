@@ -13,7 +13,6 @@ from pathlib import Path
 from uuid import UUID
 
 import pytest
-from django.contrib.auth.models import Permission, User
 from django.db import connection
 from psycopg.conninfo import make_conninfo
 from websockets.exceptions import ConnectionClosed
@@ -28,6 +27,7 @@ from judging.models import Job
 from judging.rules.job import JobRow
 from tests import factories
 from tests.channel.pushing import package
+from tests.factories import StaffFactory
 from tests.patience import until
 
 OPERATOR = "user:1"
@@ -314,9 +314,7 @@ def wire(hall, runner) -> Wire:
 
 @pytest.fixture
 def author(hall):
-    user = User.objects.create_user("author", is_staff=True)
-    user.user_permissions.add(Permission.objects.get(codename="add_problemversion"))
-    return user
+    return StaffFactory(username="author", permissions=["judging.add_problemversion"])
 
 
 @pytest.fixture

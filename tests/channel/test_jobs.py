@@ -1,7 +1,6 @@
 """GET /v0/projects/{problem}/jobs/{job}, for operators."""
 
 import pytest
-from django.contrib.auth.models import Permission, User
 from django.test import Client
 
 from judging import queue
@@ -9,17 +8,14 @@ from judging.channel import messages
 from judging.rules.run_output import Iteration
 from tests import factories
 from tests.channel.conftest import claimed_by, outcome_of, token_of
+from tests.factories import StaffFactory, UserFactory, logged_in
 
 OUTPUT = messages.document([Iteration(0, "hello", "", {"out.txt": "1"})])
 
 
 @pytest.fixture
 def operator(transactional_db):
-    user = User.objects.create_user("jury", is_staff=True)
-    user.user_permissions.add(Permission.objects.get(codename="view_job"))
-    client = Client()
-    client.force_login(user)
-    return client
+    return logged_in(StaffFactory(permissions=["judging.view_job"]))
 
 
 @pytest.fixture
@@ -68,7 +64,7 @@ def test_a_judged_job_is_processed_and_a_cancelled_one_is_canceled(operator, wor
 def test_who_is_no_operator_sees_nothing(work):
     job = factories.submission(work).job
     anonymous, participant = Client(), Client()
-    user = User.objects.create_user("team")
+    user = UserFactory(username="team")
     participant.force_login(user)
 
     assert read(anonymous, work, job).status_code == 401

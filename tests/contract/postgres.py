@@ -16,7 +16,7 @@ from django.db import connections, transaction
 from judging import queue
 from judging.errors import Refusal
 from judging.models import Job as JobRow
-from judging.models import Lane, Maintenance, Problem, ProblemVersion, Result, StoredFile, Thread
+from judging.models import Maintenance, Result, StoredFile, Thread
 from judging.models import Submission as SubmissionRow
 from judging.queue import ClaimedJob, NewSubmission, Nothing, Report, SourceFile
 from judging.rules.states import Priority
@@ -24,6 +24,7 @@ from queue_contract.interface import CAP, Act, Answer, Client, Delivery, Id, Job
 from runners import keys
 from runners.authentication import Bearer, seen
 from runners.models import Runner
+from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, RunnerFactory
 from tests.locks import until_waiting
 
 OPERATOR = "user:1"
@@ -58,16 +59,14 @@ class PostgresStore:
     def lane(self, *, problem_type="standard-io@1", external=False, pools=("default",), priority=1, cap=CAP, timeout=3600) -> UUID:
         slug = f"problem-{next(self.names)}"
         own = {"problem_type": problem_type, "external": external, "max_deliveries": cap, "timeout_seconds": timeout}
-        problem = Problem.objects.create(slug=slug, title=slug, **own)
-        version = ProblemVersion.objects.create(problem=problem, number=1)
-        lane = Lane.objects.create(problem=problem, problem_type=problem_type, external=external, pools=list(pools), priority=priority)
+        problem = ProblemFactory(slug=slug, title=slug, **own)
+        version = ProblemVersionFactory(problem=problem)
+        lane = LaneFactory(problem=problem, problem_type=problem_type, external=external, pools=list(pools), priority=priority)
         self.versions[lane.id] = version.id
         return lane.id
 
     def runner(self, *, types=("standard-io@1",), external=False, tags=(), approved=True) -> UUID:
-        key = keys.new_secret().encode()[:32]
-        declared = {"problem_types": list(types), "external": external, "tags": list(tags)}
-        row = Runner.objects.create(fingerprint=keys.fingerprint(key), public_key=key, name="box", **declared)
+        row = RunnerFactory(name="box", problem_types=list(types), external=external, tags=list(tags))
         if approved:
             queue.approve(row.id)
         return row.id

@@ -15,7 +15,8 @@ from contests.models import Activity, Assignment, Participant, Round
 from judging import files
 from judging.models import Job, Problem, ProblemVersion, StoredFile, Submission
 from runners.agent.packages.yaml_documents import parse_yaml
-from tests.contests.conftest import account, logged_in, program
+from tests.contests.conftest import account, program
+from tests.factories import ActivityFactory, logged_in
 
 API = "/api/v1"
 
@@ -96,7 +97,7 @@ def test_a_database_that_others_use_is_not_seeded(transactional_db, settings):
 
 
 def test_an_activity_of_that_name_that_is_no_demo_is_left_alone(transactional_db):
-    Activity.objects.create(slug="DEV-2026", title="A real contest")
+    ActivityFactory(slug="DEV-2026", title="A real contest")
 
     with pytest.raises(seed.NotHere):
         seed.seed()

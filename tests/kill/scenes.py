@@ -11,12 +11,13 @@ from django.db import connection, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from judging import queue
-from judging.models import Job, Lane, Maintenance, Problem, ProblemVersion, StoredFile
+from judging.models import Job, Maintenance, Problem, StoredFile
 from judging.queue import ClaimedJob, Report, SourceFile
 from judging.queue.process_outcome import process
 from judging.queue.report import check_lease
 from judging.rules.states import Priority
 from runners import registration
+from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory
 from tests.queue.conftest import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
 
 WHY = "the kill tests"
@@ -28,9 +29,9 @@ class Scene(Hall):
     """The hall of tests/queue, built anew, with one runner and the clock."""
 
     def __init__(self, clock: Any, *, cap: int = 5) -> None:
-        problem = Problem.objects.create(slug="a", title="A + B", max_deliveries=cap)
-        version = ProblemVersion.objects.create(problem=problem, number=1)
-        lane = Lane.objects.create(problem=problem, problem_type="standard-io@1", pools=["default"])
+        problem = ProblemFactory(slug="a", title="A + B", max_deliveries=cap)
+        version = ProblemVersionFactory(problem=problem)
+        lane = LaneFactory(problem=problem)
         super().__init__(version.id, lane.id)
         self.clock = clock
         self.box = self.runner("box 1")

@@ -6,7 +6,7 @@ from uuid import uuid4
 
 from django.core.management import call_command
 
-from contests.models import Activity, Assignment, Organization, Round
+from contests.models import Assignment
 from judging import queue
 from judging.ledger.audit import audit, last_audit, newest_mark, proof_of
 from judging.ledger.audit.snapshot import Scope
@@ -14,6 +14,7 @@ from judging.ledger.records import VERSION
 from judging.ledger.replay.__main__ import main as replay_file
 from judging.models import Audit, AuditScope, Job, Lane, LedgerRecord
 from judging.text import instant
+from tests.factories import ActivityFactory, OrganizationFactory, RoundFactory
 from tests.ledger.conftest import altered, damage, equal, records, rewrite
 from tests.queue.conftest import OPERATOR, claimed, report
 
@@ -104,9 +105,9 @@ def test_a_thread_or_a_lane_is_audited_alone(past, hall):
 
 
 def test_an_activity_is_its_lanes_and_its_own_thread(past, hall):
-    organization = Organization.objects.create(slug="o", name="O")
-    activity = Activity.objects.create(organization=organization, slug="finals", title="Finals")
-    round_ = Round.objects.create(activity=activity, position=1, title="Day 1")
+    organization = OrganizationFactory(slug="o", name="O")
+    activity = ActivityFactory(organization=organization, slug="finals", title="Finals")
+    round_ = RoundFactory(activity=activity, position=1, title="Day 1")
     lane = Lane.objects.get(id=hall.lane)
     Assignment.objects.create(round=round_, position=1, slug="A", problem=lane.problem, lane=lane)
     hall.submit(lane=hall.other_lane())

@@ -8,6 +8,7 @@ from judging.ledger.audit import audit
 from judging.ledger.replay import Difference, Kind
 from judging.models import AuditResult, Delivery, Job, Lane, LedgerRecord, Result, Thread, Ticket
 from judging.queue import Report
+from tests.factories import LaneFactory
 from tests.ledger.conftest import altered, damage, diverged, equal, past_the_triggers, records, rewrite
 from tests.queue.conftest import claimed, report
 
@@ -418,7 +419,7 @@ def test_a_moment_that_cannot_be_read_is_named_in_each_table(past, subtests):
 
 
 def test_a_thread_moved_to_another_lane_is_named_with_both(past, hall):
-    other = Lane.objects.create(problem_id=Lane.objects.get(id=hall.lane).problem_id, problem_type="x@1", pools=["default"])
+    other = LaneFactory(problem=Lane.objects.get(id=hall.lane).problem, problem_type="x@1", pools=["default"])
     damage("UPDATE judging_thread SET lane_id = %s WHERE id = %s", other.id, past.judged.thread_id)
 
     found = diverged()

@@ -7,11 +7,10 @@ from uuid import UUID
 import pytest
 
 from judging import queue
-from judging.models import Job, Lane, Problem, ProblemVersion
+from judging.models import Job, Lane
 from judging.queue import ClaimedJob, NewSubmission, Report
 from judging.queue.submit import submit_within
-from runners import keys
-from runners.models import Runner
+from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory, RunnerFactory
 
 OPERATOR = "user:1"
 ACCEPTED = Report(verdict="Accepted", score=100.0, max_score=100.0)
@@ -27,16 +26,14 @@ class Hall:
     lane: UUID
 
     def runner(self, name: str = "box", *, approved: bool = True, **fields) -> UUID:
-        key = keys.new_secret().encode()[:32]
-        fields = {"problem_types": ["standard-io@1"]} | fields
-        row = Runner.objects.create(fingerprint=keys.fingerprint(key), public_key=key, name=name, **fields)
+        row = RunnerFactory(name=name, **fields)
         if approved:
             queue.approve(row.id)
         return row.id
 
     def other_lane(self, **fields) -> UUID:
         problem = Lane.objects.get(id=self.lane).problem
-        return Lane.objects.create(**{"problem": problem, "problem_type": "standard-io@1", "pools": ["default"]} | fields).id
+        return LaneFactory(**{"problem": problem, "problem_type": "standard-io@1", "pools": ["default"]} | fields).id
 
     def submit(self, **fields) -> queue.Receipt:
         wanted: dict[str, Any] = {"lane": self.lane, "version": self.version, "files": ()} | fields
@@ -53,9 +50,9 @@ class Hall:
 
 @pytest.fixture
 def hall(transactional_db) -> Hall:
-    problem = Problem.objects.create(slug="a", title="A + B")
-    version = ProblemVersion.objects.create(problem=problem, number=1)
-    lane = Lane.objects.create(problem=problem, problem_type="standard-io@1", pools=["default"])
+    problem = ProblemFactory(slug="a", title="A + B")
+    version = ProblemVersionFactory(problem=problem)
+    lane = LaneFactory(problem=problem)
     return Hall(version.id, lane.id)
 
 

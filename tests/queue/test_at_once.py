@@ -12,11 +12,12 @@ from django.db import OperationalError, connection, transaction
 
 from judging import queue
 from judging.errors import RunnerNotApproved, StorageBusy, StorageUnavailable
-from judging.models import Delivery, Job, Lane, LedgerRecord, Maintenance, Problem, ProblemVersion, Result
+from judging.models import Delivery, Job, Lane, LedgerRecord, Maintenance, Problem, Result
 from judging.queue import Nothing
 from judging.rules.states import Priority
 from runners import registration
 from runners.models import Runner
+from tests.factories import ProblemFactory, ProblemVersionFactory
 from tests.kill.scenes import stands
 from tests.kill.test_bounds import bounded
 from tests.ledger.conftest import equal
@@ -215,8 +216,8 @@ WHILE_A_CLAIM_WAITS = {
 @pytest.mark.parametrize("what", WHILE_A_CLAIM_WAITS)
 def test_a_claim_that_began_before_sees_everything_that_was_committed_before_it_chose(hall, what):
     """Its one statement began earlier than all of it; each statement within looks anew."""
-    problem = Problem.objects.create(slug="b", title="B", external=True)
-    version = ProblemVersion.objects.create(problem=problem, number=1).id
+    problem = ProblemFactory(slug="b", title="B", external=True)
+    version = ProblemVersionFactory(problem=problem).id
     hall = Hall(version, hall.other_lane(problem=problem, external=True))
     box = hall.runner("outside", external=True)
     queue.switch_external(True)

@@ -5,14 +5,14 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from django.db import connection, transaction
 
-from contests.models import Activity, Round
 from contests.pools.routing import assign, retag_activity, retag_round
 from judging import queue
 from judging.errors import RunnerNotApproved
-from judging.models import Installation, Job, Lane, Maintenance, Problem, ProblemVersion
+from judging.models import Installation, Job, Lane, Maintenance, Problem
 from judging.queue import Nothing
 from judging.queue.claim import CLAIM
 from runners.keys import new_id
+from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory
 from tests.locks import until_waiting
 from tests.meeting import in_threads
 from tests.queue.conftest import OPERATOR, claimed, release, report, stored
@@ -263,9 +263,9 @@ def test_a_claimed_job_carries_what_was_sent_and_nothing_of_its_siblings(hall, b
 
 def test_a_runner_that_started_first_serves_a_contest_made_later(transactional_db, box_1):
     assert queue.claim(box_1) is Nothing.WANT_OF_WORK
-    problem = Problem.objects.create(slug="late", title="Late")
-    version = ProblemVersion.objects.create(problem=problem, number=1)
-    round_ = Round.objects.create(activity=Activity.objects.create(slug="late", title="Late"), title="One")
+    problem = ProblemFactory(slug="late", title="Late")
+    version = ProblemVersionFactory(problem=problem)
+    round_ = RoundFactory(activity=ActivityFactory(slug="late", title="Late"), title="One")
     lane = assign(round_, problem, slug="A").lane_id
     queue.submit(queue.NewSubmission(lane=lane, version=version.id, files=()), actor=OPERATOR)
 
@@ -273,9 +273,9 @@ def test_a_runner_that_started_first_serves_a_contest_made_later(transactional_d
 
 
 def test_retagging_redirects_work_that_is_already_waiting(hall, box_1):
-    activity = Activity.objects.create(slug="finals", title="Finals")
-    pinned = Round.objects.create(activity=activity, title="Pinned", position=1, pools=["attic"])
-    loose = Round.objects.create(activity=activity, title="Loose", position=2)
+    activity = ActivityFactory(slug="finals", title="Finals")
+    pinned = RoundFactory(activity=activity, title="Pinned", position=1, pools=["attic"])
+    loose = RoundFactory(activity=activity, title="Loose", position=2)
     problem = Problem.objects.get()
     lanes = [assign(round_, problem, slug="A").lane_id for round_ in (pinned, loose)]
     for lane in lanes:
@@ -324,7 +324,7 @@ def test_a_lane_at_rest_is_woken_by_the_result_that_uncovers_work(hall, box_1):
 
 def test_a_rejudge_judges_by_the_newest_version_and_the_first_judging_by_what_was_sent_to(hall, box_1):
     receipt = hall.submit()
-    newer = ProblemVersion.objects.create(problem=Problem.objects.get(), number=2, props='{"mended":true}')
+    newer = ProblemVersionFactory(problem=Problem.objects.get(), number=2, props='{"mended":true}')
     first = claimed(box_1)
     report(first)
     hall.rejudge(receipt.submission)
@@ -336,7 +336,7 @@ def test_a_rejudge_judges_by_the_newest_version_and_the_first_judging_by_what_wa
 
 def test_a_rejudge_in_a_pinned_lane_keeps_to_the_pinned_version(hall, box_1):
     receipt = hall.submit()
-    ProblemVersion.objects.create(problem=Problem.objects.get(), number=2)
+    ProblemVersionFactory(problem=Problem.objects.get(), number=2)
     Lane.objects.filter(id=hall.lane).update(version=hall.version)
     report(claimed(box_1))
     hall.rejudge(receipt.submission)

@@ -7,7 +7,6 @@ from functools import partial
 import pytest
 from django.db import connection, transaction
 
-from contests.models import Activity, Round
 from contests.pools.routing import assign, retag_activity, retag_round
 from judging import queue
 from judging.errors import KeyReused, LeaseStale, RateLimited, SubmissionLimit
@@ -15,6 +14,7 @@ from judging.models import Job, Lane, LedgerRecord, Problem, Result, Submission,
 from judging.queue import ClaimedJob, Nothing, Receipt, reap
 from judging.queue.claim import CLAIM
 from runners.keys import new_id
+from tests.factories import ActivityFactory, RoundFactory
 from tests.locks import until_waiting
 from tests.meeting import in_threads, one_after_the_other, thread_locked
 from tests.queue.conftest import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
@@ -338,8 +338,8 @@ def test_a_deleted_submission_makes_room_again(hall):
 
 
 def test_a_round_and_its_activity_retagged_at_once_leave_the_lanes_as_the_rows_say(hall):
-    activity = Activity.objects.create(slug="finals", title="Finals")
-    round_ = Round.objects.create(activity=activity, title="One")
+    activity = ActivityFactory(slug="finals", title="Finals")
+    round_ = RoundFactory(activity=activity, title="One")
     lane = assign(round_, Problem.objects.get(), slug="A").lane_id
     for room in "abcdefghij":
         retag_round(round_.id, pools=[])
