@@ -71,6 +71,12 @@ def test_the_runner_needs_no_name_that_a_build_of_python_may_lack(run, tmp_path,
     assert (done.stdout, done.stderr) == ("b'echo'\n", "")
 
 
+def test_time_zones_are_known_without_the_systems_files(run):
+    done = run("import zoneinfo; zoneinfo.reset_tzpath([])", "-c", "import zoneinfo; print(zoneinfo.ZoneInfo('Europe/Madrid'))")
+
+    assert done.stdout == "Europe/Madrid\n"
+
+
 def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):
     done = run("from runners.agent.sandbox import start_boxes; start_boxes.SYS_PIDFD_OPEN = 9999", *AGENT)
 
