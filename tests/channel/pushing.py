@@ -1,5 +1,6 @@
 """Push judge images, and what is none, to the registry of a served site."""
 
+import functools
 import io
 import json
 import zipfile
@@ -9,6 +10,7 @@ import httpx
 from judging.files.images.manifest import digest_of
 
 
+@functools.cache  # a ZIP holds the time at which it was made
 def package() -> bytes:
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w") as archive:

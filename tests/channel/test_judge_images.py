@@ -3,6 +3,7 @@
 import gzip
 import io
 import json
+import os
 import subprocess
 import tarfile
 from pathlib import Path
@@ -26,6 +27,7 @@ from tests.channel.pushing import a_manifest, ask, package, push_blob, put
 from tests.patience import until
 from tests.support import needs
 
+needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"
 PROGRAMS = [
     (SUM, "Accepted"),
@@ -96,6 +98,7 @@ def run(image: Path, root: Path, *, rights: tuple[str, ...] = RIGHTS) -> list[di
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("tools")
+@needs_root
 def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, example, key, problem, tmp_path):
     assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
     version = ProblemVersion.objects.filter(problem=problem)[0]
@@ -116,6 +119,7 @@ def test_the_example_judges_an_accepted_a_wrong_and_a_crashing_submission(hall, 
 
 @pytest.mark.slow
 @pytest.mark.usefixtures("tools")
+@needs_root
 def test_the_example_blames_no_program_for_a_box_in_which_it_cannot_judge(hall, example, key, problem, tmp_path):
     assert pushed(hall, example, problem, f"--dest-registry-token={key}").returncode == 0
     work = factories.Work(problem, ProblemVersion.objects.filter(problem=problem)[0], hall.work.lane)
