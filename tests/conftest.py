@@ -90,6 +90,11 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("here")
 
 
+def pytest_terminal_summary(terminalreporter, exitstatus, config):
+    if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and _is_quick(config):
+        terminalreporter.write_line("No quick test matches. Add --all to run the long ones too.")
+
+
 def pytest_unconfigure() -> None:
     """Silence threads that still ask for the stopped database: pytest has closed the output."""
     logging.raiseExceptions = False

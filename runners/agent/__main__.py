@@ -2,8 +2,11 @@
 
 import sys
 
-if sys.platform != "linux" or sys.version_info < (3, 11):
-    sys.stderr.write("assize-agent needs Python 3.11 or newer on Linux (WSL 2 on Windows, a virtual machine on macOS).\n")
+if sys.version_info < (3, 11):
+    sys.stderr.write(f"assize-agent needs Python 3.11 or newer; this is {sys.version.split()[0]} ({sys.executable}).\n")
+    sys.exit(2)
+if sys.platform != "linux":
+    sys.stderr.write("assize-agent runs on Linux only: use WSL 2 on Windows, and a Linux virtual machine on macOS or another system.\n")
     sys.exit(2)
 
 from runners.agent.worker.init import below_an_init
