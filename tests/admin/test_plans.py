@@ -1,7 +1,5 @@
 """The pages that lists read of large tables, counted by the database itself, so that a busy machine does not matter."""
 
-import json
-
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
@@ -10,6 +8,7 @@ from judging.models import Job, Submission
 from runners.models import Runner
 from tests.benchmarks.population import populate
 from tests.factories import UserFactory, logged_in
+from tests.support.plans import pages_read, truncate_tables
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -17,13 +16,12 @@ SUBMISSIONS = 12_000
 # A row on the list costs some thirty look-ups, for its author, its place and its newest attempt; all rows would cost
 # three for each of them at least.
 MOST_PAGES = 3_000
-EXPLAIN = "EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) "
 
 
 @pytest.fixture
 def large(transactional_db):
     """An administrator's browser on an installation after a contest."""
-    connection.ensure_connection()
+    truncate_tables()
     populate(connection.connection, SUBMISSIONS)
     return logged_in(UserFactory(superuser=True))
 
@@ -34,15 +32,6 @@ def listed(client, address):
         assert client.get(address).status_code == 200
     table = f'FROM "judging_{address.split("/")[3]}"'
     return [query["sql"] for query in asked.captured_queries if table in query["sql"] and "LIMIT" in query["sql"]]
-
-
-def pages_read(statement):
-    """Count the database pages that a statement touches."""
-    with connection.cursor() as cursor:
-        cursor.execute(EXPLAIN + statement.replace("%", "%%"), [])
-        (told,) = cursor.fetchone()
-    plan = (json.loads(told) if isinstance(told, str) else told)[0]["Plan"]
-    return plan["Shared Hit Blocks"] + plan["Shared Read Blocks"]
 
 
 @pytest.mark.slow

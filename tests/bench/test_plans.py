@@ -1,7 +1,5 @@
 """The pages that a claim reads, counted by the database itself, so that a busy machine does not matter."""
 
-import json
-
 import pytest
 from django.db import connection, transaction
 
@@ -9,11 +7,13 @@ from judging import queue
 from judging.queue.claim import CLAIM
 from tests.benchmarks.filler import fill
 from tests.benchmarks.load import FOREIGN, library, machines
+from tests.support.plans import pages_read, truncate_tables
 
 LANES = 200
 MOST_BUFFERS = 250
-GROWTH = 1.2
-EXPLAIN = "EXPLAIN (ANALYZE, BUFFERS, FORMAT JSON) SELECT answer, thread FROM judge_claim(%s, NULL, false)"
+# Ten times the rows make the indexes deeper, which costs a pick four to six pages.
+MOST_GROWTH = 10
+PICK = "SELECT answer, thread FROM judge_claim(%s, NULL, false)"
 SCANS = "SELECT relname, seq_scan FROM pg_stat_xact_user_tables WHERE relname = ANY(%s) ORDER BY relname"
 # Tables that grow with the queue, its past, or the number of runners.
 LARGE = ["judging_thread", "judging_job", "judging_submission", "judging_submissionfile", "judging_ledgerrecord", "judging_delivery"]
@@ -48,13 +48,13 @@ def test_what_a_claim_writes_has_at_most_one_check_a_table():
 
 def queued(count, *, foreign, pool="default", blocked=False):
     """A queue of `count` in 200 lanes, all of them foreign but the last, whose job is the youngest; the runner of that one."""
-    connection.ensure_connection()
+    truncate_tables()
     into, runner = library(lanes=LANES), machines(1)[0].id
     run("UPDATE judging_lane SET problem_type = %s, pools = %s WHERE id = ANY(%s)", foreign, [pool], into.lanes[:-1])
     fill(connection.connection, into, count, lanes=into.lanes[:-1], start="2020-01-01", blocked=blocked)
     fill(connection.connection, into, 20, lanes=into.lanes[-1:], start="2021-01-01")
     grow_old()
-    run(f"VACUUM ANALYZE judging_lane, {', '.join(LARGE)}")
+    run(f"VACUUM ANALYZE judging_installation, runners_runner, judging_lane, {', '.join(LARGE)}")
     return runner
 
 
@@ -79,11 +79,9 @@ def grow_old():
 def buffers(runner):
     """Count the database pages that a pick touches, once its plans are kept."""
     for _ in range(PLANNED):
-        (answer, _thread) = run("SELECT answer, thread FROM judge_claim(%s, NULL, false)", runner)[0]
+        (answer, _thread) = run(PICK, runner)[0]
         assert answer == "ready"
-    (told,) = run(EXPLAIN, runner)[0]
-    plan = (json.loads(told) if isinstance(told, str) else told)[0]["Plan"]
-    return plan["Shared Hit Blocks"] + plan["Shared Read Blocks"]
+    return pages_read(PICK, runner)
 
 
 CASES = {
@@ -128,10 +126,7 @@ def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_what_a_claim_reads_is_bounded_and_does_not_grow_with_the_queue(case):
     few = buffers(queued(10_000, **case))
-    run("SET session_replication_role = replica")
-    run("DELETE FROM judging_thread; DELETE FROM judging_job; DELETE FROM judging_submission; DELETE FROM judging_lane")
-    run("SET session_replication_role = origin")
     many = buffers(queued(100_000, **case))
 
     assert many <= MOST_BUFFERS
-    assert many <= max(few * GROWTH, few + 4)
+    assert many <= few + MOST_GROWTH
