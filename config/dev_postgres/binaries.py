@@ -7,10 +7,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from config.dev_postgres import conda_forge
 from config.dev_postgres.os_user import Account, Impossible
+from runners import conda_forge
 
 OLDEST = 15
+DOWNLOADS = {15: "15.18", 16: "16.14", 17: "17.10", 18: "18.4"}
+DEFAULT_DOWNLOAD = 16
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,23 +23,42 @@ class Binaries:
     major: int
 
 
-def find(account: Account) -> Binaries:
-    """The first PostgreSQL this user can run: ASSIZE_PG_BIN alone when set, the system's, one downloaded for us."""
+def find(account: Account, major: int | None = None) -> Binaries:
+    """The first PostgreSQL this user can run: ASSIZE_PG_BIN alone when set, the system's, one downloaded for us.
+
+    `major` is the version of existing data, which no other version can open. Raises Impossible.
+    """
     chosen = os.environ.get("ASSIZE_PG_BIN")
     if chosen:
-        return _required(Path(chosen), account)
+        return _required(Path(chosen), account, major)
     for folder in _installed():
-        if found := _probe(folder, account):
+        if (found := _probe(folder, account)) and major in (None, found.major):
             return found
-    if found := _probe(conda_forge.postgresql(), account):
+    folder = _download(major)
+    if found := _probe(folder, account):
         return found
-    raise Impossible(f"User '{account.name}' cannot run the PostgreSQL in {conda_forge.FOLDER}.")
+    raise Impossible(f"User '{account.name}' cannot run the PostgreSQL in {folder}. Delete {folder.parent} to download it again.")
 
 
-def _required(folder: Path, account: Account) -> Binaries:
+def _download(major: int | None) -> Path:
+    lack = f"The data needs PostgreSQL {major}, which this machine lacks." if major else "This machine has no PostgreSQL that serves here."
+    package = f"postgresql-{major}" if major else "postgresql"
+    remedy = f"Install it (Debian: apt-get install {package}), or set ASSIZE_PG_BIN to the folder of its programs."
+    version = DOWNLOADS.get(major or DEFAULT_DOWNLOAD)
+    if version is None:
+        raise Impossible(f"{lack}\n{remedy}")
+    try:
+        return conda_forge.obtain(conda_forge.Package("postgresql", version))
+    except conda_forge.Unavailable as error:
+        raise Impossible(f"{lack}\n{error}\n{remedy}") from error.__cause__
+
+
+def _required(folder: Path, account: Account, major: int | None) -> Binaries:
     found = _probe(folder, account)
     if found is None:
         raise Impossible(f"ASSIZE_PG_BIN={folder}: no PostgreSQL >= {OLDEST} there that user '{account.name}' can run.")
+    if major not in (None, found.major):
+        raise Impossible(f"The data needs PostgreSQL {major}, but ASSIZE_PG_BIN={folder} has {found.major}. Change or unset the variable.")
     return found
 
 

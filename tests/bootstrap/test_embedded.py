@@ -14,9 +14,10 @@ import pytest
 from rattler.exceptions import GatewayError
 
 from config import dev_postgres
-from config.dev_postgres import binaries, conda_forge, lifetime, server
+from config.dev_postgres import binaries, lifetime, server
 from config.dev_postgres.os_user import Account, account_for
 from config.dev_postgres.paths import Place, reach
+from runners import conda_forge
 
 # Holds the server until its standard input ends.
 HOLD = """
@@ -320,7 +321,7 @@ def test_a_deleted_data_folder_starts_anew_even_where_root_put_it_elsewhere(fold
 
 
 def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch, capsys):
-    monkeypatch.setattr(conda_forge, "FOLDER", folder)
+    monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     monkeypatch.setattr(binaries, "_installed", list)
     try:
         found = binaries.find(nobody)
@@ -336,11 +337,11 @@ def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch,
 
     assert (place.folder / "pg" / "PG_VERSION").read_text().strip() == "16"
     assert binaries.find(nobody) == found
-    assert capsys.readouterr().out.count("Downloading") == 1
+    assert capsys.readouterr().err.count("Downloading") == 1
 
 
 def test_a_machine_without_postgresql_and_without_network_is_told_what_to_do(folder, monkeypatch):
-    monkeypatch.setattr(conda_forge, "FOLDER", folder)
+    monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     monkeypatch.setattr(binaries, "_installed", list)
     monkeypatch.setenv("HTTPS_PROXY", "http://127.0.0.1:9")
 
