@@ -1,0 +1,101 @@
+"""Which generation of this runner a package needs. The server gives no job to an older one, which would misread or refuse it.
+
+1 and 2 are the two releases that both call themselves 0.1.0; 3 is 0.3.0. When a change makes the runner read a package
+differently, add the sign of such packages to the newest function here. In doubt, ask for the newer runner.
+
+After a release, raise GENERATION and VERSION, add a function, and empty the server's table of `PackageGeneration` in a migration.
+"""
+
+import re
+import tempfile
+from collections.abc import Iterator, Mapping
+from pathlib import Path
+from typing import IO, Any
+
+from runners.agent import GENERATION
+from runners.agent.errors import Invalid
+from runners.agent.judging.language_table import find_language
+from runners.agent.packages import icpc
+from runners.agent.packages.archive import unpack
+from runners.agent.packages.validation import overlay
+from runners.agent.packages.yaml_documents import parse_yaml
+
+LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
+CONFIG_1 = frozenset({"type", "limits", "overrideLimits", "languages", "groups", "checker", "interactor", "allTests"})
+CONFIG_2 = CONFIG_1 | {"format", "version", "modelSolution", "modelSolutions", "calibration", "extraCompilationFiles"}
+GROUP_1 = frozenset({"group", "points", "examples", "limits"})
+GROUP_2 = GROUP_1 | {"tests"}
+DESCRIPTIVE = frozenset({"problem_format_version", "name", "uuid", "source", "license", "rights_owner", "keywords", "type", "limits"})
+LEGACY_1 = DESCRIPTIVE | {"author", "source_url", "validation", "validator_flags"}
+PROBLEM_1 = {"legacy": LEGACY_1, "legacy-icpc": LEGACY_1, "2025-09": DESCRIPTIVE | {"version", "credits", "embargo_until"}}
+TEST_1 = re.compile(r"[0-9]+[a-z]+\.(in|out)")
+VERDICT_WORD = re.compile(rb"""WRONG|OK\b|(?i:["'](?:ok|wrong)(?:["']|\\n))""")
+EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
+
+
+def generation_needed(package: Path | IO[bytes], problem_type: str, over: Mapping[str, Any]) -> int:
+    """Return the oldest generation that reads a zipped package, with a job's configuration over it, as this one does. Raises OSError."""
+    with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
+        root = Path(folder)
+        try:
+            unpack(package, root)
+            is_icpc = problem_type == icpc.TYPE
+            config = overlay({} if is_icpc else _document(root / "config.yml"), over)
+            problem = _document(root / "problem.yaml") if is_icpc else None
+            if any(_signs_of_3(root, config, problem)):
+                return 3
+            return 2 if any(_signs_of_2(root, config, problem)) else 1
+        except (Invalid, TypeError, LookupError, AttributeError):  # A malformed package: the newest runner explains it best.
+            return GENERATION
+
+
+def _signs_of_3(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any] | None) -> Iterator[bool]:
+    """Yield True for each thing that generation 2 misreads. `problem` is the `problem.yaml` of an ICPC package, else None."""
+    yield not config.keys() <= CONFIG_2
+    yield any(not group.keys() <= GROUP_2 for group in config.get("groups", []))
+    yield "checker" in config and "interactor" in config
+    yield problem is None and not (root / "config.yml").is_file()
+
+
+def _signs_of_2(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any] | None) -> Iterator[bool]:
+    """Yield True for each thing that generation 1 misreads."""
+    yield not config.keys() <= CONFIG_1
+    yield any(_is_other_name(name) for name in (*config.get("languages", []), *config.get("overrideLimits", {})))
+    if problem is not None:
+        yield from _icpc_signs_of_2(root, problem)
+        return
+    yield any(not group.keys() <= GROUP_1 for group in config.get("groups", []))
+    yield any(not TEST_1.fullmatch(path.name) or not path.with_suffix(".in").exists() for path in root.glob("tests/*"))
+    yield any(not _judges_by_exit_code(root / role, config[role]) for role in ("checker", "interactor") if role in config)
+
+
+def _icpc_signs_of_2(root: Path, problem: Mapping[str, Any]) -> Iterator[bool]:
+    """Generation 1 is trusted with pass-fail problems that keep to the words of their own version of the format."""
+    version = str(problem.get("problem_format_version", "legacy"))
+    yield not problem.keys() <= PROBLEM_1.get(version, frozenset())
+    yield problem.get("type", "pass-fail") != "pass-fail" or problem.get("validation", "default") not in {"default", "custom"}
+    yield any((root / name).exists() for name in ("include", "graders", "static_validator"))
+    file_name, word = ("test_group.yaml", "args") if version == "2025-09" else ("testdata.yaml", "flags")
+    for path in root.glob("data/**/*.yaml"):
+        understood = {f"input_validator_{word}", f"output_validator_{word}"} if path.name == file_name else set()
+        yield not _document(path).keys() <= understood | {"hint", "description"}
+
+
+def _judges_by_exit_code(folder: Path, program: Mapping[str, Any]) -> bool:
+    """Return True if a checker's or interactor's source sets an exit code, and nothing in its folder has the words of a verdict.
+
+    Generation 1 takes the exit code 0 for an acceptance, even after the program printed WRONG.
+    """
+    sources = {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    main = sources.get(program["source"].removeprefix(f"{folder.name}/"), b"")
+    return program["language"] in LANGUAGES_1 and bool(EXIT_CODE.search(main)) and not any(map(VERDICT_WORD.search, sources.values()))
+
+
+def _is_other_name(name: str) -> bool:
+    """Return True for a name such as `c++`: generation 1 knows its languages only by their ids and families."""
+    language = find_language(name)
+    return language is not None and language.id in LANGUAGES_1 and name not in {language.id, language.family}
+
+
+def _document(path: Path) -> Any:
+    return (parse_yaml(path.read_bytes(), path.name) if path.is_file() else None) or {}
