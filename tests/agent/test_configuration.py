@@ -134,11 +134,6 @@ def test_an_answer_may_only_be_missing_when_a_program_of_the_jury_decides(packag
     assert read_package(package(checked, missing, {"interactor/i.py": ""})).tests[0].answer is None
 
 
-def test_a_checker_and_an_interactor_together_are_refused(package):
-    both = PLAIN + "checker: {source: c.py, language: python3}\ninteractor: {source: i.py, language: python3}\n"
-    assert any("both" in fault for fault in faults(package(both, SUM, {"checker/c.py": "", "interactor/i.py": ""})))
-
-
 def test_a_checker_outside_its_folder_is_refused(package):
     config = PLAIN + "checker: {source: ../tests/1a.in, language: python3}\n"
     assert any("is no file of the package" in fault for fault in faults(package(config, SUM, {"checker/x": ""})))

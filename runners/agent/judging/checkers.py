@@ -27,6 +27,10 @@ LIMITS = Limits(cpu_ms=30_000, memory_bytes=1 << 30, output_bytes=8 * MOST_HEARD
 
 ACCEPT, REFUSE, REFUSE_FORMAT, PART = 0, 1, 2, 7
 POINTS = re.compile(r"points\s+([0-9]*\.?[0-9]+)\b")
+PARTIALLY = re.compile(r"partially correct \(([0-9]{1,9})\)")
+PARTIALLY_CODES_FROM = (0, 50)
+"""testlib's `_pc(n)` ends with the code n, or with 50 + n if it was built for Testsys."""
+
 PERCENTAGE = re.compile(r"(?:[0-9]+(?:\.[0-9]+)?)?", re.ASCII)
 SPOKEN_CHARACTERS = 8192
 
@@ -155,14 +159,27 @@ def word_of(outcome: Outcome, language: Language, role: str, spoken: bytes) -> W
     lines = [*printable(spoken, SPOKEN_CHARACTERS).splitlines(), "", "", ""]
     if outcome.status == ACCEPT and lines[0].strip() in {"OK", "WRONG"}:
         return _spoken_word(lines, role)
+    if partial := _partially_correct(outcome, said, role):
+        return partial
     if outcome.status == ACCEPT:
         return Word(1, said)
     if outcome.status in {REFUSE, REFUSE_FORMAT} and lines[0].strip() != "OK" and not language.crashed(outcome.stderr):
         return Word(0, said)
     points = POINTS.match(said)
-    if outcome.status == PART and points and float(points[1]) <= 1:
+    if outcome.status == PART and points:
+        if float(points[1]) > 1:
+            raise InfrastructureFailure(f"the {role} ended with {PART}, but its points must be a share from 0 to 1; {said}")
         return Word(float(points[1]), said)
     raise InfrastructureFailure(f"the {role} ended with {outcome.status}, which is no judgement; {said}")
+
+
+def _partially_correct(outcome: Outcome, first: str, role: str) -> Word | None:
+    """Read testlib's `_pc(n)` as n percent. Only its message tells it from the other judgements, whose exit codes it shares."""
+    for line in (first, first_line(outcome.stderr.rstrip().rpartition(b"\n")[2])):
+        found = PARTIALLY.match(line)
+        if found and (outcome.status - int(found[1])) % 256 in PARTIALLY_CODES_FROM:
+            return _spoken_word(("OK", line, found[1]), role)
+    return None
 
 
 def _spoken_word(lines: Sequence[str], role: str) -> Word:

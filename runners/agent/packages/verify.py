@@ -24,6 +24,7 @@ from runners.agent.packages.formats import KINDS, Readable, type_of, unpacked
 from runners.agent.packages.icpc.inputs import refused_inputs
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.judges import judge_for
+from runners.agent.packages.standard_io.judge import UNREAD
 from runners.agent.sandbox import BoxSettings, Cancelled, open_box
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -147,4 +148,6 @@ class Verification:
             self.slowest_ms = max(self.slowest_ms, slowest)
         said = f"{judgement.verdict}, {judgement.score:g} of {judgement.max_score:g}, {slowest} ms"
         self.out.write(f"{'BAD ' if broken else 'ok  '} {promise.name}: {said}{''.join(f'; {one}' for one in broken)}\n")
+        if any(UNREAD in one.log for one in judgement.tests):
+            self.out.write(f"warning: {promise.name}: {UNREAD}\n")
         return not broken

@@ -80,8 +80,6 @@ def read_config(document: Any, reading: Reading) -> Config:
     top = reading.members(document, "config", known=TOP, required=frozenset({"limits", "groups"}))
     if type_said(top) not in {TYPE, None}:
         reading.fault("config.type", f"must be {TYPE!r}")
-    if "checker" in top and "interactor" in top:
-        reading.fault("config", "has both a checker and an interactor")
     along = reading.items(top.get("extraCompilationFiles", []), "config.extraCompilationFiles")
     return Config(
         allowance=read_allowance(top, reading),

@@ -31,6 +31,7 @@ SAID = "said"
 WORD = f"{SAID}/word"
 """The file in which an interactor can say its judgement: its standard output is the participant's input."""
 
+UNREAD = "the interactor wrote a file that no checker judges: name a checker in config.yml, unless the exit code is the whole verdict"
 SUBMITTED = "submitted-"
 
 
@@ -56,9 +57,14 @@ class Judge(Trial):
         return replace(judgement, verdict=overall(tests), tests=tests, groups=groups)
 
     def prepare(self, package: Package) -> None:
-        """Build the checker or the interactor, if there is one."""
-        if jury := jury_program(self, package, package.config.checker or package.config.interactor):
-            jury.close()
+        """Build the checker and the interactor, where the package has them."""
+        with contextlib.ExitStack() as stack:
+            for jury in (package.config.checker, package.config.interactor):
+                self._made(package, jury, stack)
+
+    def _made(self, package: Package, jury: Jury | None, stack: contextlib.ExitStack) -> Program | None:
+        program = jury_program(self, package, jury)
+        return stack.enter_context(contextlib.closing(program)) if program else None
 
     def _built(self, package: Package, config: Config, language: Language, submission: Submission) -> Built:
         """Compile the submission with the package's files for it. These win over a file that the participant calls the same."""
@@ -96,12 +102,10 @@ class Judge(Trial):
         def limits(test: Test) -> RunLimits:
             return config.limits_for(groups[test.group], program.language)
 
-        jury = jury_program(self, package, config.checker or config.interactor)
-        if jury:
-            stack.callback(jury.close)
-        if jury and config.interactor:
-            return lambda judge, test: judge._dialogue(test, limits(test), program, jury)
-        return lambda judge, test: judge._run(test, limits(test), program, jury)
+        checker, interactor = self._made(package, config.checker, stack), self._made(package, config.interactor, stack)
+        if interactor:
+            return lambda judge, test: judge._dialogue(test, limits(test), program, interactor, checker)
+        return lambda judge, test: judge._run(test, limits(test), program, checker)
 
     def _run(self, test: Test, limits: RunLimits, program: Program, checker: Program | None) -> Judged:
         given = open_input(test)
@@ -120,7 +124,7 @@ class Judge(Trial):
                 return _compared(test, outcome, answer)
             return _by_word(test, outcome, self.check(checker, given, outcome.stdout, answer), "checker")
 
-    def _dialogue(self, test: Test, limits: RunLimits, program: Program, interactor: Program) -> Judged:
+    def _dialogue(self, test: Test, limits: RunLimits, program: Program, interactor: Program, checker: Program | None) -> Judged:
         given = open_input(test)
         answer = open_answer(test)
         with holding(given, answer):
@@ -133,24 +137,30 @@ class Judge(Trial):
                 outcome, other = self.box.converse(mine, theirs, self.cancelled)
             with contextlib.closing(outcome), contextlib.closing(other):
                 try:
-                    judged = self._dialogue_judged(test, limits, outcome, other, interactor.language)
+                    judged = _dialogue_judged(test, limits, outcome, other, interactor.language, has_checker=bool(checker))
                 except InfrastructureFailure as failure:
                     if not was_wronged(other, given, answer):
                         raise
                     judged = _by_word(test, outcome, Word(0, str(failure)), "interactor")
+                if checker and judged.verdict is Verdict.ACCEPTED:
+                    with contextlib.closing(Blob.of(b"")) as empty:
+                        judged = _by_word(test, outcome, self.check(checker, given, other.kept.get(WORD, empty), answer), "checker")
                 return self.evidence.keep(judged, Written.of(outcome))
 
-    def _dialogue_judged(self, test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language) -> Judged:
-        """Return who ended first decides: see the package's calling convention."""
-        bad = misbehaved(outcome, limits)
-        if not interactor_first(outcome, other):
-            if bad:
-                return _judged(test, outcome, bad)
-            if other.ended is Ended.DESERTED:
-                return _judged(test, outcome, LEFT)
-        spoken = other.kept[WORD].read(SPOKEN_CHARACTERS) if WORD in other.kept else b""
-        word = word_of(other, language, "interactor", spoken)
-        return _judged(test, outcome, bad) if bad and not word.refused else _by_word(test, outcome, word, "interactor")
+
+def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, *, has_checker: bool) -> Judged:
+    """Judge by the side that ended first: see the package's calling convention. With a checker the interactor's file is not read here."""
+    bad = misbehaved(outcome, limits)
+    if not interactor_first(outcome, other):
+        if bad:
+            return _judged(test, outcome, bad)
+        if other.ended is Ended.DESERTED:
+            return _judged(test, outcome, LEFT)
+    spoken = other.kept[WORD].read(SPOKEN_CHARACTERS) if WORD in other.kept and not has_checker else b""
+    word = word_of(other, language, "interactor", spoken)
+    if spoken.strip() and spoken.splitlines()[0].strip() not in {b"OK", b"WRONG"}:
+        word = replace(word, said=f"{word.said} ({UNREAD})")
+    return _judged(test, outcome, bad) if bad and not word.refused else _by_word(test, outcome, word, "interactor")
 
 
 def _judged(test: Test, outcome: Outcome, bad: Bad) -> Judged:
