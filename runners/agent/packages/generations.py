@@ -28,8 +28,10 @@ GROUP_2 = GROUP_1 | {"tests"}
 DESCRIPTIVE = frozenset({"problem_format_version", "name", "uuid", "source", "license", "rights_owner", "keywords", "type", "limits"})
 LEGACY_1 = DESCRIPTIVE | {"author", "source_url", "validation", "validator_flags"}
 PROBLEM_1 = {"legacy": LEGACY_1, "legacy-icpc": LEGACY_1, "2025-09": DESCRIPTIVE | {"version", "credits", "embargo_until"}}
-TEST_1 = re.compile(r"[0-9]+[a-z]+\.(in|out)")
+TEST_1 = re.compile(r"[0-9]+[A-Za-z]*\.(in|out)")
 VERDICT_WORD = re.compile(rb"""WRONG|OK\b|(?i:["'](?:ok|wrong)(?:["']|\\n))""")
+WRITES = re.compile(rb"(?i)print|put[sc]|cout|stdout|console|open|stream|(?<!stderr\.)write")
+LATER_ARGUMENT = re.compile(rb"\barg[sv]\b(?!\s*\[1?\])")
 EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
 
 
@@ -82,13 +84,17 @@ def _icpc_signs_of_2(root: Path, problem: Mapping[str, Any]) -> Iterator[bool]:
 
 
 def _judges_by_exit_code(folder: Path, program: Mapping[str, Any]) -> bool:
-    """Return True if a checker's or interactor's source sets an exit code, and nothing in its folder has the words of a verdict.
+    """Return True if a checker's or interactor's source sets an exit code, and shows no sign of writing OK or WRONG.
 
-    Generation 1 takes the exit code 0 for an acceptance, even after the program printed WRONG.
+    Generation 1 takes the exit code 0 for an acceptance, even after the program printed WRONG. It also gives an interactor
+    other arguments after the first.
     """
     sources = {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
     main = sources.get(program["source"].removeprefix(f"{folder.name}/"), b"")
-    return program["language"] in LANGUAGES_1 and bool(EXIT_CODE.search(main)) and not any(map(VERDICT_WORD.search, sources.values()))
+    text = b"\n".join(sources.values())
+    if (VERDICT_WORD.search(text) and WRITES.search(text)) or (folder.name == "interactor" and LATER_ARGUMENT.search(text)):
+        return False
+    return program["language"] in LANGUAGES_1 and bool(EXIT_CODE.search(main))
 
 
 def _is_other_name(name: str) -> bool:
