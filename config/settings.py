@@ -259,7 +259,7 @@ AUTH_PASSWORD_VALIDATORS = [
         "NumericPasswordValidator",
     )
 ]
-PASSWORD_HASHERS = ["contests.passwords.PasswordHasher"]
+PASSWORD_HASHERS = ["contests.accounts.passwords.PasswordHasher"]
 
 # A login leads here when its `next` is missing or names another site.
 LOGIN_REDIRECT_URL = "admin:index"

@@ -15,8 +15,8 @@ from django_otp.models import Device
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.guessing import Guesser, remember_browser
-from contests.passwords import is_generated
+from contests.accounts.guessing import Guesser, remember_browser
+from contests.accounts.passwords import is_generated
 
 TOTP_DIGITS = 6
 

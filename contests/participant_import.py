@@ -25,9 +25,9 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 from django.db.models import QuerySet
 
+from contests.accounts.passwords import generate, hash_generated
 from contests.errors import RosterMoved
 from contests.models import Activity, Participant
-from contests.passwords import generate, hash_generated
 from judging.errors import NotFound
 from judging.transactions import one_transaction
 

@@ -61,7 +61,7 @@ def _set_up() -> None:
             raise pytest.UsageError(str(reason)) from reason
     django.setup()
     # Hashing for real makes every test with a login slow and proves nothing about ours.
-    from contests.passwords import PasswordHasher
+    from contests.accounts.passwords import PasswordHasher
 
     PasswordHasher.memory_cost = 16
     # The processes of pytest-xdist inherit the environment, and must choose their own database before settings are read.

@@ -13,8 +13,9 @@ from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
-from contests import contest_package, copying, import_contest, interruptions, participant_import, prepare, publishing, team_passwords
+from contests import contest_package, copying, import_contest, interruptions, participant_import, prepare, publishing
 from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.accounts import team_passwords
 from contests.admin.erasing import Erasing, Removing
 from contests.admin.importing import Importing
 from contests.admin.interruptions import GoingOn, Interrupting, TakingBack

@@ -7,7 +7,8 @@ from django.db.models import F
 from django.http import HttpRequest
 from unfold.enums import ActionVariant
 
-from contests import clarifications, team_passwords
+from contests import clarifications
+from contests.accounts import team_passwords
 from contests.admin.changing_team import Changing
 from contests.admin.clarifications import Message
 from contests.admin.erasing import Erasing

@@ -9,9 +9,9 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
 
+from contests.accounts.team_passwords import note_sheet, other_contests
 from contests.csv_table import csv_table
 from contests.models import Activity, Participant
-from contests.team_passwords import note_sheet, other_contests
 from judging.admin.actions import Reason, Secret
 
 

@@ -91,7 +91,7 @@ def test_every_word_of_the_site_is_translated(language):
         *(project / "templates/site").glob("*.html"),
         *(project / "templates").glob("4*.html"),
         *(project / "contests/site").glob("*.py"),
-        project / "contests/guessing.py",
+        project / "contests/accounts/guessing.py",
     ]
     words = {text for place in places for text in words_of(place) if text}
 

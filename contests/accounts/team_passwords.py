@@ -6,9 +6,9 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
+from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
-from contests.passwords import generate, hash_generated
 from contests.submit import database_now
 from judging.transactions import one_transaction
 

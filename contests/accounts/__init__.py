@@ -1,0 +1,1 @@
+"""Passwords, and the limits against guessing them."""
