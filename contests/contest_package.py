@@ -19,7 +19,7 @@ from typing import IO, Any
 from django.utils import timezone
 
 from contests.errors import PackageRefused
-from contests.problem_packages import letter_at
+from contests.problems.packages import letter_at
 from contests.site.colors import HEX
 from judging.text import storable
 from runners.agent.errors import Invalid

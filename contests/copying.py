@@ -5,7 +5,7 @@ from uuid import UUID
 
 from contests.models import Activity, Assignment, Participant, Round
 from contests.pools.routing import assign
-from contests.problem_packages import letter_at
+from contests.problems.packages import letter_at
 from contests.standings.board import assignments_of
 from judging.transactions import one_transaction
 

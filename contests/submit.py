@@ -14,8 +14,8 @@ from uuid import UUID
 from django.db import connection
 
 from contests.errors import ActivityClosed, LanguageRefused, NotEnrolled, ProblemUnknown
-from contests.languages import refused_language
 from contests.models import Activity, Assignment, Grain, Participant
+from contests.problems.languages import refused_language
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import ProblemVersion

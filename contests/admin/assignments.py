@@ -11,11 +11,11 @@ from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
-from contests import problem_packages
 from contests.admin.adjusting import Adjusting, Replacing, already
 from contests.admin.pool_fields import ability
 from contests.models import Assignment
 from contests.pools import routing
+from contests.problems import packages as problem_packages
 from judging import html
 from judging.admin import queries
 from judging.admin.actions import Said, act

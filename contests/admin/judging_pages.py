@@ -16,7 +16,7 @@ from unfold.contrib.filters.admin import TextFilter
 from unfold.decorators import display
 
 from contests.models import Assignment, Participant
-from contests.statements import statement_of
+from contests.problems.statements import statement_of
 from judging.admin.base import column
 from judging.admin.filters import SeenSelectFilter
 from judging.admin.jobs import JobPages

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from contests.problem_packages import packed
+from contests.problems.packages import packed
 
 PROBLEMS = Path(__file__).parent / "problems"
 

@@ -12,7 +12,7 @@ from contests.demo.packages import package
 from contests.demo.solutions import SOLUTIONS
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
-from contests.problem_packages import is_judged_by, library_problem
+from contests.problems.packages import is_judged_by, library_problem
 from judging import queue
 from judging.errors import JobStateWrong
 from judging.files import store

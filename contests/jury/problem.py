@@ -7,7 +7,7 @@ from contests.jury import problems
 from contests.jury.attention import failing_tests
 from contests.jury.page import contest_page, shown
 from contests.jury.rows import rows_of
-from contests.problem_packages import newest_version
+from contests.problems.packages import newest_version
 from contests.site.viewer import Viewer
 from contests.standings.board import board_of
 from contests.visibility import submissions_in

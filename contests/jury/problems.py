@@ -11,12 +11,12 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from contests import problem_packages
 from contests.jury.page import contest_page, note, shown
 from contests.models import Activity, Assignment
+from contests.problems import packages as problem_packages
+from contests.problems.statements import Statement, statement_of
 from contests.site.viewer import Viewer
 from contests.standings.board import Balloon, assignments_of, balloon
-from contests.statements import Statement, statement_of
 from judging import verification
 from judging.admin.actions import actor
 from judging.errors import Refusal

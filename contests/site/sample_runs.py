@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 
 from contests.jury.evidence import FailedTest, Part, failed_tests
-from contests.statements import MOST_SAMPLE, Sample, statement_of
+from contests.problems.statements import MOST_SAMPLE, Sample, statement_of
 from judging.models import Job, ProblemVersion
 from runners.agent.text import printable
 

@@ -10,9 +10,9 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
 
-from contests import problem_packages
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
+from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.admin.reading import words

@@ -1,0 +1,1 @@
+"""A contest's problems: packages, statements and languages."""
