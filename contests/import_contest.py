@@ -7,12 +7,13 @@ from uuid import UUID
 
 from django.db import IntegrityError
 
-from contests import participant_import, prepare
+from contests import participant_import
 from contests.access import has_started
 from contests.contest_package import ContestPackage, PackagedProblem
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
 from contests.models import Activity, Assignment, Participant
 from contests.problems import packages as problem_packages
+from contests.schedule import prepare
 from contests.submit import database_now
 from judging.models import StoredFile
 from judging.transactions import one_transaction

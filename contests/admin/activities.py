@@ -13,7 +13,7 @@ from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
-from contests import contest_package, copying, import_contest, interruptions, participant_import, prepare, publishing
+from contests import contest_package, copying, import_contest, participant_import, publishing
 from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.accounts import team_passwords
 from contests.admin.erasing import Erasing, Removing
@@ -31,6 +31,7 @@ from contests.admin.times import MINUTE, ByMinutes, Ending, Revealing, Starting,
 from contests.erase import reset_rehearsal
 from contests.models import Activity
 from contests.pools import reservation, routing
+from contests.schedule import interruptions, prepare
 from contests.submit import database_now
 from judging import html
 from judging.admin.actions import Done, Said, act, actor

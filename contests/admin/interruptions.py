@@ -9,8 +9,8 @@ from django.utils import timezone
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
-from contests.interruptions import open_one
 from contests.models import Interruption
+from contests.schedule.interruptions import open_one
 from contests.submit import database_now
 from judging import html
 from judging.admin.actions import Reason

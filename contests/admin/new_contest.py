@@ -8,9 +8,9 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils import timezone
 
-from contests import prepare
 from contests.admin.times import Times
 from contests.models import Activity
+from contests.schedule import prepare
 from judging.admin.actions import actor
 from judging.transactions import signed
 

@@ -10,8 +10,8 @@ from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpRespons
 from django.template.response import TemplateResponse
 
 from contests.access import EVERYTHING, Role
-from contests.interruptions import open_one
 from contests.models import Activity
+from contests.schedule.interruptions import open_one
 from contests.site.viewer import Viewer
 from contests.submit import database_now
 from judging.admin.actions import actor

@@ -9,8 +9,8 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_POST, require_safe
 
-from contests import practice
 from contests.clarifications import seen_by
+from contests.schedule import practice
 from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.languages import commands, offered

@@ -9,8 +9,8 @@ from django.contrib.auth.models import User
 from django.http import Http404, HttpRequest
 
 from contests.access import Access, Role, access_to, has_ended, has_started
-from contests.interruptions import open_one
 from contests.models import Activity, Interruption, Participant
+from contests.schedule.interruptions import open_one
 from contests.site.newcomers import NAME, is_stand_in
 from contests.site.refusals import LoginNeeded
 from contests.standings.board import Board, board_of

@@ -5,9 +5,9 @@ from datetime import timedelta
 
 import pytest
 
-from contests import interruptions
 from contests.models import Activity, Interruption
 from contests.pools import routing
+from contests.schedule import interruptions
 from contests.submit import database_now
 from judging.errors import NotFound
 from tests import factories

@@ -5,9 +5,10 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications, prepare
+from contests import clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
+from contests.schedule import prepare
 from contests.submit import database_now
 from judging import queue
 from judging.models import Submission

@@ -5,12 +5,12 @@ from concurrent.futures import ThreadPoolExecutor
 import pytest
 from django.db import connections
 
-from contests import practice
 from contests.access import Role
 from contests.erase import erase_participant
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import retag_activity
-from contests.prepare import set_times
+from contests.schedule import practice
+from contests.schedule.prepare import set_times
 from judging.errors import NotFound
 from judging.models import Submission
 from tests.site.test_team import key_in

@@ -8,8 +8,8 @@ from uuid import UUID
 
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
-from contests.prepare import free_slug
 from contests.problems.packages import TITLE_LENGTH, library_problem, packed
+from contests.schedule.prepare import free_slug
 from judging.files import store
 from judging.rules.states import Priority
 from judging.text import cut

@@ -1,0 +1,1 @@
+"""A contest's times, its interruptions and its practice session."""
