@@ -14,7 +14,7 @@ from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
 from contests.models import Activity, Assignment, Participant
 from contests.problems import packages as problem_packages
 from contests.schedule import prepare
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.models import StoredFile
 from judging.transactions import one_transaction
 

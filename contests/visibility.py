@@ -16,7 +16,7 @@ from django.db.models import Prefetch, Q, QuerySet
 from contests.access import Role, access_to
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Operator, Participant
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.models import Delivery, Job, Submission
 from judging.models.counting import Counting, CountingAttempt, on_hold

@@ -10,7 +10,7 @@ from django.urls import reverse
 
 from contests.models import Clarification, Publication
 from contests.pools import routing
-from contests.submit import submit
+from contests.submissions.submit import submit
 from judging import queue, rejudging
 from judging.models import Delivery, Job, Rejudging, Submission, Verification
 from judging.queue import Report, SourceFile

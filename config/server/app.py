@@ -65,7 +65,7 @@ class Application:
             await self._lifespan(receive, send)
             return
         serve = self._http if scope["type"] == "http" else self._channel
-        # An upload may take long, and then wait for a thread: what was sent counts from here (contests.submit.arrival).
+        # An upload may take long, and then wait for a thread: what was sent counts from here (contests.submissions.submit.arrival).
         scope["assize.arrived"] = time.monotonic()
         await serve(with_client_address(scope, proxies=settings.PROXIES), receive, send)
 

@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.transactions import one_transaction
 
 

@@ -28,11 +28,11 @@ from contests.admin.rounds import RoundsOf
 from contests.admin.source import Source
 from contests.admin.team_sheet import Renewing, sheet, teams_of
 from contests.admin.times import MINUTE, ByMinutes, Ending, Revealing, Starting, Times
-from contests.erase import reset_rehearsal
 from contests.models import Activity
 from contests.pools import reservation, routing
 from contests.schedule import interruptions, prepare
-from contests.submit import database_now
+from contests.submissions.erase import reset_rehearsal
+from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Done, Said, act, actor
 from judging.admin.base import column

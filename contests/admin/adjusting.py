@@ -20,7 +20,7 @@ from contests.problems.packages import newest_version, read, time_limit, with_le
 from contests.problems.statements import statement_of
 from contests.site.colors import HEX
 from contests.standings.board import COLORS, assignments_of
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.admin.actions import Reason
 from judging.errors import Refusal
 

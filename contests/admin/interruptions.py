@@ -11,7 +11,7 @@ from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget, 
 
 from contests.models import Interruption
 from contests.schedule.interruptions import open_one
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Reason
 from judging.admin.base import MomentField

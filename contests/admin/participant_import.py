@@ -11,7 +11,7 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextareaWidget
 from contests import participant_import
 from contests.access import has_started
 from contests.participant_import import MOST_LINES, Line
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Reason
 from judging.admin.source_text import decode

@@ -10,13 +10,13 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests import submit
 from contests.api.base import PeopleView, account, asked_wait, is_operator, only_of
 from contests.api.new_submission import sent
 from contests.api.requests import Program
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity
+from contests.submissions import submit
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, sent_to, submissions_in
 from judging.errors import MalformedRequest, NotFound
 from judging.models import Submission

@@ -13,7 +13,7 @@ from contests.access import EVERYTHING, Role
 from contests.models import Activity
 from contests.schedule.interruptions import open_one
 from contests.site.viewer import Viewer
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.admin.actions import actor
 from judging.transactions import signed
 

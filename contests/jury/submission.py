@@ -13,7 +13,6 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 
 from contests.access import EVERYTHING
-from contests.jury.evidence import FailedTest, failed_tests
 from contests.jury.page import contest_page, shown
 from contests.jury.program import program_of
 from contests.jury.rows import Row, rows_of
@@ -24,6 +23,7 @@ from contests.site.submission import Test, tests_of
 from contests.site.viewer import Viewer
 from contests.standings.board import board_of
 from contests.standings.compute import ACCEPTED, FREE, Scoring
+from contests.submissions.evidence import FailedTest, failed_tests
 from contests.visibility import counting_job, is_aside, one_of, submissions_in
 from judging.admin.downloads import READ_SOURCE
 from judging.admin.file_responses import saved_text

@@ -21,7 +21,7 @@ from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign, configure, pin
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.package_check import faults, is_archive

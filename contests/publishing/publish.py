@@ -18,7 +18,7 @@ from contests.models import Activity, Override, Publication
 from contests.publishing.results import TOO_LATE, results
 from contests.publishing.standings import basis_of, digest
 from contests.standings.published import table_of
-from contests.submit import takes_submissions
+from contests.submissions.submit import takes_submissions
 from judging.errors import NotFound
 from judging.ledger.audit import Scope, audit, divergence_in, last_audit, proof_of
 from judging.ledger.records import canonical

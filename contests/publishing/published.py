@@ -17,7 +17,7 @@ from contests.publishing.results import results
 from contests.publishing.standings import basis_of, digest
 from contests.standings.board import POINTS
 from contests.standings.compute import MINUTE, NO_TIME
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.text import storable
 from judging.transactions import one_transaction, signed

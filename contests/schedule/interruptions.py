@@ -6,7 +6,7 @@ from uuid import UUID
 from contests.access import has_ended, has_started
 from contests.errors import ClockRuns, ContestNotRunning, EndsTooSoon, InterruptionsOverlap
 from contests.models import Activity, Interruption, Round
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.transactions import one_transaction
 

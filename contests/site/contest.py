@@ -22,7 +22,7 @@ from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.standings.board import Balloon, Board, assignments_of, board_of
 from contests.standings.compute import MINUTE, Cell, Row
-from contests.submit import arrival
+from contests.submissions.submit import arrival
 from contests.visibility import submissions_in
 from judging.errors import Refusal
 

@@ -15,7 +15,7 @@ from contests.models import Activity, Participant, Publication
 from contests.publishing import ranking_of
 from contests.site.viewer import viewer_of
 from contests.standings.board import assignments_of
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from contests.visibility import known_to
 
 ALWAYS = datetime.min.replace(tzinfo=UTC)

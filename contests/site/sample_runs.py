@@ -3,8 +3,8 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from contests.jury.evidence import FailedTest, Part, failed_tests
 from contests.problems.statements import MOST_SAMPLE, Sample, statement_of
+from contests.submissions.evidence import FailedTest, Part, failed_tests
 from judging.models import Job, ProblemVersion
 from runners.agent.text import printable
 

@@ -19,7 +19,7 @@ from contests.models import Assignment
 from contests.site.languages import ANOTHER, ANSWERS, endings, guessed, name_of, offered
 from contests.site.viewer import Viewer
 from contests.standings.board import assignments_of
-from contests.submit import is_repeat, submit
+from contests.submissions.submit import is_repeat, submit
 from judging import files
 from judging.files.images import IMAGE_TYPE
 from judging.models import Submission

@@ -14,7 +14,7 @@ from contests.schedule.interruptions import open_one
 from contests.site.newcomers import NAME, is_stand_in
 from contests.site.refusals import LoginNeeded
 from contests.standings.board import Board, board_of
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from contests.visibility import HELPER, JURY, known_to, may, organization_of
 
 

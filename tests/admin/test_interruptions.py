@@ -8,7 +8,7 @@ import pytest
 from contests.models import Activity, Interruption
 from contests.pools import routing
 from contests.schedule import interruptions
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from tests import factories
 from tests.admin.reading import told, words

@@ -9,7 +9,7 @@ from django.contrib.auth.models import User
 from django.core.files.storage import default_storage
 from django.urls import reverse
 
-from contests.retention import prune_activities
+from contests.submissions.retention import prune_activities
 from judging import queue
 from judging.admin import queries
 from judging.errors import LeaseStale

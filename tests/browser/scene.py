@@ -8,7 +8,7 @@ from django.utils import timezone
 
 from contests.models import Activity, Assignment
 from contests.pools import routing
-from contests.submit import submit
+from contests.submissions.submit import submit
 from judging import queue
 from judging.models import Job
 from judging.queue import Report, SourceFile

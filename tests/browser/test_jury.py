@@ -6,7 +6,7 @@ import pytest
 
 from contests import clarifications, printing
 from contests.models import Activity, Participant
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import queue
 from judging.models.counting import counting_attempt
 from tests.browser import scene as scenes

@@ -9,7 +9,7 @@ from contests import clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
 from contests.schedule import prepare
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import queue
 from judging.models import Submission
 from judging.queue import Report

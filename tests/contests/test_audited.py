@@ -12,12 +12,12 @@ from django.test.utils import CaptureQueriesContext
 
 from contests import publishing
 from contests.audited import audited_of
-from contests.erase import erase_participant
 from contests.errors import ResultsUnproved
 from contests.models import Activity, Assignment, Interruption, Participant
 from contests.pools.routing import configure
 from contests.publishing import Override
 from contests.standings import Scoring
+from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, sql
 from judging.ledger.audit import Scope, audit, thread_state
 from judging.ledger.replay import Kind

@@ -5,10 +5,10 @@ import threading
 import pytest
 from django.db import connections
 
-from contests.erase import erase_participant, reset_rehearsal
 from contests.errors import NotEnrolled
 from contests.models import Activity, Clarification, Participant
-from contests.submit import submit
+from contests.submissions.erase import erase_participant, reset_rehearsal
+from contests.submissions.submit import submit
 from judging import queue
 from judging.errors import LeaseStale, NotFound
 from judging.ledger.audit import audit

@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from contests import publishing
 from contests.models import Activity, Round
 from contests.publishing import Override
-from contests.submit import LONGEST_UPLOAD
+from contests.submissions.submit import LONGEST_UPLOAD
 from judging import queue
 from judging.ledger.audit import audit
 from judging.models import Job, Submission

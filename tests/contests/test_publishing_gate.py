@@ -11,7 +11,7 @@ from contests import publishing
 from contests.errors import ResultsOpen, ResultsUnproved
 from contests.models import Activity, Publication
 from contests.publishing import Override
-from contests.retention import prune_activities
+from contests.submissions.retention import prune_activities
 from judging import queue, rejudging
 from judging.ledger.audit import audit
 from judging.models import Job, Problem

@@ -7,10 +7,10 @@ import pytest
 from django.core.management import call_command
 from django.core.management.base import CommandError
 
-from contests.erase import reset_rehearsal
 from contests.models import Activity
 from contests.pools.routing import assign
-from contests.retention import prune_activities
+from contests.submissions.erase import reset_rehearsal
+from contests.submissions.retention import prune_activities
 from judging import queue
 from judging.errors import LeaseStale, NotFound
 from judging.models import Job, Submission

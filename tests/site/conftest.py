@@ -16,7 +16,7 @@ from contests.demo.packages import package
 from contests.models import Activity, Participant, Publication
 from contests.pools.routing import assign
 from contests.standings import submissions
-from contests.submit import database_now, submit
+from contests.submissions.submit import database_now, submit
 from judging import queue
 from judging.models import Problem, Submission
 from judging.queue import Report, SourceFile

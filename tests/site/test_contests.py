@@ -14,7 +14,7 @@ from contests.models import Activity, Participant
 from contests.publishing import Override, published
 from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.ledger.audit import audit
 from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory

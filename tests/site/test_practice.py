@@ -6,11 +6,11 @@ import pytest
 from django.db import connections
 
 from contests.access import Role
-from contests.erase import erase_participant
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import retag_activity
 from contests.schedule import practice
 from contests.schedule.prepare import set_times
+from contests.submissions.erase import erase_participant
 from judging.errors import NotFound
 from judging.models import Submission
 from tests.site.test_team import key_in

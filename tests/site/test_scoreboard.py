@@ -10,7 +10,7 @@ from contests.access import Role
 from contests.models import Activity, Participant
 from contests.pools.routing import assign
 from contests.standings import board as boards
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import queue
 from judging.queue import Report
 from tests import factories

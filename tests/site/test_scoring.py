@@ -11,7 +11,7 @@ from contests.models import Activity
 from contests.standings.board import board_of
 from contests.standings.compute import Scoring
 from contests.standings.submissions import points_of
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging.queue import exclude
 from tests.admin.reading import words
 from tests.ledger.conftest import damage

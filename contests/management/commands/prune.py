@@ -6,7 +6,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand
 
-from contests.retention import prune_activities
+from contests.submissions.retention import prune_activities
 from judging.files import collect_unattached
 from runners.authentication import drop_expired
 

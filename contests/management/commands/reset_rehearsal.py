@@ -5,8 +5,8 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
-from contests.erase import reset_rehearsal
 from contests.models import Activity
+from contests.submissions.erase import reset_rehearsal
 
 
 class Command(BaseCommand):

@@ -1,6 +1,6 @@
 """Erase what was sent: by one participant, or in a whole rehearsal. Nothing that is accepted meanwhile survives.
 
-Both lock a row that every submission locks too (contests.submit): the last step waits for those under way and keeps new ones
+Both lock a row that every submission locks too (contests.submissions.submit): the last step waits for those under way and keeps new ones
 out until it is done.
 """
 

@@ -5,7 +5,7 @@ from datetime import timedelta
 from django.conf import settings
 
 from contests.models import Activity
-from contests.submit import database_now
+from contests.submissions.submit import database_now
 from judging import queue, verification
 from judging.models import Lane
 

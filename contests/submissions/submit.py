@@ -119,7 +119,7 @@ def submit(
 
 
 def _hold_place(participant: Participant) -> None:
-    """Lock the participant and the activity against `contests.erase`, which waits for the submissions that hold this lock.
+    """Lock the participant and the activity against `contests.submissions.erase`, which waits for the submissions that hold this lock.
 
     Raises NotEnrolled when the participant was erased meanwhile.
     """
