@@ -13,7 +13,7 @@ from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
-from contests import contest_package, copying, import_contest, participant_import, publishing
+from contests import publishing
 from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.accounts import team_passwords
 from contests.admin.erasing import Erasing, Removing
@@ -28,6 +28,7 @@ from contests.admin.rounds import RoundsOf
 from contests.admin.source import Source
 from contests.admin.team_sheet import Renewing, sheet, teams_of
 from contests.admin.times import MINUTE, ByMinutes, Ending, Revealing, Starting, Times
+from contests.importing import contest_package, copying, import_contest, participant_import
 from contests.models import Activity
 from contests.pools import reservation, routing
 from contests.schedule import interruptions, prepare

@@ -11,9 +11,9 @@ from django.core import signing
 from django.utils.html import format_html, format_html_join
 from unfold.widgets import UnfoldAdminFileFieldWidget
 
-from contests import contest_package, import_contest, participant_import
-from contests.contest_package import ContestPackage
 from contests.errors import PackageRefused
+from contests.importing import contest_package, import_contest, participant_import
+from contests.importing.contest_package import ContestPackage
 from judging import html
 from judging.admin.actions import Dialog
 from judging.errors import PayloadTooLarge

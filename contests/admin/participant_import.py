@@ -8,9 +8,9 @@ from django.contrib import admin
 from django.utils.html import format_html, format_html_join
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextareaWidget
 
-from contests import participant_import
 from contests.access import has_started
-from contests.participant_import import MOST_LINES, Line
+from contests.importing import participant_import
+from contests.importing.participant_import import MOST_LINES, Line
 from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Reason

@@ -10,8 +10,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
 
-from contests import participant_import
 from contests.errors import RosterMoved
+from contests.importing import participant_import
 from contests.models import Participant
 from judging import queue, rejudging
 from judging.admin.confirmation import CHANGED

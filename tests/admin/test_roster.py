@@ -7,8 +7,8 @@ from django.contrib.auth.models import User
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from contests import participant_import
 from contests.errors import RosterMoved
+from contests.importing import participant_import
 from contests.models import Activity, Participant
 from tests.admin.reading import told, words
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory

@@ -7,10 +7,10 @@ from uuid import UUID
 
 from django.db import IntegrityError
 
-from contests import participant_import
 from contests.access import has_started
-from contests.contest_package import ContestPackage, PackagedProblem
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
+from contests.importing import participant_import
+from contests.importing.contest_package import ContestPackage, PackagedProblem
 from contests.models import Activity, Assignment, Participant
 from contests.problems import packages as problem_packages
 from contests.schedule import prepare

@@ -1,0 +1,1 @@
+"""Bringing in contests, problems and lists of teams."""
