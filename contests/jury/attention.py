@@ -11,11 +11,11 @@ from django.urls import reverse
 from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString
 
-from contests import balloons, printing
 from contests.access import has_ended
 from contests.jury.verdicts import length
 from contests.jury.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
 from contests.models import Activity, Assignment, Clarification, Participant
+from contests.onsite import balloons, printing
 from contests.publishing import held_rejudgings
 from contests.site.languages import missing
 from contests.standings.board import Balloon, Board

@@ -6,9 +6,9 @@ from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect, render
 
-from contests import balloons, printing
 from contests.jury.page import contest_page, shown
 from contests.jury.rows import contest_time
+from contests.onsite import balloons, printing
 from contests.site.viewer import Viewer
 from judging.admin.actions import actor
 from judging.errors import Refusal

@@ -188,7 +188,10 @@ def _found(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
 
 def _to_deliver(request: HttpRequest, contest: Activity) -> dict[str, Any]:
     """Return how many balloons and printouts a helper must still bring to seats."""
-    from contests import balloons, printing  # noqa: PLC0415
+    from contests.onsite import (
+        balloons,  # noqa: PLC0415
+        printing,  # noqa: PLC0415
+    )
 
     if not request.user.has_perm("contests.deliver_balloon"):
         return {}

@@ -4,7 +4,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods
 
-from contests import printing
+from contests.onsite import printing
 from contests.site.clarifications import unread
 from contests.site.refusals import unsent
 from contests.site.viewer import viewer_of

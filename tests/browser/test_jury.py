@@ -4,8 +4,9 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications, printing
+from contests import clarifications
 from contests.models import Activity, Participant
+from contests.onsite import printing
 from contests.submissions.submit import database_now
 from judging import queue
 from judging.models.counting import counting_attempt

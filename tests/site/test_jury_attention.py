@@ -4,9 +4,9 @@ import re
 
 import pytest
 
-from contests import printing
 from contests.access import Role
 from contests.models import Participant
+from contests.onsite import printing
 from judging import queue
 from judging.models import Job
 from judging.queue import Report

@@ -5,9 +5,9 @@ import re
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests import printing
 from contests.access import Role
 from contests.models import Printout
+from contests.onsite import printing
 from tests.admin.reading import words
 from tests.factories import StaffFactory, logged_in
 

@@ -1,0 +1,1 @@
+"""Balloons and printing in the contest hall."""
