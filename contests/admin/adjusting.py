@@ -18,8 +18,8 @@ from contests.access import has_started
 from contests.models import Assignment, Round
 from contests.problems.packages import newest_version, read, time_limit, with_letter
 from contests.problems.statements import statement_of
+from contests.scoreboard.board import COLORS, assignments_of
 from contests.site.colors import HEX
-from contests.standings.board import COLORS, assignments_of
 from contests.submissions.submit import database_now
 from judging.admin.actions import Reason
 from judging.errors import Refusal

@@ -7,7 +7,7 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWi
 
 from contests.access import has_started
 from contests.models import Participant
-from contests.standings.board import POINTS
+from contests.scoreboard.board import POINTS
 from contests.submissions.submit import database_now
 from judging.admin.actions import Reason
 

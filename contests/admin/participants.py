@@ -14,7 +14,7 @@ from contests.admin.clarifications import Message
 from contests.admin.erasing import Erasing
 from contests.admin.team_sheet import Renewing, sheet
 from contests.models import Participant
-from contests.standings.board import POINTS
+from contests.scoreboard.board import POINTS
 from contests.submissions.erase import erase_participant
 from judging import html
 from judging.admin.actions import Done, Said, act, actor

@@ -14,7 +14,7 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWi
 
 from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.models import Activity
-from contests.standings.board import assignments_of
+from contests.scoreboard.board import assignments_of
 from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Dialog, Reason

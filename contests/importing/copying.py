@@ -6,7 +6,7 @@ from uuid import UUID
 from contests.models import Activity, Assignment, Participant, Round
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
-from contests.standings.board import assignments_of
+from contests.scoreboard.board import assignments_of
 from judging.transactions import one_transaction
 
 

@@ -17,8 +17,8 @@ from contests.jury.waiting import Cure, after_silence, cause_of, cures_of, obsta
 from contests.models import Activity, Assignment, Clarification, Participant
 from contests.onsite import balloons, printing
 from contests.publishing import held_rejudgings
+from contests.scoreboard.board import Balloon, Board
 from contests.site.languages import missing
-from contests.standings.board import Balloon, Board
 from judging.admin import queries
 from judging.admin.queries import need_of
 from judging.admin.why_waiting import URGENT, Obstacle, strength

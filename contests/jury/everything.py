@@ -13,8 +13,8 @@ from contests.jury.page import contest_page
 from contests.jury.rows import Row, rows_of
 from contests.models import Clarification
 from contests.publishing import newest
+from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
-from contests.standings.board import Board, board_of
 from contests.standings.compute import MINUTE
 from contests.visibility import submissions_in
 from judging.admin.download_zip import MOST_SUBMISSIONS, safe_name, zipped

@@ -18,11 +18,11 @@ from contests.jury.scoreboard import board_for, is_public
 from contests.jury.taken import matter_of, takers
 from contests.jury.verdicts import length
 from contests.models import Activity, Clarification, Participant
+from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import lines_of
 from contests.site.colors import stylesheet
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
-from contests.standings.board import assignments_of, board_of
 from contests.visibility import submissions_in
 from judging import html
 from judging.admin import queries

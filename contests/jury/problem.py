@@ -8,8 +8,8 @@ from contests.jury.attention import failing_tests
 from contests.jury.page import contest_page, shown
 from contests.jury.rows import rows_of
 from contests.problems.packages import newest_version
+from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
-from contests.standings.board import board_of
 from contests.visibility import submissions_in
 from judging.admin.file_responses import saved
 from judging.models import ProblemVersion

@@ -15,8 +15,8 @@ from contests.jury.page import contest_page, note, shown
 from contests.models import Activity, Assignment
 from contests.problems import packages as problem_packages
 from contests.problems.statements import Statement, statement_of
+from contests.scoreboard.board import Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
-from contests.standings.board import Balloon, assignments_of, balloon
 from judging import verification
 from judging.admin.actions import actor
 from judging.errors import Refusal

@@ -21,8 +21,8 @@ from contests.jury.rows import contest_time
 from contests.jury.submissions import filters, narrowed
 from contests.jury.verdicts import Shown, verdict
 from contests.models import Activity
+from contests.scoreboard.board import Balloon, board_of, standings_if
 from contests.site.viewer import Viewer
-from contests.standings.board import Balloon, board_of, standings_if
 from contests.standings.compute import MINUTE, Row, Standings
 from judging import rejudging
 from judging.admin.actions import Reason, actor, go

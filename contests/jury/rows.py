@@ -6,8 +6,8 @@ from datetime import datetime, timedelta
 
 from contests.jury.verdicts import Shown, state_of
 from contests.models import Activity, Participant
+from contests.scoreboard.board import Balloon, rules_of
 from contests.site.languages import name_of
-from contests.standings.board import Balloon, rules_of
 from judging.json_documents import read_object
 from judging.models import Submission
 

@@ -4,9 +4,9 @@ from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING, Role, access_to
 from contests.jury.page import contest_page, shown
+from contests.scoreboard.board import Board, board_of
 from contests.site.cells import lines_of
 from contests.site.viewer import Viewer
-from contests.standings.board import Board, board_of
 
 
 @contest_page("judging.view_submission")

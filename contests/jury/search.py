@@ -11,7 +11,7 @@ from unfold.dataclasses import SearchResult
 from contests.jury.menu import CONTEST, OUTSIDE, current_contest, may_open
 from contests.jury.page import contests_of
 from contests.models import Activity, Participant
-from contests.standings.board import assignments_of
+from contests.scoreboard.board import assignments_of
 from judging.html import page_of
 from judging.models import Submission
 from runners.models import Runner

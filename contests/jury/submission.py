@@ -19,9 +19,9 @@ from contests.jury.rows import Row, rows_of
 from contests.jury.submissions import NUMBER, filters, narrowed
 from contests.jury.verdicts import Shown, state_of, verdict
 from contests.jury.waiting import history, why
+from contests.scoreboard.board import board_of
 from contests.site.submission import Test, tests_of
 from contests.site.viewer import Viewer
-from contests.standings.board import board_of
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.submissions.evidence import FailedTest, failed_tests
 from contests.visibility import counting_job, is_aside, one_of, submissions_in

@@ -11,9 +11,9 @@ from contests.access import EVERYTHING
 from contests.jury.page import contest_page, shown
 from contests.jury.rows import rows_of
 from contests.models import Activity, Participant
+from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
-from contests.standings.board import board_of
 from contests.standings.compute import ACCEPTED
 from contests.visibility import PAGE, page_before, sent_to, submissions_in
 from judging.models import Submission

@@ -8,9 +8,9 @@ from contests.access import EVERYTHING
 from contests.jury.page import contest_page, shown
 from contests.jury.rows import rows_of
 from contests.models import Participant
+from contests.scoreboard.board import board_of
 from contests.site.cells import lines_of
 from contests.site.viewer import Viewer
-from contests.standings.board import board_of
 from contests.visibility import submissions_in
 
 MOST_SENT = 200

@@ -6,7 +6,7 @@ from uuid import UUID
 
 from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant
-from contests.standings.board import Balloon, board_of
+from contests.scoreboard.board import Balloon, board_of
 from judging.errors import NotFound
 from judging.transactions import one_transaction
 

@@ -15,7 +15,7 @@ from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
 from contests.publishing.results import results
 from contests.publishing.standings import basis_of, digest
-from contests.standings.board import POINTS
+from contests.scoreboard.board import POINTS
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.submissions.submit import database_now
 from judging.errors import NotFound

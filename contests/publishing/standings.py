@@ -7,9 +7,9 @@ from uuid import UUID
 
 from contests.models import Activity, Participant
 from contests.publishing.results import Rows
-from contests.standings.board import assignments_of
+from contests.scoreboard.board import assignments_of
+from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
-from contests.standings.submissions import points_of
 from judging.ledger.records import canonical
 from judging.models import Result
 from judging.text import instant

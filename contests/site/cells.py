@@ -10,7 +10,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import get_language, ngettext
 from django.utils.translation import gettext as _
 
-from contests.standings.board import POINTS, Balloon, Board, Rendered
+from contests.scoreboard.board import POINTS, Balloon, Board, Rendered
 from contests.standings.compute import MINUTE, Cell, Row, Scoring
 
 KEPT = 20_000

@@ -8,9 +8,9 @@ from django.shortcuts import redirect, render
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from contests import clarifications
+from contests.scoreboard.board import assignments_of
 from contests.site.refusals import unsent
 from contests.site.viewer import Viewer, viewer_of
-from contests.standings.board import assignments_of
 from judging.errors import Refusal
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Iterable
 
-from contests.standings.board import Balloon
+from contests.scoreboard.board import Balloon
 
 HEX = r"^#[0-9a-fA-F]{6}$"
 LIGHT_PAGE, DARK_PAGE = "#ffffff", "#11151b"

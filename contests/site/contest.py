@@ -11,6 +11,7 @@ from django.views.decorators.http import require_POST, require_safe
 
 from contests.clarifications import seen_by
 from contests.schedule import practice
+from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
 from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.languages import commands, offered
@@ -20,7 +21,6 @@ from contests.site.submissions import entries, refresh_every
 from contests.site.submit import SubmitForm, submit_form
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.standings.board import Balloon, Board, assignments_of, board_of
 from contests.standings.compute import MINUTE, Cell, Row
 from contests.submissions.submit import arrival
 from contests.visibility import submissions_in

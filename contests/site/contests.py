@@ -13,8 +13,8 @@ from django.views.decorators.http import require_safe
 from contests.access import Role, access_to, has_ended, has_started
 from contests.models import Activity, Participant, Publication
 from contests.publishing import ranking_of
+from contests.scoreboard.board import assignments_of
 from contests.site.viewer import viewer_of
-from contests.standings.board import assignments_of
 from contests.submissions.submit import database_now
 from contests.visibility import known_to
 

@@ -12,13 +12,13 @@ from contests.clarifications import seen_by
 from contests.models import Assignment
 from contests.problems.joined_pdf import joined
 from contests.problems.statements import Statement, Text, statement_of
+from contests.scoreboard.board import assignments_of, board_of
 from contests.site.clarifications import unread
 from contests.site.contest import SHOWN, tasks
 from contests.site.submission import program_of
 from contests.site.submissions import entries, refresh_every
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.standings.board import assignments_of, board_of
 from contests.visibility import submissions_in
 from judging.models import ProblemVersion
 

@@ -11,13 +11,13 @@ from django.views.decorators.http import require_safe
 
 from contests import publishing
 from contests.models import Participant, Publication
+from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
 from contests.site.cells import reached, rows_of
 from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.standings.board import Board, board_of
 from judging.text import storable
 
 HALL_COLUMN = 30

@@ -9,12 +9,12 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import render
 from django.views.decorators.http import require_safe
 
+from contests.scoreboard.board import board_of
 from contests.site.clarifications import unread
 from contests.site.languages import ANSWERS
 from contests.site.sample_runs import sample_runs
 from contests.site.submissions import entries, refresh_every
 from contests.site.viewer import Viewer, viewer_of
-from contests.standings.board import board_of
 from contests.standings.compute import ACCEPTED
 from contests.visibility import PAGE, counting_job, one_of, page_before, sent_to, submissions_in
 from judging import files

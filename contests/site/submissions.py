@@ -13,9 +13,9 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
 from contests.models import Activity
+from contests.scoreboard.board import Balloon, Board
 from contests.site.languages import name_of
 from contests.site.viewer import Viewer, own_board
-from contests.standings.board import Balloon, Board
 from contests.standings.compute import ACCEPTED, FREE, MINUTE
 from contests.visibility import counting_job, unjudgeable_because
 from judging.json_documents import read_object

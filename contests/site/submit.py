@@ -16,9 +16,9 @@ from django.utils.translation import gettext_lazy
 
 from contests.errors import ActivityClosed
 from contests.models import Assignment
+from contests.scoreboard.board import assignments_of
 from contests.site.languages import ANOTHER, ANSWERS, endings, guessed, name_of, offered
 from contests.site.viewer import Viewer
-from contests.standings.board import assignments_of
 from contests.submissions.submit import is_repeat, submit
 from judging import files
 from judging.files.images import IMAGE_TYPE

@@ -4,8 +4,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from contests.scoreboard.board import Balloon, Board
 from contests.site.viewer import Viewer
-from contests.standings.board import Balloon, Board
 
 CLOSEST = 2.6
 """How near two balloons may stand, in hundredths of the line."""

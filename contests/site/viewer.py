@@ -11,9 +11,9 @@ from django.http import Http404, HttpRequest
 from contests.access import Access, Role, access_to, has_ended, has_started
 from contests.models import Activity, Interruption, Participant
 from contests.schedule.interruptions import open_one
+from contests.scoreboard.board import Board, board_of
 from contests.site.newcomers import NAME, is_stand_in
 from contests.site.refusals import LoginNeeded
-from contests.standings.board import Board, board_of
 from contests.submissions.submit import database_now
 from contests.visibility import HELPER, JURY, known_to, may, organization_of
 

@@ -1,3 +1,3 @@
-"""Standings: every team's place, and why. Only `board`, which keeps the scoreboard in memory, needs Django."""
+"""Standings: every team's place, and why. Nothing here needs Django."""
 
 from contests.standings.compute import Cell, Problem, Row, Rules, Scoring, Standings, Submission, Team, standings

@@ -15,7 +15,7 @@ from contests.access import Role
 from contests.demo.packages import package
 from contests.models import Activity, Participant, Publication
 from contests.pools.routing import assign
-from contests.standings import submissions
+from contests.scoreboard import submissions
 from contests.submissions.submit import database_now, submit
 from judging import queue
 from judging.models import Problem, Submission

@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 
 from contests.access import Role, access_to, has_ended
-from contests.standings import board
+from contests.scoreboard import board
 from contests.submissions.submit import database_now
 from tests.ledger.conftest import damage
 from tests.site.conftest import PHASES, judged_with

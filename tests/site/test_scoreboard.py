@@ -9,7 +9,7 @@ from contests import clarifications
 from contests.access import Role
 from contests.models import Activity, Participant
 from contests.pools.routing import assign
-from contests.standings import board as boards
+from contests.scoreboard import board as boards
 from contests.submissions.submit import database_now
 from judging import queue
 from judging.queue import Report

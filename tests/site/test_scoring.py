@@ -8,9 +8,9 @@ from django.test.utils import CaptureQueriesContext
 
 from contests.access import EVERYTHING, Role
 from contests.models import Activity
-from contests.standings.board import board_of
+from contests.scoreboard.board import board_of
+from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
-from contests.standings.submissions import points_of
 from contests.submissions.submit import database_now
 from judging.queue import exclude
 from tests.admin.reading import words

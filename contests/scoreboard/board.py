@@ -16,8 +16,8 @@ from django.utils.safestring import SafeString
 
 from contests.access import Access
 from contests.models import Activity, Assignment, Participant
+from contests.scoreboard.submissions import submissions_of
 from contests.standings.compute import FREE, MINUTE, Problem, Row, Rules, Scoring, Standings, Team, standings
-from contests.standings.submissions import submissions_of
 from judging.models import Result
 
 RECENTLY = timedelta(minutes=10)

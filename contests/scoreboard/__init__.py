@@ -1,0 +1,1 @@
+"""The live scoreboard, computed from the database and kept in memory."""
