@@ -17,11 +17,11 @@ from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import packages as problem_packages
 from judging import html
-from judging.admin import queries
 from judging.admin.actions import Said, act
 from judging.admin.base import Page, column
 from judging.admin.filters import SeenSelectFilter
 from judging.admin.json_preview import JsonField
+from judging.health import queries
 from judging.models import ProblemVersion
 
 ROUND, PROBLEM = "round", "problem"

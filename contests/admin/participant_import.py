@@ -14,7 +14,7 @@ from contests.importing.participant_import import MOST_LINES, Line
 from contests.submissions.submit import database_now
 from judging import html
 from judging.admin.actions import Reason
-from judging.admin.source_text import decode
+from judging.files.source_text import decode
 from judging.text import many
 
 MOST_BYTES = 1024 * 1024

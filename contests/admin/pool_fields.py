@@ -11,11 +11,11 @@ from django.utils.safestring import SafeString
 
 from contests.models import Activity, Round
 from judging import html
-from judging.admin import queries
 from judging.admin.actions import Reason
 from judging.admin.base import Page
 from judging.admin.pool_choice import PoolChoice, pool_names
-from judging.admin.why_waiting import Need, Squad, stranded, strength
+from judging.health import queries
+from judging.health.why_waiting import Need, Squad, stranded, strength
 from judging.models import Lane
 from judging.text import many
 from runners.models import pools_of

@@ -8,11 +8,11 @@ from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from contests.models import Activity, Reservation, ReservedRunner
-from judging.admin import queries
 from judging.admin.actions import Reason
 from judging.admin.pool_choice import pool_name
 from judging.admin.runner_dialogs import alone
-from judging.admin.why_waiting import Need, stranded, strength, without
+from judging.health import queries
+from judging.health.why_waiting import Need, stranded, strength, without
 from judging.models import Lane
 from runners.database import Clock
 from runners.models import Runner, RunnerState, pools_of

@@ -5,7 +5,7 @@ from typing import Any
 from rest_framework import serializers
 
 from contests.api.responses import Document, Instant
-from judging.admin.queries import answers, with_contact
+from judging.health.queries import answers, with_contact
 from runners.models import Runner
 
 

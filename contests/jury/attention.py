@@ -19,9 +19,9 @@ from contests.onsite import balloons, printing
 from contests.publishing import held_rejudgings
 from contests.scoreboard.board import Balloon, Board
 from contests.site.languages import missing
-from judging.admin import queries
-from judging.admin.queries import need_of
-from judging.admin.why_waiting import URGENT, Obstacle, strength
+from judging.health import queries
+from judging.health.queries import need_of
+from judging.health.why_waiting import URGENT, Obstacle, strength
 from judging.json_documents import read_object
 from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Result, Submission, Thread
 from judging.models.counting import Counting

@@ -14,9 +14,9 @@ from contests.publishing import held_rejudgings, newest, readiness
 from contests.site.languages import missing
 from contests.site.viewer import Viewer
 from judging import html
-from judging.admin import queries
 from judging.admin.downloads import READ_SOURCE
-from judging.admin.why_waiting import Need, strength
+from judging.health import queries
+from judging.health.why_waiting import Need, strength
 from judging.html import page_of
 from judging.text import many
 

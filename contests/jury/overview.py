@@ -25,7 +25,7 @@ from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging import html
-from judging.admin import queries
+from judging.health import queries
 from judging.models import Job
 from judging.rules.states import JobState
 from runners.models import Runner, RunnerState

@@ -11,7 +11,7 @@ from contests.problems.packages import newest_version
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
-from judging.admin.file_responses import saved
+from judging.files.file_responses import saved
 from judging.models import ProblemVersion
 
 CHANGE_PACKAGES = "judging.add_problemversion"

@@ -13,9 +13,9 @@ from pygments.lexers import get_lexer_for_filename
 from pygments.lexers.special import TextLexer
 from pygments.util import ClassNotFound
 
-from judging.admin.source_text import legible
 from judging.errors import StorageUnavailable
 from judging.files import open_file
+from judging.files.source_text import legible
 from judging.models import Submission
 
 MOST = 256 * 1024

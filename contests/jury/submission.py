@@ -26,8 +26,8 @@ from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.submissions.evidence import FailedTest, failed_tests
 from contests.visibility import counting_job, is_aside, one_of, submissions_in
 from judging.admin.downloads import READ_SOURCE
-from judging.admin.file_responses import saved_text
 from judging.admin.timeline import actors
+from judging.files.file_responses import saved_text
 from judging.html import spoken
 from judging.models import Job, ProblemVersion, RejudgingItem, Submission
 from judging.rules.states import JobState

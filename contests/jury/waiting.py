@@ -12,9 +12,9 @@ from django.utils.translation import override
 
 from contests.jury.verdicts import length
 from judging import html
-from judging.admin import queries
-from judging.admin.queries import need_of
-from judging.admin.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
+from judging.health import queries
+from judging.health.queries import need_of
+from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
 from judging.models import Delivery, Installation, Job, Lane, Submission
 from judging.queue.place_in_queue import waiting
 from judging.rules.failures import LEASE_RAN_OUT

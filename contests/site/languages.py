@@ -5,8 +5,8 @@ from functools import lru_cache
 from pathlib import PurePath
 
 from contests.models import Activity
-from judging.admin.queries import need_of
-from judging.admin.why_waiting import Squad
+from judging.health.queries import need_of
+from judging.health.why_waiting import Squad
 from judging.json_documents import read_object
 from judging.models import Lane
 from runners.agent import PRODUCT

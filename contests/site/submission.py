@@ -18,7 +18,7 @@ from contests.site.viewer import Viewer, viewer_of
 from contests.standings.compute import ACCEPTED
 from contests.visibility import PAGE, counting_job, one_of, page_before, sent_to, submissions_in
 from judging import files
-from judging.admin.file_responses import saved
+from judging.files.file_responses import saved
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, Submission
 

@@ -8,9 +8,9 @@ from dataclasses import dataclass
 from itertools import zip_longest
 from typing import Any
 
-from judging.admin.source_text import Piece, legible
 from judging.errors import StorageUnavailable
 from judging.files import open_file
+from judging.files.source_text import Piece, legible
 from judging.json_documents import read_object
 from judging.models import Attachment, Job
 from runners.agent.judging.details import EVIDENCE_ROLE

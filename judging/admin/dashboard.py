@@ -12,11 +12,11 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from django.urls import path, reverse
 
-from judging.admin import blame, queries
-from judging.admin.alerts import Alarm, AuditFacts, Facts, Mend, alarms
 from judging.admin.charts import Chart, chart
-from judging.admin.queries import Counts, Kind
-from judging.admin.why_waiting import Obstacle, Place, Squad, Strength, obstacles, sentence, strength
+from judging.health import blame, queries
+from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, alarms
+from judging.health.queries import Counts, Kind
+from judging.health.why_waiting import Obstacle, Place, Squad, Strength, obstacles, sentence, strength
 from judging.ledger.audit import Shown, shown
 from judging.models import Installation, Job
 

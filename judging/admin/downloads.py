@@ -10,8 +10,8 @@ from django.http import FileResponse, Http404, HttpRequest, StreamingHttpRespons
 from judging.admin.base import FoundById
 from judging.admin.bulk_actions import listed
 from judging.admin.download_zip import MOST_SUBMISSIONS, zipped
-from judging.admin.file_responses import saved
 from judging.admin.timeline import is_uuid
+from judging.files.file_responses import saved
 from judging.models import Attachment, SubmissionFile
 
 READ_SOURCE = "judging.view_submissionfile"

@@ -13,7 +13,6 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from judging import html, queue
-from judging.admin import queries
 from judging.admin.actions import Reason, Said, act, actor
 from judging.admin.base import column
 from judging.admin.bulk_actions import bulk_act, joint_act
@@ -23,7 +22,8 @@ from judging.admin.priorities import Prioritising, is_open
 from judging.admin.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
 from judging.admin.submission_filters import HeldBy
 from judging.admin.timeline import history_of
-from judging.admin.why_waiting import URGENT
+from judging.health import queries
+from judging.health.why_waiting import URGENT
 from judging.models import Job
 from judging.rules.states import Cause, JobState
 from runners.database import Clock

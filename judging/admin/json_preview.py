@@ -8,8 +8,8 @@ from django import forms
 from django.conf import settings
 from unfold.widgets import UnfoldAdminTextareaWidget
 
-from judging.admin.source_text import Legible, legible
 from judging.errors import Refusal
+from judging.files.source_text import Legible, legible
 from judging.json_documents import compact
 
 MOST_SHOWN = 64 * 1024

@@ -13,13 +13,13 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from judging import html, queue
-from judging.admin import queries
 from judging.admin.actions import Said, act
 from judging.admin.base import FoundById, column
 from judging.admin.filters import SeenSelectFilter
 from judging.admin.json_preview import document
-from judging.admin.queries import need_of
-from judging.admin.why_waiting import strength
+from judging.health import queries
+from judging.health.queries import need_of
+from judging.health.why_waiting import strength
 from judging.models import Job, Lane, Thread
 from judging.rules.states import JobState
 from runners.database import Clock

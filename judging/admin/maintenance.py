@@ -11,9 +11,9 @@ from django.template.response import TemplateResponse
 from unfold.enums import ActionVariant
 
 from judging import queue
-from judging.admin import queries
 from judging.admin.actions import Reason, Said, act, offered
 from judging.admin.base import Watched
+from judging.health import queries
 from judging.html import spoken
 from judging.models import Installation, Job, Maintenance
 from judging.rules.states import JobState

@@ -8,8 +8,8 @@ from django.conf import settings
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from judging.admin.actions import Dialog
-from judging.admin.why_waiting import Need
 from judging.errors import Refusal
+from judging.health.why_waiting import Need
 from runners.models import Pool
 from runners.registration import clean_tags
 

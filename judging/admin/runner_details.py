@@ -7,9 +7,9 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
-from judging.admin.source_text import Piece, legible
 from judging.errors import StorageUnavailable
 from judging.files import open_file
+from judging.files.source_text import Piece, legible
 from judging.models import StoredFile
 
 ROLE = "details"

@@ -9,12 +9,12 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from judging import html
-from judging.admin import queries
 from judging.admin.actions import Dialog, Reason
 from judging.admin.confirmation import Sworn
 from judging.admin.pool_choice import PoolChoice
-from judging.admin.why_waiting import Need, Squad, stranded, strength, without
 from judging.files.images import IMAGE_TYPE
+from judging.health import queries
+from judging.health.why_waiting import Need, Squad, stranded, strength, without
 from judging.models import Job
 from judging.rules.states import JobState
 from judging.text import many
@@ -42,7 +42,7 @@ class Record:
 
     @property
     def failing(self) -> float:
-        """The share of its jobs that it brought no verdict for, in percent. Whose fault that was judging/admin/blame.py says."""
+        """The share of its jobs that it brought no verdict for, in percent. Whose fault that was judging/health/blame.py says."""
         return 100 * self.failed / self.jobs if self.jobs else 0.0
 
 

@@ -14,14 +14,14 @@ from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilt
 from unfold.decorators import display
 
 from judging import html
-from judging.admin import blame
 from judging.admin.base import column
-from judging.admin.file_responses import saved
 from judging.admin.json_preview import document
-from judging.admin.queries import answers, with_contact
 from judging.admin.runner_actions import Keys, is_pending
 from judging.admin.runner_dialogs import record_of
 from judging.admin.timeline import actors
+from judging.files.file_responses import saved
+from judging.health import blame
+from judging.health.queries import answers, with_contact
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.rules.states import JobState
 from runners.database import Clock

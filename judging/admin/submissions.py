@@ -18,13 +18,13 @@ from judging.admin.base import column
 from judging.admin.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
 from judging.admin.download_zip import zipped
 from judging.admin.downloads import READ_SOURCE, Downloads
-from judging.admin.file_responses import Shown, shown
 from judging.admin.filters import MomentFilter, SeenSelectFilter
 from judging.admin.json_preview import Document, document
 from judging.admin.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
 from judging.admin.runner_details import ROLE, Details, details_of
 from judging.admin.submission_filters import Counted, JudgedBy, LanguageWord, State, VerdictWord
 from judging.errors import Refusal
+from judging.files.file_responses import Shown, shown
 from judging.models import Attachment, Job, Submission
 from judging.models.counting import Counting, on_hold
 from judging.queue import exclude

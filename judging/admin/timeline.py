@@ -9,7 +9,7 @@ from uuid import UUID
 from django.contrib.auth import get_user_model
 from django.db.models import Exists, OuterRef, Prefetch
 
-from judging.admin.diagnosis import Failure, diagnose
+from judging.health.diagnosis import Failure, diagnose
 from judging.html import span
 from judging.ledger.history import Line, Told, tell
 from judging.models import Attachment, Delivery, Job, LedgerRecord

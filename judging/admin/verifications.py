@@ -15,15 +15,15 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
 from judging import html, verification
-from judging.admin import queries
 from judging.admin.actions import REASON_LENGTH, Reason, Said, act, actor
 from judging.admin.base import FoundById, column
 from judging.admin.filters import SeenSelectFilter
 from judging.admin.json_preview import JsonField
 from judging.admin.pool_choice import PoolChoice
 from judging.admin.timeline import actors
-from judging.admin.why_waiting import Need, strength
 from judging.errors import Refusal
+from judging.health import queries
+from judging.health.why_waiting import Need, strength
 from judging.json_documents import compact
 from judging.models import Lane, ProblemVersion, PromiseState, Verification, VerificationState
 from judging.text import many

@@ -5,7 +5,7 @@ from uuid import UUID
 import pytest
 
 from judging import queue
-from judging.admin.blame import Tally, blame, lately
+from judging.health.blame import Tally, blame, lately
 from tests import factories
 from tests.admin.reading import words
 

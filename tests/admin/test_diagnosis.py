@@ -2,7 +2,7 @@
 
 import pytest
 
-from judging.admin.diagnosis import Failure, diagnose
+from judging.health.diagnosis import Failure, diagnose
 from judging.rules.failures import LEASE_RAN_OUT
 
 A, B = ("1", "one"), ("2", "two")

@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from judging.admin.source_text import legible
+from judging.files.source_text import legible
 
 
 def text_of(shown):

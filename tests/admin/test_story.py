@@ -6,8 +6,8 @@ from uuid import uuid4
 
 import pytest
 
-from judging.admin.alerts import AuditFacts, Facts, PausedRunner, alarms
-from judging.admin.blame import Blame, Blamed
+from judging.health.alerts import AuditFacts, Facts, PausedRunner, alarms
+from judging.health.blame import Blame, Blamed
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
 

@@ -11,9 +11,9 @@ from django.urls import reverse
 
 from contests.submissions.retention import prune_activities
 from judging import queue
-from judging.admin import queries
 from judging.errors import LeaseStale
 from judging.files import blob_name
+from judging.health import queries
 from judging.ledger.audit import Scope, audit
 from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submission, Verification, VerificationItem
 from judging.queue import Report

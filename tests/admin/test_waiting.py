@@ -2,7 +2,7 @@
 
 import pytest
 
-from judging.admin.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence, stranded, strength, without
+from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence, stranded, strength, without
 
 STANDARD = "standard-io@1"
 WORK = Need(STANDARD, external=False, pools=frozenset({"hall-a"}))

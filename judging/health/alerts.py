@@ -7,7 +7,7 @@ from enum import StrEnum
 from typing import NamedTuple
 from uuid import UUID
 
-from judging.admin.blame import NOBODY, Blame
+from judging.health.blame import NOBODY, Blame
 from judging.text import many
 
 SWEEP_LATE = timedelta(minutes=2)

@@ -7,9 +7,9 @@ from urllib.parse import quote
 from django.http import FileResponse, HttpResponse
 from django.http.response import HttpResponseBase
 
-from judging.admin.source_text import Legible, legible
 from judging.errors import StorageUnavailable
 from judging.files import open_file
+from judging.files.source_text import Legible, legible
 from judging.files.uploads import OCTETS
 from judging.models import StoredFile
 

@@ -10,8 +10,8 @@ from uuid import UUID
 from django.db import connection
 from django.db.models import OuterRef, QuerySet, Subquery
 
-from judging.admin.alerts import PausedRunner
-from judging.admin.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence
+from judging.health.alerts import PausedRunner
+from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence
 from judging.models import Delivery, Installation, Job, Lane
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
