@@ -294,7 +294,7 @@ class Clarification(models.Model):
 
 
 class TakenMatter(models.Model):
-    """Something that needs a person, and who of the jury is on it (contests.jury.taken)."""
+    """Something that needs a person, and who of the jury is on it (contests.admin.shared.taken)."""
 
     activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="taken_matters")
     matter = models.CharField(max_length=100)

@@ -35,7 +35,7 @@ class OperatorsConfig(AdminConfig):
     def ready(self) -> None:
         """Let every app register its pages, then put ours in the place of those that third parties registered."""
         super().ready()
-        import_module("config.admin_site.accounts")
+        import_module("contests.admin.users.accounts")
 
 
 class OperatorsSite(UnfoldAdminSite):
@@ -45,7 +45,7 @@ class OperatorsSite(UnfoldAdminSite):
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
-        # Deletes whole selections without asking for a reason. Our acts on many are judging.admin.actions.bulk_act.
+        # Deletes whole selections without asking for a reason. Our acts on many are contests.admin.shared.actions.bulk_act.
         self.disable_action("delete_selected")
 
     def has_permission(self, request: HttpRequest) -> bool:
@@ -67,7 +67,7 @@ class OperatorsSite(UnfoldAdminSite):
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Lead to the contest that this person works on; without one, to the health of judging."""
-        desk = import_module("contests.jury.menu").home(request)
+        desk = import_module("contests.admin.menu").home(request)
         return HttpResponseRedirect(desk) if desk else self.health(request, extra_context)
 
     def health(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
@@ -81,7 +81,7 @@ class OperatorsSite(UnfoldAdminSite):
             return HttpResponse()
         began = time.monotonic()
         found = self._search_apps(AdminSite.get_app_list(self, request), words)
-        pages = Paginator([*found, *import_module("contests.jury.search").find(request, words)], MOST_FOUND)
+        pages = Paginator([*found, *import_module("contests.admin.search").find(request, words)], MOST_FOUND)
         facts = {"page_obj": pages, "results": pages.page(1), "page_counter": 0, "execution_time": time.monotonic() - began}
         return TemplateResponse(request, "unfold/helpers/command_results.html", facts, headers={"HX-Trigger": "search"})
 

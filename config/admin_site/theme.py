@@ -1,4 +1,4 @@
-"""How the operators' site looks, in the terms of django-unfold. Its side bar is in contests.jury.menu."""
+"""How the operators' site looks, in the terms of django-unfold. Its side bar is in contests.admin.menu."""
 
 from typing import Any
 
@@ -49,6 +49,6 @@ UNFOLD: dict[str, Any] = {
     "STYLES": [style],
     "SCRIPTS": [clock, script],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
-    "DASHBOARD_CALLBACK": "judging.admin.dashboard.callback",
-    "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.jury.menu.navigation"},
+    "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",
+    "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.admin.menu.navigation"},
 }

@@ -1,3 +1,20 @@
-"""The operators' pages about contests. Importing this registers them, and puts contests' words on judging's pages."""
+"""Every page under /admin/, one folder for each subject. Importing this registers them."""
 
-from contests.admin import activities, assignments, clarifications, judging_pages, organizations, participants, pools, publications, rounds
+import contests.admin.clarifications.admin
+import contests.admin.contest.admin
+import contests.admin.contest.rounds
+import contests.admin.judging_pages
+import contests.admin.problems.admin
+import contests.admin.problems.library
+import contests.admin.problems.verifications
+import contests.admin.queue.jobs
+import contests.admin.queue.lanes
+import contests.admin.queue.ledger
+import contests.admin.queue.maintenance
+import contests.admin.rejudgings.admin
+import contests.admin.results.admin
+import contests.admin.runners.admin
+import contests.admin.runners.pools
+import contests.admin.submissions.admin
+import contests.admin.teams.admin
+import contests.admin.users.organizations

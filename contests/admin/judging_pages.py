@@ -15,15 +15,15 @@ from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import TextFilter
 from unfold.decorators import display
 
+from contests.admin.problems.verifications import VerificationPages
+from contests.admin.queue.jobs import JobPages
+from contests.admin.queue.lanes import LanePages
+from contests.admin.rejudgings.admin import RejudgingPages
+from contests.admin.shared.base import column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.submissions.admin import SubmissionPages
 from contests.models import Assignment, Participant
 from contests.problems.statements import statement_of
-from judging.admin.base import column
-from judging.admin.filters import SeenSelectFilter
-from judging.admin.jobs import JobPages
-from judging.admin.lanes import LanePages
-from judging.admin.rejudgings import RejudgingPages
-from judging.admin.submissions import SubmissionPages
-from judging.admin.verifications import VerificationPages
 from judging.models import Job, Lane, Rejudging, Submission, Verification
 
 ACTIVITY = "assignment__round__activity"

@@ -3,7 +3,7 @@
 from rest_framework import serializers
 from rest_framework.request import Request
 
-from judging.admin.actions import REASON_LENGTH
+from contests.admin.shared.actions import REASON_LENGTH
 from judging.models import Maintenance
 
 LOGIN_LENGTH = 150

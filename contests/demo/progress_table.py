@@ -8,8 +8,8 @@ from rich.console import Console
 from rich.live import Live
 from rich.table import Table
 
+from contests.admin.submissions.verdicts import SHORT
 from contests.demo.scenario import Entry, name_of
-from contests.jury.verdicts import SHORT
 
 COLUMNS = ("Submission", "Language", "Expected", "Got", "Attempt", "Deliveries", "Time")
 

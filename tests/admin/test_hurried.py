@@ -10,11 +10,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
 
+from contests.admin.shared.confirmation import CHANGED
 from contests.errors import RosterMoved
 from contests.importing import participant_import
 from contests.models import Participant
 from judging import queue, rejudging
-from judging.admin.confirmation import CHANGED
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories

@@ -10,9 +10,9 @@ import pytest
 from django.contrib.admin.models import LogEntry
 from django.urls import reverse
 
+from contests.admin.submissions import downloads
+from contests.admin.submissions.download_zip import NOT_ALL, safe_name
 from judging import queue
-from judging.admin import downloads
-from judging.admin.download_zip import NOT_ALL, safe_name
 from judging.models import Attachment, Job, StoredFile, Submission
 from tests import factories
 from tests.admin.reading import told, words

@@ -11,12 +11,12 @@ from django.contrib.auth.models import User
 from django.db import DatabaseError, connection
 
 from contests import publishing
+from contests.admin.shared.confirmation import CHANGED
 from contests.audited import audited_of
 from contests.errors import ResultsMoved, ResultsOpen, ResultsUnproved
 from contests.models import Activity, Assignment, Participant, Publication
 from contests.publishing import Override
 from judging import queue, rejudging
-from judging.admin.confirmation import CHANGED
 from judging.ledger.audit import Scope, audit
 from judging.ledger.replay.export_file import Anchor, read_anchors
 from judging.models import AuditScope, ProblemVersion, Submission, Thread, ThreadTail

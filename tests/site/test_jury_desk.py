@@ -12,7 +12,7 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from contests.access import Role
-from contests.jury.menu import CONTEST
+from contests.admin.menu import CONTEST
 from contests.models import Activity, Clarification, Participant
 from contests.pools.routing import assign
 from judging import queue
@@ -135,7 +135,7 @@ def test_one_submission_is_rejudged_without_those_of_a_team_whose_name_has_its_n
 
 def test_older_submissions_follow_one_that_was_judged_or_deleted_meanwhile(cup, jury, monkeypatch):
     monkeypatch.setattr("contests.visibility.PAGE", 1)
-    monkeypatch.setattr("contests.jury.submissions.PAGE", 1)
+    monkeypatch.setattr("contests.admin.submissions.list_view.PAGE", 1)
     older, newer = cup.sent(cup.ravens), cup.sent(cup.otters)
     address = found_in(jury.get(f"{LIST}?kind=open").content.decode(), r'href="(\?[^"]*before=[^"]*)">Older')
     queue.cancel(newer.jobs.get().id, by="system", reason="judged by hand")

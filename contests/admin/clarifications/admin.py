@@ -1,0 +1,109 @@
+"""Clarifications: what teams ask, the jury's answers, and announcements."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.http import HttpRequest
+from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
+
+from contests import clarifications
+from contests.admin.menu import current_contest
+from contests.admin.shared import html
+from contests.admin.shared.actions import Dialog, Said, act, actor
+from contests.admin.shared.base import Watched, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.models import Activity, Clarification
+
+READY = [("", "None"), *((text, text) for text in clarifications.READY)]
+
+
+class Answer(Dialog):
+    """A ready answer or one's own words, to the team that asked or to all."""
+
+    ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
+    text = forms.CharField(required=False, label="Or in your own words", widget=UnfoldAdminTextareaWidget({"rows": 3, "autofocus": True}))
+    to_all = forms.BooleanField(required=False, label="Show question and answer to all teams", widget=UnfoldBooleanWidget)
+
+    def clean(self) -> dict[str, Any]:
+        """One of the two must say something."""
+        given = super().clean() or {}
+        given["said"] = given.get("text") or given.get("ready") or ""
+        if not given["said"].strip():
+            raise forms.ValidationError("Choose a ready answer or write one.")
+        return given
+
+    def effects(self) -> Iterable[object]:
+        """Return the question, with who asks it about what."""
+        asker = self.row.team.called if self.row.team else "The jury"
+        about = f" about {self.row.about.slug}" if self.row.about else ""
+        return [f"{asker}{about}: {self.row.question}"]
+
+
+class Message(Dialog):
+    """A message that the jury sends without having been asked."""
+
+    text = forms.CharField(label="Message", widget=UnfoldAdminTextareaWidget({"rows": 3}))
+
+
+class Announcement(Dialog):
+    """The text of an announcement to every team."""
+
+    contest = forms.ModelChoiceField(Activity.objects.none(), widget=UnfoldAdminSelectWidget)
+    text = forms.CharField(label="Announcement", widget=UnfoldAdminTextareaWidget({"rows": 3}))
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        page: Any = admin.site.get_model_admin(Activity)
+        self.fields["contest"].queryset = page.get_queryset(self.request).order_by("-opens_at")  # type: ignore[attr-defined]
+        self.initial["contest"] = current_contest(self.request)
+
+
+@admin.register(Clarification)
+class ClarificationPages(Watched):
+    """Questions, those without an answer first."""
+
+    organization_path = "activity__organization"
+    list_display: Any = ["says", "sender", "subject_of", "asked", "answered"]
+    list_filter: Any = [("activity", SeenSelectFilter)]
+    list_filter_submit = True
+    list_select_related = ["activity", "about", "team"]
+    ordering = ["answered_at", "-asked_at"]
+    actions_list: Any = ["announce"]
+    actions_detail: Any = ["answer"]
+    actions_row: Any = ["answer"]
+    when_empty = "Nobody has asked anything yet."
+
+    @act(
+        "Answer",
+        permission="contests.answer_clarification",
+        text="The team sees the answer at once. It cannot be changed afterwards.",
+        submit="Answer",
+        form=Answer,
+        icon="reply",
+        fits=lambda row: row.answered_at is None,
+        then="changelist",
+    )
+    def answer(self, request: HttpRequest, row: Clarification, said: Said) -> str:
+        clarifications.answer(row.id, said["said"], by=actor(request), to_all=said["to_all"])
+        return "Answered."
+
+    @act(
+        "Announce",
+        permission="contests.answer_clarification",
+        text="Every team of the contest sees this at once.",
+        submit="Announce",
+        form=Announcement,
+        icon="campaign",
+        then="changelist",
+    )
+    def announce(self, request: HttpRequest, row: None, said: Said) -> str:
+        clarifications.announce(said["contest"], said["text"], by=actor(request))
+        return "Announced to all teams."
+
+    says = column("Question", str)
+    sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")
+    subject_of = column("About", lambda row: f"{row.activity.title}{f', {row.about.slug}' if row.about else ''}")
+    asked = column("Asked", lambda row: html.moment(row.asked_at))
+    answered = column("Answer", lambda row: row.answer if row.answered_at else html.badge("open", "warn"))

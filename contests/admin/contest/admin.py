@@ -1,0 +1,437 @@
+"""Contests: their times, teams and results, and under Advanced the machine groups that judge them."""
+
+from datetime import datetime
+from typing import Any
+
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+
+from contests import publishing
+from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.accounts import team_passwords
+from contests.admin.contest.importing import Importing
+from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
+from contests.admin.contest.new_contest import new_contest
+from contests.admin.contest.rounds import RoundsOf
+from contests.admin.contest.source import Source
+from contests.admin.contest.times import MINUTE, ByMinutes, Ending, Revealing, Starting, Times
+from contests.admin.results.publishing import Publishing, latest
+from contests.admin.runners.pool_fields import Pooled, Routed, Settled, ability, following
+from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
+from contests.admin.shared import html
+from contests.admin.shared.actions import Done, Said, act, actor
+from contests.admin.shared.base import column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.teams.erasing import Erasing, Removing
+from contests.admin.teams.participant_import import Roster
+from contests.admin.teams.team_sheet import Renewing, sheet, teams_of
+from contests.importing import contest_package, copying, import_contest, participant_import
+from contests.models import Activity
+from contests.pools import reservation, routing
+from contests.schedule import interruptions, prepare
+from contests.submissions.erase import reset_rehearsal
+from contests.submissions.submit import database_now
+from judging.files import open_file, remove_unattached
+from judging.models import Lane
+from judging.text import many
+from runners.database import Clock
+from runners.models import pools_of
+
+ADVANCED = {"retag", "reserve", "give_back", "publish", "reset"}
+
+
+class ActivityForm(Pooled):
+    """What judging needs to know of a contest. Its director's own settings are on the contest's page Settings."""
+
+    class Meta:
+        help_texts = {
+            "slug": "The word in the contest's addresses, and its name in the API.",
+            "pools": "Machines of these groups judge it. Empty: those of the group default.",
+            "priority": "What is in an earlier class is judged first. It stays once the contest has problems.",
+            "grain": "It stays once the contest has problems.",
+        }
+
+
+def _state(row: Activity, *, at: datetime) -> tuple[str, str]:
+    """Return a contest's state with its colour."""
+    if not has_started(row, at=at):
+        return "being prepared", "off"
+    if has_ended(row, at=at):
+        return "ended", "off"
+    return ("scoreboard frozen", "info") if is_frozen(row, at=at) else ("running", "good")
+
+
+def _is_running(row: Activity) -> bool:
+    now = database_now()
+    return has_started(row, at=now) and not has_ended(row, at=now)
+
+
+def _until(row: Activity, what: str) -> SafeString:
+    """Return a sentence about a contest with its new end, if it has one."""
+    return format_html("{} {}{}.", row.title, what, format_html(", until {}", html.minute(row.closes_at)) if row.closes_at else "")
+
+
+@admin.register(Activity)
+class ActivityPages(Settled):
+    """All contests and courses."""
+
+    form = ActivityForm
+    list_display: Any = ["name", "state", "opens", "closes"]
+    list_display_links = None
+    list_filter: Any = [("organization", SeenSelectFilter)]
+    list_filter_submit = True
+    search_fields = ("title", "slug")
+    organization_path = "organization"
+    fields: Any = [
+        ("title", "slug"),
+        "organization",
+        "opens_at",
+        "closes_at",
+        ("pools", "runners"),
+        ("priority", "grain"),
+        "demo",
+        "published",
+    ]
+    settled = ("slug", "organization", "pools", "priority", "grain")
+    inlines = [RoundsOf]
+    when_empty = "A new contest needs a name and a start. Its problems and teams come next."
+    actions_detail = [
+        "change_times",
+        "start_now",
+        "extend",
+        "end_now",
+        "interrupt",
+        "go_on",
+        "take_back",
+        "import_package",
+        "take_in",
+        "copy_teams",
+        "copy_problems",
+        "print_passwords",
+        "reveal",
+        "publish",
+        "retag",
+        "reserve",
+        "give_back",
+        "reset",
+        "remove",
+    ]
+
+    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
+        """Return the acts that the contest's own pages do not offer."""
+        return [action for action in super().get_actions_detail(request, object_id) if action.method.__name__ in ADVANCED]
+
+    def add_view(self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        """Ask for the name and the times alone; the contest's own page then leads on."""
+        if not self.has_add_permission(request):
+            raise PermissionDenied
+        return new_contest(request, organization=self.organization(request))
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Activity]:
+        """Return the contests with the database's time, which says what runs."""
+        return super().get_queryset(request).annotate(now=Clock())
+
+    def is_settled(self, obj: Any) -> bool:
+        """Return whether queues were made from this contest."""
+        return Lane.objects.filter(assignment__round__activity=obj).exists()
+
+    @display(description="Contest", ordering="title")
+    def name(self, row: Activity) -> SafeString:
+        """Return its title, which leads to its overview, and whether it is a trial run."""
+        address = reverse("jury_overview", args=[row.slug])
+        return format_html(
+            '<a class="az-link" href="{}">{}</a> {}', address, row.title, html.badge("trial run", "info") if row.demo else ""
+        )
+
+    opens = column("Start", lambda row: html.moment(row.opens_at))
+    closes = column("End", lambda row: html.moment(row.closes_at))
+    state = column("State", lambda row: html.badge(*_state(row, at=row.now)))
+    runners = column("Judged by", lambda row: ability(following(row)) if row.pk else html.NOTHING)
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        return [*super().get_readonly_fields(request, obj), "published"]
+
+    published = column("Final results", lambda row: latest(row) if row.pk else html.NOTHING)
+
+    def save_formset(self, request: HttpRequest, form: Any, formset: Any, change: Any) -> None:
+        """Rounds, each by what was edited of it."""
+        formset.save(commit=False)
+        for row, names in formset.changed_objects:
+            row.save(update_fields=names)
+        for row in formset.new_objects:
+            row.save()
+
+    @act(
+        "Change machine groups",
+        permission="contests.retag_activity",
+        text="Machines of these groups judge the contest, from now on. Parts with groups of their own keep them.",
+        submit="Change its groups",
+        form=Routed,
+        icon="sell",
+        shared=True,
+    )
+    def retag(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        kept = routing.retag_activity(row.id, pools=said["tags"])
+        return f"{row.title} is judged in {', '.join(pools_of(kept))} now."
+
+    @act(
+        "Reserve machines",
+        permission="contests.reserve_room",
+        text="These machines judge this contest and nothing else, from their next submission on, until they are given back.",
+        submit="Reserve them",
+        form=Room,
+        shared=True,
+        icon="meeting_room",
+        fits=has_no_room,
+    )
+    def reserve(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        reservation.reserve(row.id, runners=said["runners"], pool=said["pool"])
+        count = len(said["runners"])
+        return f"{count} machine{' judges' if count == 1 else 's judge'} only {row.title} now, as {said['pool']}."
+
+    @act(
+        "Give machines back",
+        permission="contests.reserve_room",
+        text="The machines and the contest get back the groups they had. Waiting submissions follow at once.",
+        submit="Give them back",
+        form=GivingBack,
+        shared=True,
+        icon="no_meeting_room",
+        fits=has_room,
+    )
+    def give_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        pool = reservation.give_back(row.id)
+        return f"The machines of {pool} are back in their groups."
+
+    @act(
+        "Add teams",
+        permission="contests.add_participant",
+        text="Paste a table or choose a CSV file. Its first line names the columns: number, team, affiliation, login, password, seat, "
+        "group. Names alone will do, one in a line. Without a login or password, new ones are made. Nothing is saved before you have "
+        "seen every line.",
+        submit="Go on",
+        form=Roster,
+        icon="group_add",
+    )
+    def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
+        taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
+        words = f"{many(taken, 'team')} joined {row.title}."
+        if not generated:
+            return words
+        return sheet(request, row, words, {team: generated[team.user.username] for team in teams_of(row, logins=generated)})
+
+    @act(
+        "Import contest package",
+        permission="contests.add_activity",
+        text="The ZIP of another contest system: contest.json or contest.yaml with problems, teams, organizations and groups, and the "
+        "problems' packages beside them. Nothing is saved before you have seen what is in it.",
+        submit="Go on",
+        form=Importing,
+        icon="folder_zip",
+        fits=lambda row: not has_started(row, at=database_now()),
+    )
+    def import_package(self, request: HttpRequest, row: Activity, said: Said) -> Done:
+        """Import a contest of another contest system."""
+        with open_file(said["kept_file"]) as content, contest_package.opened(content) as package:
+            generated = import_contest.take_over(row, package, said["lines"], only=self.organization(request))
+        remove_unattached(said["kept_file"].id)  # it may hold passwords
+        words = f"{row.title} has the times, problems and teams of the package."
+        if not generated:
+            return words
+        return sheet(request, row, words, {team: generated[team.user.username] for team in teams_of(row, logins=generated)})
+
+    @act(
+        "Copy teams from another contest",
+        permission="contests.add_participant",
+        text="Its teams take part in this contest too, with their numbers, seats, logins and passwords.",
+        submit="Copy its teams",
+        form=Source,
+        icon="content_copy",
+    )
+    def copy_teams(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        """Let the teams of an earlier contest take part."""
+        return f"{many(copying.copy_teams(row.id, source=said['source']), 'team')} joined {row.title}."
+
+    @act(
+        "Copy problems from another contest",
+        permission="contests.add_assignment",
+        text="Its problems are used in this contest too, with their limits and colours.",
+        submit="Copy its problems",
+        form=Source,
+        icon="content_copy",
+    )
+    def copy_problems(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        """Use the problems of an earlier contest."""
+        return f"{many(copying.copy_problems(row.id, source=said['source']), 'problem')} added to {row.title}."
+
+    @act(
+        "Change times",
+        permission="contests.change_activity",
+        text="Everybody sees the new times at once. Submissions that were sent keep their time.",
+        submit="Save",
+        form=Times,
+        icon="schedule",
+    )
+    def change_times(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        changed = prepare.set_times(row.id, said)
+        until = format_html("to {}", html.minute(changed.closes_at)) if changed.closes_at else "on, without an end"
+        return format_html("{} runs from {} {}.", changed.title, html.minute(changed.opens_at), until)
+
+    @act(
+        "Start now",
+        permission="contests.change_activity",
+        text="Teams see the problems at once, and the contest keeps its length.",
+        submit="Start now",
+        form=Starting,
+        icon="play_arrow",
+        fits=lambda row: not has_started(row, at=database_now()),
+    )
+    def start_now(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
+        return _until(prepare.start_now(row.id), "has started")
+
+    @act(
+        "Add minutes",
+        permission="contests.change_activity",
+        text="The contest ends later. A freeze that has not begun moves with the end.",
+        submit="Add them",
+        form=ByMinutes,
+        icon="more_time",
+        fits=lambda row: _is_running(row) and row.closes_at is not None,
+    )
+    def extend(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
+        return _until(interruptions.extend(row.id, by=said["minutes"] * MINUTE), "goes on")
+
+    @act(
+        "End now",
+        permission="contests.change_activity",
+        text="What teams send from now on does not count.",
+        submit="End now",
+        form=Ending,
+        icon="stop",
+        variant=ActionVariant.DANGER,
+        fits=_is_running,
+    )
+    def end_now(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        return f"{prepare.end_now(row.id).title} has ended."
+
+    @act(
+        "Add an interruption",
+        permission="contests.change_activity",
+        text="For a power cut, say. The contest's clock stands still in between: what is sent then counts as sent when it stopped.",
+        submit="Take this time out",
+        form=Interrupting,
+        icon="pause_circle",
+        fits=lambda row: has_started(row, at=database_now()),
+    )
+    def interrupt(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        later = said.get("ends_later", False)
+        made = interruptions.interrupt(
+            row.id, starts_at=said["starts_at"], ends_at=said["ends_at"], reason=said["reason"], ends_later=later
+        )
+        return f"{many((made.ends_at - made.starts_at) // MINUTE, 'minute')} do not count{', and the contest ends later' if later else ''}."
+
+    @act(
+        "Change when the clock goes on",
+        permission="contests.change_activity",
+        text="The power is back earlier than you thought, or later.",
+        submit="Save",
+        form=GoingOn,
+        icon="resume",
+        fits=lambda row: interruptions.open_one(row, at=database_now()) is not None,
+    )
+    def go_on(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
+        interruptions.go_on(row.id, at=said["ends_at"], moves_end=said["moves_end"])
+        return format_html("The clock goes on at {}.", html.minute(said["ends_at"]))
+
+    @act(
+        "Take an interruption back",
+        permission="contests.change_activity",
+        text="Its time counts again, and places change at once.",
+        submit="Take it back",
+        form=TakingBack,
+        icon="play_circle",
+        fits=lambda row: row.interruptions.exists(),
+    )
+    def take_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        sooner = said.get("ends_sooner", False)
+        interruptions.take_back(said["interruption"], ends_sooner=sooner)
+        return f"Its time counts again{', and the contest ends sooner' if sooner else ''}."
+
+    @act(
+        "New passwords for all teams",
+        permission="contests.reset_team_password",
+        text="Each team gets a new password, which you print. Passwords that were printed before no longer work, and teams that are "
+        "logged in have to log in again.",
+        submit="Make new passwords",
+        form=Renewing,
+        icon="print",
+        variant=ActionVariant.DANGER,
+    )
+    def print_passwords(self, request: HttpRequest, row: Activity, said: Said) -> Done:
+        teams = list(teams_of(row))
+        made = team_passwords.renew(teams, only=self.organization(request))
+        words = f"{many(len(teams), 'team')} of {row.title} have new passwords."
+        return sheet(request, row, words, {team: made[team.id] for team in teams})
+
+    @act(
+        "Reveal the scoreboard",
+        permission="contests.change_activity",
+        text="The scoreboard shows the results of the freeze at once. This cannot be undone.",
+        submit="Reveal it",
+        form=Revealing,
+        icon="visibility",
+        fits=lambda row: is_frozen(row, at=database_now()),
+    )
+    def reveal(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        prepare.reveal(row.id)
+        return f"{who_sees_the_scoreboard(row, at=database_now())} the final scoreboard now."
+
+    @act(
+        "Delete the contest",
+        permission="contests.add_activity",
+        text="For a contest that was made by mistake: it goes with its teams' places and its list of problems. The accounts and the "
+        "problem library stay. A contest with submissions cannot be deleted.",
+        submit="Delete it",
+        form=Removing,
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def remove(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        prepare.remove(row.id)
+        return f"{row.title} was deleted."
+
+    @act(
+        "Publish final results",
+        permission="contests.publish_results",
+        text="What counts now becomes a document that is never changed. Who takes part may read it.",
+        submit="Publish them",
+        form=Publishing,
+        icon="verified",
+    )
+    def publish(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        publishing.check_log(row.id)
+        made = publishing.publish(row.id, by=actor(request), reason=said["reason"], seen=said["seen"], despite=said["despite"])
+        return f"Results of {row.title} are published as number {made.number}."
+
+    @act(
+        "Delete all submissions",
+        permission="judging.delete_submission",
+        text="Everything that was sent is deleted for ever, also what arrives at this moment. Teams and problems stay. "
+        "This cannot be undone.",
+        submit="Delete them all",
+        form=Erasing,
+        icon="restart_alt",
+        variant=ActionVariant.DANGER,
+        fits=lambda row: row.demo,
+    )
+    def reset(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        withdrawn = reset_rehearsal(row.id, by=actor(request), reason=said["reason"])
+        return f"{many(withdrawn, 'submission')} of {row.title} {'was' if withdrawn == 1 else 'were'} deleted."

@@ -1,0 +1,122 @@
+"""The settings of a contest that its director decides. What judging needs besides is behind the link Advanced."""
+
+from typing import Any
+from zoneinfo import available_timezones
+
+from django import forms
+from django.contrib import messages
+from django.core.exceptions import PermissionDenied
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
+from unfold.widgets import (
+    UnfoldAdminIntegerFieldWidget,
+    UnfoldAdminSelectWidget,
+    UnfoldAdminTextareaWidget,
+    UnfoldAdminTextInputWidget,
+    UnfoldBooleanSwitchWidget,
+)
+
+from contests.admin.shared.actions import REASON_LENGTH
+from contests.admin.shared.page import contest_page, note, shown
+from contests.models import Activity
+from contests.site.viewer import Viewer
+from contests.standings import Scoring
+from judging.transactions import one_transaction
+
+CHANGE = "contests.change_activity"
+PLACES = (
+    (Scoring.ICPC, "Problems solved, then time (ICPC)"),
+    (Scoring.BEST, "Points: the best submission to each problem"),
+    (Scoring.SUBTASKS, "Points: the best result of each subtask (IOI)"),
+    (Scoring.LAST, "Points: the last submission to each problem"),
+    (Scoring.POINTS_AND_TIME, "Points of the problems solved, then time"),
+)
+
+
+class SettingsForm(forms.ModelForm):
+    """Who sees the contest, and how places are decided. After the start a change needs a reason."""
+
+    time_zone = forms.ChoiceField(
+        label="Time zone",
+        choices=lambda: [(name, name) for name in sorted(available_timezones())],
+        widget=UnfoldAdminSelectWidget,
+        help_text="In which public and teams see the contest's times. You see them in your own.",
+    )
+    scoring = forms.ChoiceField(label="Places are decided by", choices=PLACES, widget=UnfoldAdminSelectWidget)
+    reason = forms.CharField(
+        max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
+    )
+
+    class Meta:
+        model = Activity
+        fields = (
+            "title",
+            "public",
+            "scoreboard_hidden",
+            "enrolment_open",
+            "scoring",
+            "penalty_minutes",
+            "compile_errors_cost",
+            "submissions_per_minute",
+            "printing",
+            "time_zone",
+        )
+        labels = {
+            "title": "Name",
+            "public": "Everybody sees the contest and its scoreboard",
+            "scoreboard_hidden": "Only the jury sees the scoreboard",
+            "enrolment_open": "Anyone may join",
+            "penalty_minutes": "Minutes added for a rejected try",
+            "compile_errors_cost": "A compile error costs these minutes too",
+            "submissions_per_minute": "Submissions of a team in a minute, at most",
+            "printing": "Teams can print",
+        }
+        help_texts = {
+            "public": "Without logging in. Problems are shown from the start on.",
+            "scoreboard_hidden": "",
+            "enrolment_open": "Everybody with an account may take part. Otherwise only the teams that you add.",
+            "penalty_minutes": "Only if the team solves the problem in the end.",
+            "compile_errors_cost": "",
+            "submissions_per_minute": "Empty: no limit.",
+            "printing": "What they send appears on the page Balloons and printing, for somebody to print and bring.",
+        }
+        widgets = {
+            "title": UnfoldAdminTextInputWidget,
+            "public": UnfoldBooleanSwitchWidget,
+            "scoreboard_hidden": UnfoldBooleanSwitchWidget,
+            "enrolment_open": UnfoldBooleanSwitchWidget,
+            "penalty_minutes": UnfoldAdminIntegerFieldWidget,
+            "compile_errors_cost": UnfoldBooleanSwitchWidget,
+            "submissions_per_minute": UnfoldAdminIntegerFieldWidget,
+            "printing": UnfoldBooleanSwitchWidget,
+        }
+
+    def __init__(self, *given: Any, has_started: bool, **more: Any) -> None:
+        super().__init__(*given, **more)
+        if not has_started:
+            del self.fields["reason"]
+
+    def effects(self) -> tuple[str, ...]:
+        """Return nothing: the form says all. The template of dialogs asks for it."""
+        return ()
+
+
+@contest_page("contests.view_activity")
+def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Show the settings, and keep what is changed."""
+    may_change = request.user.has_perm(CHANGE)
+    if request.method == "POST" and not may_change:
+        raise PermissionDenied
+    # The form writes on its row even if it refuses: the page must show the contest as it is.
+    row = Activity.objects.get(id=viewer.contest.id)
+    # Its ids differ from those of the dialogs that this page opens.
+    form = SettingsForm(request.POST or None, instance=row, auto_id="setting_%s", has_started=viewer.phase != "before")
+    if not form.is_valid():
+        return shown(request, "jury/settings.html", viewer, "Settings", form=form, may_change=may_change)
+    changed = [name for name in form.changed_data if name != "reason"]
+    with one_transaction():
+        form.instance.save(update_fields=changed)
+    labels = ", ".join(str(form.fields[name].label) for name in changed)
+    if changed:
+        note(request, viewer.contest, f"Changed: {labels}. {form.cleaned_data.get('reason', '')}".strip())
+    messages.success(request, "Saved.")
+    return HttpResponseRedirect(request.path)

@@ -1,0 +1,294 @@
+"""List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+from uuid import UUID
+
+from django.urls import reverse
+from django.utils.html import conditional_escape
+from django.utils.safestring import SafeString
+
+from contests.access import has_ended
+from contests.admin.submissions.verdicts import length
+from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
+from contests.models import Activity, Assignment, Clarification, Participant
+from contests.onsite import balloons, printing
+from contests.publishing import held_rejudgings
+from contests.scoreboard.board import Balloon, Board
+from contests.site.languages import missing
+from judging.health import queries
+from judging.health.queries import need_of
+from judging.health.why_waiting import URGENT, Obstacle, strength
+from judging.json_documents import read_object
+from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Result, Submission, Thread
+from judging.models.counting import Counting
+from judging.rules.failures import LEASE_RAN_OUT
+from judging.rules.states import OPEN, JobState
+from judging.text import many
+from runners.models import Runner, RunnerState
+from runners.silence import is_silent
+
+MANY_TEAMS = 10
+"""From so many teams that tried and failed, the test may be wrong rather than the teams."""
+SUSPECT = 0.8
+"""The test is named when at least this part of all tries fails on it."""
+MOST_TRIES = 500
+MOST_TESTS = 5
+LATELY = timedelta(minutes=30)
+LONG = timedelta(minutes=10)
+"""A balloon or a printout that waits for so long was forgotten."""
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """One line, red when a team waits because of it. A member of the jury takes it over by the name in `matter`.
+
+    `answers` means that its button opens the dialog which answers a question, instead of a page.
+    """
+
+    matter: str
+    bold: str
+    rest: str | SafeString
+    button: str
+    address: str
+    since: datetime | None = None
+    red: bool = True
+    icon: str = "error"
+    answers: bool = False
+
+
+def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
+    """Return all matters that need a person, the worst first."""
+    stuck = list(_unjudgeable(contest))
+    found = [*_silent(contest, now), *stuck, *_errors(contest), *_unsolved(contest, board)]
+    found += [*_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
+    if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
+        found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
+    return sorted(found, key=lambda line: not line.red)
+
+
+def _jobs(contest: Activity) -> dict[str, object]:
+    return {"lane__assignment__round__activity": contest}
+
+
+def _silent(contest: Activity, now: datetime) -> Iterator[Line]:
+    """Machines that judge something of this contest and do not answer."""
+    held = Job.objects.filter(state=JobState.RUNNING, **_jobs(contest)).select_related("runner", "submission", "lane__assignment")
+    names = dict(Participant.objects.filter(activity=contest).values_list("id", "name"))
+    for job in held.order_by("lease_until"):
+        if job.runner is None or not is_silent(job.runner, now=now, granted=job.granted):
+            continue
+        team = names.get(job.submission.author, "the jury") if job.submission.author else "the jury"
+        seen, name = job.runner.last_seen_at, job.runner.name
+        silent = f"{name} has not answered for {length(now - seen)}." if seen else f"{name} never answered."
+        what = f"It is judging {team}'s {job.lane.assignment.slug}. "
+        address = reverse("admin:runners_runner_change", args=[job.runner_id])
+        yield Line(
+            f"machine {job.runner_id}",
+            silent,
+            conditional_escape(what) + conditional_escape(after_silence(job, now=now)),
+            f"Open {name}",
+            address,
+            seen,
+        )
+
+
+def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
+    """Machines that hold nothing and fell silent lately, while teams compete. One that was switched off long ago is left out.
+
+    `waits` says whether submissions wait for a machine.
+    """
+    if has_ended(contest, at=now):
+        return
+    lately = Runner.objects.filter(state=RunnerState.APPROVED, paused_at=None, last_seen_at__gt=now - LATELY)
+    idle = queries.with_contact(lately).exclude(held_jobs__state=JobState.RUNNING).order_by("last_seen_at")
+    lost = [runner for runner in idle if not queries.answers(runner)]
+    if len(lost) == 1:
+        name, seen = lost[0].name, lost[0].last_seen_at or now
+        address = reverse("admin:runners_runner_change", args=[lost[0].id])
+        words = f"{name} has not answered for {length(now - seen)}."
+        yield Line(
+            f"machine {lost[0].id}",
+            words,
+            _was_judging(lost[0], contest, waits=waits),
+            f"Open {name}",
+            address,
+            seen,
+            red=False,
+        )
+    elif lost:
+        names = ", ".join(runner.name for runner in lost[:5]) + (f" and {len(lost) - 5} more" if len(lost) > 5 else "")
+        words = f"{names}." + (" Submissions wait for a machine." if waits else "")
+        address = reverse("admin:runners_runner_changelist")
+        yield Line(
+            "machines", f"{len(lost)} machines do not answer.", words, "Open judging machines", address, lost[0].last_seen_at, red=False
+        )
+
+
+def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
+    """Return what a lost machine was judging when it was last heard, and whether submissions wait for a machine."""
+    taken = Delivery.objects.filter(runner=runner, failure=LEASE_RAN_OUT, ended_at__gt=runner.last_seen_at).order_by("-ended_at")
+    delivery = taken.select_related("job__submission").first()
+    if delivery is None:
+        return "It was judging nothing." + (" Submissions wait for a machine." if waits else " No team waits because of it.")
+    task = Assignment.objects.filter(lane=delivery.job.lane_id, round__activity=contest).first()
+    author = delivery.job.submission.author
+    team = Participant.objects.filter(activity=contest, id=author).first() if author else None
+    what = f"{team.name if team else 'the jury'}'s {task.slug}" if task else "a submission of another contest"
+    return f"It was judging {what}, which was taken from it." + (" Submissions wait for a machine." if waits else "")
+
+
+def _unjudgeable(contest: Activity) -> Iterator[Line]:
+    """Problems with waiting submissions that no machine takes. Those with one cause and one cure share a line."""
+    waiting: Counter[Assignment] = Counter()
+    threads = Thread.objects.filter(claimable=True, lane__assignment__round__activity=contest)
+    for thread in threads.select_related("lane__assignment__problem")[: queries.DEPTH_CAP]:
+        waiting[thread.lane.assignment] += 1
+    fleet, switches = queries.squads(), Installation.read()
+    stuck: dict[tuple[Obstacle, Cure], list[Assignment]] = defaultdict(list)
+    for task in sorted(waiting, key=lambda task: task.slug):
+        obstacle = obstacle_of(task.lane, fleet, switches)
+        if obstacle in URGENT:
+            stuck[obstacle, cures_of(obstacle, task.lane)[0]].append(task)
+    for (obstacle, cure), tasks in stuck.items():
+        count = sum(waiting[task] for task in tasks)
+        able = [strength(need_of(task.lane), fleet) for task in tasks]
+        new, paused = min(each.pending for each in able), min(each.paused for each in able)
+        more = f" {many(new, 'new machine')} could judge {'it' if len(tasks) == 1 else 'them'}." if new else ""
+        waits = f"{count} {'submission waits' if count == 1 else 'submissions wait'}.{more}"
+        cause = cause_of(obstacle, *(task.slug for task in tasks), paused=paused)
+        yield Line(f"waiting {tasks[0].id}", cause, waits, cure.words, cure.address)
+
+
+def _languages(contest: Activity) -> Iterator[Line]:
+    """Yield a line about languages that teams have used and that no machine can judge, as when the only machine for them was removed."""
+    lacking = missing(contest)
+    sent = Submission.objects.filter(lane__assignment__round__activity=contest, deleted_at=None).exclude(author=None).order_by()
+    used = {str(read_object(props).get("language")) for props in sent.values_list("props", flat=True).distinct()} if lacking else set()
+    if names := ", ".join(language.title for language in lacking if any(language.is_called(name) for name in used)):
+        address = reverse("admin:runners_runner_changelist")
+        rest = "Teams have sent such programs."
+        yield Line("languages", f"No machine can judge {names}.", rest, "Open judging machines", address, red=False)
+
+
+def _errors(contest: Activity) -> Iterator[Line]:
+    """Submissions that were given up without a verdict."""
+    failed = Job.objects.filter(state=JobState.FAILED, submission__deleted_at=None, submission__excluded_at=None, **_jobs(contest))
+    unjudged = failed.annotate(counting=Counting("submission_id")).filter(counting__state=JobState.FAILED)
+    newest = unjudged.select_related("lane__assignment", "submission").order_by("finished_at")
+    by_problem: dict[str, list[Job]] = defaultdict(list)
+    for job in newest[:200]:
+        by_problem[job.lane.assignment.slug].append(job)
+    for letter, jobs in by_problem.items():
+        first = jobs[0]
+        team = Participant.objects.filter(id=first.submission.author).first() if first.submission.author else None
+        waits = f"{team.called if team else 'The jury'} has no verdict." if len(jobs) == 1 else f"{len(jobs)} submissions have no verdict."
+        words = f"{(first.reason or 'no machine could judge it').rstrip('.')}. {waits}"
+        address = reverse("jury_submission", args=[contest.slug, first.submission_id])
+        yield Line(f"error {letter}", f"Judge error on {letter}:", words, f"Open s{first.submission.number}", address, first.finished_at)
+
+
+def _unsolved(contest: Activity, board: Board) -> Iterator[Line]:
+    """Return a line for each problem that many teams tried and no team solved."""
+    for balloon in board.balloons:
+        tried = [row.cells[balloon.id] for row in board.table.rows if row.cells[balloon.id].judged]
+        if len(tried) >= MANY_TEAMS and not any(cell.solved for cell in tried):
+            tries = sum(cell.judged for cell in tried)
+            words = f"{tries} tries by {len(tried)} teams"
+            yield _suspect(contest, balloon, words) or Line(
+                f"unsolved {balloon.letter}",
+                f"Nobody has solved {balloon.letter}:",
+                f"{words}. Are the tests right?",
+                f"Look at {balloon.letter}",
+                reverse("jury_submissions", args=[contest.slug]) + f"?problem={balloon.letter}",
+                red=False,
+                icon="lightbulb",
+            )
+
+
+@dataclass(frozen=True, slots=True)
+class Failing:
+    """A test, how many tries failed on it first, and the latest of them."""
+
+    no: int
+    tries: int
+    example: UUID
+
+
+def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
+    """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
+    tries = Submission.objects.filter(lane=lane, deleted_at=None, excluded_at=None).exclude(author=None).order_by("-created_at")
+    counting = tries.values_list(Counting("id"), flat=True)[:MOST_TRIES]
+    judged = Result.objects.filter(job__in=[one.job for one in counting if one and one.verdict]).order_by("-submission__created_at")
+    told = [(read_object(props).get("failedTest"), sent) for props, sent in judged.values_list("props", "submission")]
+    latest = {test: sent for test, sent in reversed(told) if type(test) is int}
+    common = Counter(test for test, _ in told if type(test) is int).most_common(MOST_TESTS)
+    return len(told), [Failing(test, count, latest[test]) for test, count in common]
+
+
+def _suspect(contest: Activity, balloon: Balloon, words: str) -> Line | None:
+    """Return a line about the test on which nearly all tries fail; None when there is no such test."""
+    tries, failing = failing_tests(UUID(balloon.id))
+    if not failing or failing[0].tries < SUSPECT * tries:
+        return None
+    test, count = failing[0].no, failing[0].tries
+    address = reverse("jury_submission", args=[contest.slug, failing[0].example]) + f"?test={test}"
+    rest = f"{words}, {count} of them fail on test {test}. Is the test right?"
+    return Line(
+        f"unsolved {balloon.letter}",
+        f"Nobody has solved {balloon.letter}:",
+        rest,
+        f"Look at test {test}",
+        address,
+        red=False,
+        icon="lightbulb",
+    )
+
+
+def _questions(contest: Activity, now: datetime) -> Iterator[Line]:
+    open_ = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
+    oldest = open_.first()
+    if oldest is not None:
+        count = open_.count()
+        bold = "1 clarification waits for an answer," if count == 1 else f"{count} clarifications wait for an answer,"
+        address = reverse("admin:contests_clarification_answer", args=[oldest.id])
+        waits = f"the oldest for {length(now - oldest.asked_at)}."
+        yield Line("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", answers=True)
+
+
+def _on_hold(contest: Activity) -> Iterator[Line]:
+    """Rejudgings that are finished and wait for the jury's decision."""
+    open_jobs = Job.objects.filter(state__in=OPEN, **_jobs(contest)).values("id")
+    unfinished = RejudgingItem.objects.filter(job__in=open_jobs).values("rejudging")
+    for one in held_rejudgings(contest).filter(state=RejudgingState.OPEN).exclude(id__in=unfinished):
+        address = reverse("jury_rejudging", args=[contest.slug, one.id])
+        words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
+        yield Line(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")
+
+
+def _to_bring(contest: Activity, board: Board, now: datetime) -> Iterator[Line]:
+    """Yield the balloons and printouts that teams wait for. In a contest without seats there are no balloons."""
+    address = reverse("jury_balloons", args=[contest.slug])
+    won = balloons.waiting(contest, now=now)
+    waits = board.played(now) - min(won) if won else timedelta()
+    if waits >= LONG and Participant.objects.filter(activity=contest).exclude(seat="").exists():
+        bold, rest = _oldest(len(won), "balloon", waits)
+        yield Line("balloons", bold, rest, "Open balloons", address, red=False, icon="celebration")
+    paper = printing.printouts_of(contest).filter(delivered_at=None)
+    if (first := paper.first()) and now - first.sent_at >= LONG:
+        bold, rest = _oldest(paper.count(), "printout", now - first.sent_at)
+        yield Line("printouts", bold, rest, "Open printing", address, first.sent_at, red=False, icon="print")
+
+
+def _oldest(count: int, what: str, waits: timedelta) -> tuple[str, str]:
+    """Return the two halves of a sentence about things that were not brought."""
+    return f"{many(count, what)} {'was' if count == 1 else 'were'} not brought yet,", f"the first for {length(waits)}."
+
+
+def silent_machines(now: datetime) -> int:
+    """Return how many machines hold a job and do not answer."""
+    held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
+    return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})

@@ -1,0 +1,183 @@
+"""What is missing before the start, and what is left to do after the end. Each line leads to its cure."""
+
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, replace
+from typing import Any
+
+from django.urls import reverse
+from django.utils.html import format_html
+
+from contests.access import is_frozen, who_sees_the_scoreboard
+from contests.admin.problems.list_view import Row, tried
+from contests.admin.shared import html
+from contests.admin.shared.html import page_of
+from contests.admin.submissions.downloads import READ_SOURCE
+from contests.models import Activity, Clarification, Participant
+from contests.publishing import held_rejudgings, newest, readiness
+from contests.site.languages import missing
+from contests.site.viewer import Viewer
+from judging.health import queries
+from judging.health.why_waiting import Need, strength
+from judging.text import many
+
+DONE, TO_DO, WRONG, BUSY, WARNING = "done", "to do", "wrong", "busy", "warning"
+ICONS = {WARNING: "warning", DONE: "check_circle", TO_DO: "radio_button_unchecked", WRONG: "error", BUSY: "sync"}
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """One line. `kind` says how its button works: as a link, as a dialog, or as a form that is sent.
+
+    Only accounts with the `permission` see the button.
+    """
+
+    state: str
+    words: str
+    button: str = ""
+    address: str = ""
+    kind: str = "link"
+    permission: str = ""
+
+    @property
+    def icon(self) -> str:
+        """Return the picture beside the words."""
+        return ICONS[self.state]
+
+
+def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
+    """Return the lines, without the buttons of what this account may not do."""
+    return [check if not check.permission or user.has_perm(check.permission) else replace(check, button="") for check in checks]
+
+
+def before_start(viewer: Viewer, rows: Sequence[Row], refused: Mapping[str, str]) -> list[Check]:
+    """Return everything that a contest needs before it starts."""
+    steps = reverse("jury_overview", args=[viewer.contest.slug])
+    return [
+        Check(DONE, "Name and time"),
+        *_problems(rows, refused, steps),
+        *_solutions(viewer.contest, rows),
+        *_teams(viewer.contest, steps),
+        _machines(rows),
+        *_languages(viewer.contest),
+    ]
+
+
+def _problems(rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> Iterator[Check]:
+    show = ("Show", f"{steps}?step=problems")
+    for name in refused:
+        yield Check(WRONG, f"{name} cannot be used", *show)
+    for row in rows:
+        if row.fault:
+            yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
+    if without := [row.balloon.letter for row in rows if not row.statement.texts]:
+        yield Check(WARNING, f"No statement in the package of {', '.join(without)}: teams need it on paper", *show)
+    yield Check(DONE, many(len(rows), "problem")) if rows else Check(TO_DO, "No problems yet", *show)
+
+
+def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
+    """Say how the jury's own solutions fared; problems without any are named, since nothing proves them."""
+    with_some = [row for row in rows if row.statement.solutions]
+    untried = [row for row in with_some if row.tally is None]
+    tally = tried(with_some)
+    again = ("Try all", reverse("jury_try", args=[contest.slug]), "post", "judging.verify_problemversion")
+    if tally.open:
+        yield Check(BUSY, f"Jury solutions: {tally.over} of {tally.total} tried")
+    elif untried:
+        yield Check(TO_DO, "Jury solutions not tried yet", *again)
+    for row in with_some:
+        if row.trial is not None and row.tally is not None and not row.tally.open and row.tally.kept < row.tally.total:
+            address = reverse("admin:judging_verification_change", args=[row.trial.id])
+            others = row.tally.total - row.tally.kept
+            words = f"{row.balloon.letter}: {others} of {row.tally.total} jury solutions got another verdict than expected"
+            yield Check(WRONG, words, "Show", address)
+    if with_some and not untried and tally.total and tally.kept == tally.total:
+        yield Check(DONE, f"All {tally.total} jury solutions fared as expected")
+    if without := [row.balloon.letter for row in rows if not row.statement.solutions]:
+        yield Check(TO_DO, f"No jury solution in the package of {', '.join(without)}")
+
+
+def _teams(contest: Activity, steps: str) -> Iterator[Check]:
+    teams = Participant.objects.filter(activity=contest)
+    count = teams.count()
+    if not count:
+        yield Check(TO_DO, "Anyone may join" if contest.enrolment_open else "No teams yet", "Add teams", f"{steps}?step=teams")
+        return
+    yield Check(DONE, many(count, "team"))
+    if contest.sheet_made_at is None:
+        address = reverse("admin:contests_activity_print_passwords", args=[contest.id])
+        yield Check(TO_DO, "Passwords not printed", "Print", address, "dialog", "contests.reset_team_password")
+
+
+def _machines(rows: Sequence[Row]) -> Check:
+    """Return how many machines are free for every problem, or which problem no machine can judge."""
+    machines, fleet = reverse("admin:runners_runner_changelist"), queries.squads()
+    able = {}
+    for row in rows:
+        lane = row.task.lane
+        able[row.balloon.letter] = strength(Need(lane.problem_type, lane.external, frozenset(lane.pools)), fleet)
+    lacking = [letter for letter, found in able.items() if not found.connected]
+    if lacking:
+        what = "this contest" if len(lacking) == len(able) else ", ".join(lacking)
+        return Check(WRONG, f"No machine that answers can judge {what}", "Machines", machines)
+    connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
+    words = f"{many(connected, 'judging machine')} can judge every problem" if rows else f"{many(connected, 'judging machine')} answer"
+    return Check(DONE if connected else WRONG, words, "" if connected else "Machines", machines)
+
+
+def _languages(contest: Activity) -> Iterator[Check]:
+    if lacking := missing(contest):
+        names = ", ".join(language.title for language in lacking)
+        words = f"No machine can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}"
+        yield Check(WARNING, words, "Machines", reverse("admin:runners_runner_changelist"))
+
+
+def _hidden(contest: Activity) -> str:
+    """Return what the freeze hides, with the time at which it ends if the contest has one."""
+    until = format_html(" until {}, then the scoreboard shows them", html.minute(contest.thaw_at)) if contest.thaw_at else ""
+    return format_html("The results of the freeze are hidden{}", until)
+
+
+def _published(contest: Activity, results: str) -> Check:
+    """Say whether the results, known by their digest, are the published ones."""
+    publish = (reverse("admin:contests_activity_publish", args=[contest.id]), "dialog", "contests.publish_results")
+    published = newest(contest)
+    if published is None:
+        return Check(TO_DO, "Final results are not published", "Publish final results", *publish)
+    if published.results_sha256 != results:
+        return Check(
+            WRONG, f"The results have changed since they were published as number {published.number}", "Publish them anew", *publish
+        )
+    return Check(DONE, f"Final results are published, number {published.number}", "Open", page_of(published))
+
+
+def after_end(viewer: Viewer) -> list[Check]:
+    """Return everything that is left to do once the contest is over, in this order."""
+    contest = viewer.contest
+    ready = readiness(contest)
+    submissions, everything = (reverse(name, args=[contest.slug]) for name in ("jury_submissions", "jury_everything"))
+    questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
+    on_hold = held_rejudgings(contest).count()
+    reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
+    return [
+        Check(WRONG, f"{many(ready.unjudged, 'submission')} without a verdict", "Show", f"{submissions}?kind=open")
+        if ready.unjudged
+        else Check(DONE, "Every submission has a verdict"),
+        Check(TO_DO, f"{many(on_hold, 'rejudging')} on hold", "Show", reverse("jury_rejudgings", args=[contest.slug]))
+        if on_hold
+        else Check(DONE, "No rejudging is on hold"),
+        Check(
+            TO_DO,
+            f"{many(len(questions), 'clarification')} without an answer",
+            "Answer",
+            reverse("admin:contests_clarification_answer", args=[questions[0].id]),
+            "dialog",
+            "contests.answer_clarification",
+        )
+        if questions
+        else Check(DONE, "No clarification is open"),
+        Check(TO_DO, _hidden(contest), "Reveal the scoreboard", reveal, "dialog", "contests.change_activity")
+        if is_frozen(contest, at=viewer.now)
+        else Check(DONE, f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard"),
+        _published(contest, ready.sum),
+        Check(DONE, "Sources, results, teams and clarifications as one ZIP", "Download everything", everything, permission=READ_SOURCE),
+    ]

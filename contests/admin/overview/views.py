@@ -1,0 +1,144 @@
+"""A contest at a glance while it runs: what needs a person, what was solved, what is judged right now."""
+
+from datetime import datetime, timedelta
+from statistics import median_low
+from typing import Any
+
+from django.db.models import F, Prefetch
+from django.http import HttpRequest, HttpResponse
+
+from contests.access import EVERYTHING, is_frozen
+from contests.admin.menu import CONTEST
+from contests.admin.overview.attention import LATELY, lines
+from contests.admin.overview.checklist import DONE, WARNING, after_end, allowed, before_start
+from contests.admin.problems import list_view as problems
+from contests.admin.results.scoreboard import board_for, is_public
+from contests.admin.shared import html
+from contests.admin.shared.page import contest_page, shown
+from contests.admin.shared.taken import matter_of, takers
+from contests.admin.submissions.rows import contest_time, rows_of
+from contests.admin.submissions.verdicts import length
+from contests.admin.teams import list_view as teams
+from contests.models import Activity, Clarification, Participant
+from contests.scoreboard.board import assignments_of, board_of
+from contests.site.cells import lines_of
+from contests.site.colors import stylesheet
+from contests.site.timeline import timeline_of
+from contests.site.viewer import Viewer
+from contests.visibility import submissions_in
+from judging.health import queries
+from judging.models import Job
+from judging.rules.states import JobState
+from runners.models import Runner, RunnerState
+
+LATEST = 14
+TOP = 10
+MOST_QUESTIONS = 5
+MOST_WAITS = 200
+
+
+@contest_page("judging.view_submission")
+def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Show what its director needs now: the steps until the contest is set up and starts, then the contest, at last what is left to do."""
+    if viewer.phase == "before" or not _is_set_up(viewer.contest):
+        return shown(request, "jury/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
+    checks = allowed(after_end(viewer), request.user) if viewer.phase == "ended" else []
+    return shown(request, "jury/overview.html", viewer, viewer.contest.title, checks=checks, **facts(viewer, public=is_public(request)))
+
+
+def _is_set_up(contest: Activity) -> bool:
+    """Return True once the contest has a problem, and a team or a way to join."""
+    return assignments_of(contest).exists() and (contest.enrolment_open or contest.participants.exists())
+
+
+def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
+    """Return the steps of a new contest; the first that is not done is open, unless the address names another."""
+    found = problems.facts(request, viewer) | teams.facts(request, viewer)
+    todo = "problems" if not found["problems"] or found["refused"] else "" if found["teams"] else "teams"
+    checks = allowed(before_start(viewer, found["problems"], found["refused"]), request.user)
+    left = sum(check.state not in {DONE, WARNING} for check in checks)
+    if viewer.phase != "before":
+        board, taken = board_of(viewer.contest, EVERYTHING, now=viewer.now), takers(viewer.contest, now=viewer.now)
+        found["attention"] = [(line, taken.get(line.matter)) for line in lines(viewer.contest, board, now=viewer.now)]
+    return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
+
+
+@contest_page(*(page.permission for page in CONTEST))
+def colors(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Return the colours of the problems, for every account that may open a page of the contest."""
+    board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+    return HttpResponse(stylesheet(board.balloons), content_type="text/css", headers={"Cache-Control": "private, max-age=60"})
+
+
+def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
+    """Return everything that the page shows."""
+    contest, now = viewer.contest, viewer.now
+    board = board_of(contest, EVERYTHING, now=now)
+    seen = board_for(viewer, public=True) if public else board
+    sent = submissions_in(contest, author=None, evidence=True)
+    taken = takers(contest, now=now)
+    open_questions = Clarification.objects.filter(activity=contest, answered_at=None)
+    tried = {balloon.id: sum(row.cells[balloon.id].judged > 0 for row in board.table.rows) for balloon in board.balloons}
+    return {
+        "timeline": timeline_of(viewer),
+        "zone": html.zone_name(),
+        "played": contest_time(board.played(now)),
+        "lost": _lost(viewer),
+        "frozen": is_frozen(contest, at=now),
+        "attention": [(line, taken.get(line.matter)) for line in lines(contest, board, now=now)],
+        "problems": [(balloon, solved, tried[balloon.id]) for balloon, solved in board.head],
+        "ranked": board.teams,
+        "board": seen,
+        "lines": lines_of(seen)[:TOP],
+        "public": public,
+        "rows": rows_of(contest, sent[:LATEST], board.balloons, now=now),
+        "sent": sent.count(),
+        "open_questions": open_questions.count(),
+        "questions": [
+            (one, matter_of(one), taken.get(matter_of(one)))
+            for one in open_questions.select_related("team", "about").order_by("asked_at")[:MOST_QUESTIONS]
+        ],
+        "machines": machines(viewer),
+        "usual": usual_wait(contest, now=now),
+    }
+
+
+def _lost(viewer: Viewer) -> str:
+    """Return how long the interruptions were that are over, and why."""
+    over = [cut for cut in viewer.contest.interruptions.all() if cut.ends_at <= viewer.now]
+    lost = sum((cut.ends_at - cut.starts_at for cut in over), timedelta())
+    return f"{lost // timedelta(minutes=1)} min taken out ({', '.join(cut.reason for cut in over)})" if over else ""
+
+
+def usual_wait(contest: Activity, *, now: datetime) -> str:
+    """Return how long the latest verdicts took from the submission on, the median; empty when none came lately. Rejudgings are left out."""
+    first = Job.objects.filter(lane__assignment__round__activity=contest, attempt=1, state=JobState.COMPLETED)
+    lately = first.filter(finished_at__gt=now - LATELY).order_by("-finished_at").annotate(took=F("finished_at") - F("created_at"))
+    waits = lately.values_list("took", flat=True)[:MOST_WAITS]
+    return length(max(median_low(waits), timedelta(seconds=1))) if waits else ""
+
+
+def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
+    """Return the approved machines with their state in a few words and its colour."""
+    running = Job.objects.filter(state=JobState.RUNNING).select_related("submission", "lane__assignment")
+    approved = queries.with_contact(Runner.objects.filter(state=RunnerState.APPROVED))
+    runners = approved.prefetch_related(Prefetch("held_jobs", running)).order_by("name")[:60]
+    held = {runner.id: next(iter(runner.held_jobs.all()), None) for runner in runners}
+    teams = Participant.objects.filter(activity=viewer.contest).in_bulk({job.submission.author for job in held.values() if job})
+    found = []
+    for runner in runners:
+        job = held[runner.id]
+        away = not queries.answers(runner)
+        if job:
+            state = ("silent", "alarm") if away else (_judges(job, teams.get(job.submission.author)), "busy")
+        else:
+            lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
+            silent = ("silent", "alarm" if lately else "off")
+            state = ("paused", "off") if runner.paused_at else silent if away else ("free", "good")
+        found.append((runner, *state))
+    return found
+
+
+def _judges(job: Job, team: Participant | None) -> str:
+    """Return what a machine judges; nothing is told of other contests."""
+    return f"{f'team {team.number}' if team.number else team.name}, {job.lane.assignment.slug}" if team else "judging"

@@ -1,0 +1,98 @@
+"""Let a director change a problem: its letter, balloon, limits and package."""
+
+from collections.abc import Iterable
+from decimal import Decimal
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.core.files.uploadedfile import UploadedFile
+from unfold.widgets import (
+    UnfoldAdminDecimalFieldWidget,
+    UnfoldAdminFileFieldWidget,
+    UnfoldAdminIntegerFieldWidget,
+    UnfoldAdminTextInputWidget,
+)
+
+from contests.access import has_started
+from contests.admin.shared.actions import Reason
+from contests.models import Assignment, Round
+from contests.problems.packages import newest_version, read, time_limit, with_letter
+from contests.problems.statements import statement_of
+from contests.scoreboard.board import COLORS, assignments_of
+from contests.site.colors import HEX
+from contests.submissions.submit import database_now
+from judging.errors import Refusal
+
+
+def already(letter: str, part: Round, *, but: UUID) -> str:
+    """Return in words which problem of the contest has this letter, in this part or another one; empty if none. `but` is left out."""
+    other = with_letter(part.activity, letter, but=but)
+    return f"{other.problem.title} is problem {other.slug} already." if other else ""
+
+
+class Adjusting(Reason):
+    """One problem of a contest. Before the start no reason is asked."""
+
+    letter = forms.SlugField(label="Letter", max_length=8, widget=UnfoldAdminTextInputWidget)
+    color = forms.RegexField(HEX, label="Colour of the balloon", widget=forms.TextInput({"type": "color", "class": "az-color"}))
+    seconds = forms.DecimalField(
+        label="Time limit in seconds",
+        required=False,
+        min_value=Decimal("0.1"),
+        max_value=600,
+        max_digits=6,
+        decimal_places=3,
+        widget=UnfoldAdminDecimalFieldWidget,
+        help_text="Empty: as the package says.",
+    )
+    tries = forms.IntegerField(
+        label="Tries of a team, at most", required=False, min_value=1, widget=UnfoldAdminIntegerFieldWidget, help_text="Empty: no limit."
+    )
+    points = forms.FloatField(
+        label="Points", min_value=0, widget=UnfoldAdminDecimalFieldWidget, help_text="Only where points and time decide the places."
+    )
+    field_order = ("letter", "color", "seconds", "tries", "points", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        row: Assignment = self.row
+        contest = row.round.activity
+        place = [task.id for task in assignments_of(contest)].index(row.id)
+        color = row.color or COLORS[place % len(COLORS)]
+        limits = {"seconds": time_limit(row), "tries": row.submission_limit, "points": row.points}
+        self.initial.update({"letter": row.slug, "color": color, **limits})
+        version = newest_version(row)
+        if version and (own := statement_of(version).seconds):
+            self.fields["seconds"].help_text = f"Empty: {own} s, as the package says."
+        if not has_started(contest, at=database_now()):
+            del self.fields["reason"]
+
+    def clean_letter(self) -> str:
+        """Refuse a letter that another problem of the contest has."""
+        letter: str = self.cleaned_data["letter"]
+        if taken := already(letter, self.row.round, but=self.row.id):
+            raise forms.ValidationError(taken)
+        return letter
+
+
+class Replacing(Reason):
+    """Another package for a problem. One that cannot be used is refused with its faults."""
+
+    package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
+    field_order = ("package", "reason")
+
+    def effects(self) -> Iterable[object]:
+        """Yield the other contests that the new package is for, too."""
+        others = Assignment.objects.filter(problem=self.row.problem_id, version=None).exclude(id=self.row.id)
+        for title in others.values_list("round__activity__title", flat=True).distinct():
+            yield f"{title} has the same problem, and gets the new package too."
+
+    def clean_package(self) -> UploadedFile:
+        """Look the package over before anything is kept."""
+        package: UploadedFile = self.cleaned_data["package"]
+        try:
+            self.cleaned_data["read"] = read(package.file, name=package.name or "package.zip")  # type: ignore[arg-type]
+        except Refusal as refusal:
+            raise forms.ValidationError(refusal.detail) from refusal
+        return package

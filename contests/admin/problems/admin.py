@@ -1,0 +1,147 @@
+"""Problems of contests: a problem of the library under a letter, with what a director may change of it."""
+
+import json
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+
+from contests.admin.problems.adjusting import Adjusting, Replacing, already
+from contests.admin.runners.pool_fields import ability
+from contests.admin.shared import html
+from contests.admin.shared.actions import Said, act
+from contests.admin.shared.base import Page, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.json_preview import JsonField
+from contests.models import Assignment
+from contests.pools import routing
+from contests.problems import packages as problem_packages
+from judging.health import queries
+from judging.models import ProblemVersion
+
+ROUND, PROBLEM = "round", "problem"
+
+
+class AssignmentForm(forms.ModelForm):
+    """Everything about a problem of a contest, with its configuration as JSON."""
+
+    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own configuration, or nothing.", rows=12)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if self.instance.lane_id:
+            self.initial["config"] = indented(self.instance.lane.config)
+
+    def clean(self) -> dict[str, Any]:
+        """A pinned version must be one of this problem, and the letter must be free in all parts of the contest."""
+        said: dict[str, Any] = super().clean() or {}
+        part = said.get(ROUND) or getattr(self.instance, ROUND, None)
+        if part is not None and (taken := already(said.get("slug", ""), part, but=self.instance.id)):
+            self.add_error("slug", taken)
+        problem = said.get(PROBLEM) or getattr(self.instance, PROBLEM, None)
+        version: ProblemVersion | None = said.get("version")
+        if version is not None and problem is not None and version.problem_id != problem.id:
+            self.add_error("version", "This version belongs to another problem.")
+        return said
+
+
+def indented(config: str) -> str:
+    """A stored configuration as one edits it."""
+    try:
+        return json.dumps(json.loads(config), indent=2, ensure_ascii=False) if config else ""
+    except (ValueError, RecursionError):
+        return config
+
+
+@admin.register(Assignment)
+class AssignmentPages(Page):
+    """The problems of all contests."""
+
+    form = AssignmentForm
+    list_display: Any = ["name", "of_problem", "in_round", "pinned", "judged_by"]
+    list_filter: Any = [
+        ("round__activity", SeenSelectFilter),
+        ("round", SeenSelectFilter),
+        ("problem", SeenSelectFilter),
+    ]
+    list_filter_submit = True
+    list_select_related = ["round__activity", "problem", "version", "lane"]
+    autocomplete_fields = [ROUND, PROBLEM, "version"]
+    organization_path = "round__activity__organization"
+    search_fields = ("slug", "problem__slug", "round__activity__slug")
+    fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config", "judged_by"]
+    when_empty = "Drop the problems' ZIP files on the contest's page Problems."
+    actions_detail = ["adjust", "replace", "remove"]
+
+    def complete(self, rows: list[Any]) -> None:
+        fleet = queries.squads()
+        for row in rows:
+            row.fleet = fleet
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        return [ROUND, PROBLEM, "judged_by"] if obj else ["judged_by"]
+
+    def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
+        """Make a new one with its lane, or write what was edited; both by routing."""
+        said = form.cleaned_data
+        if change:
+            obj.save(update_fields=[name for name in form.changed_data if name not in {"config", "version"}])
+            routing.pin(obj.id, said["version"])
+            routing.configure(obj, config=said["config"])
+            return
+        more = {name: said[name] for name in ("slug", "position", "version", "submission_limit", "config")}
+        made = routing.assign(said[ROUND], said[PROBLEM], **more)
+        obj.__dict__.update(made.__dict__)
+
+    name = column("Letter", lambda row: format_html("<strong>{}</strong>", row.slug))
+    of_problem = column("Problem", lambda row: html.link(row.problem, row.problem.slug))
+    in_round = column("Part", lambda row: html.link(row.round, str(row.round)))
+
+    @display(description="Version")
+    def pinned(self, row: Assignment) -> SafeString:
+        """The pinned one, or the newest."""
+        return html.badge(f"pinned to v{row.version.number}", "info") if row.version else html.badge("newest", "off")
+
+    judged_by = column("Judged by", lambda row: ability([row.lane], getattr(row, "fleet", None)) if row.lane_id else html.NOTHING)
+
+    @act(
+        "Change",
+        permission="contests.change_assignment",
+        text="Teams see it at once. Another time limit holds for what is judged from now on.",
+        submit="Save",
+        form=Adjusting,
+        icon="edit",
+    )
+    def adjust(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        problem_packages.adjust(row, said)
+        return f"Problem {said['letter']} was changed."
+
+    @act(
+        "Replace ZIP",
+        permission="judging.add_problemversion",
+        text="What teams send from now on is judged with the new package. Earlier verdicts stay until you rejudge the problem.",
+        submit="Replace it",
+        form=Replacing,
+        icon="upload",
+    )
+    def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        problem_packages.replace(row, said["read"], said["package"].file, name=said["package"].name or "package.zip")
+        return f"Problem {row.slug} has a new package. Rejudge it if earlier verdicts may be wrong."
+
+    @act(
+        "Remove from the contest",
+        permission="contests.add_assignment",
+        text="The problem stays in the library. A problem with submissions cannot be removed.",
+        submit="Remove it",
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def remove(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        problem_packages.remove(row)
+        return f"Problem {row.slug}, {row.problem.title}, was removed from the contest."

@@ -1,0 +1,257 @@
+"""The library: problems and their immutable versions."""
+
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.contrib import admin, messages
+from django.core.files.uploadedfile import UploadedFile
+from django.db.models import Func, Max, QuerySet
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
+
+from contests.admin.problems.verifications import TONES, Verifying
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason, Said, Secret, act, actor
+from contests.admin.shared.base import Page, Watched, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.json_preview import JsonField, document
+from judging import verification
+from judging.channel import tokens
+from judging.files import problem_versions
+from judging.files.images import IMAGE_TYPE, archive
+from judging.files.package_check import faults, is_archive
+from judging.models import Lane, Problem, ProblemVersion, VerificationState
+from judging.transactions import remove_unused
+from runners.agent.packages.formats import KINDS, look_over
+from runners.models import Runner
+
+MOST_NOTES = 20
+MOST_VERIFICATIONS = 10
+
+
+class NewVersion(Reason):
+    """The package of a new version, looked over before anything is kept."""
+
+    package = forms.FileField(
+        label="Package",
+        required=False,
+        widget=UnfoldAdminFileFieldWidget,
+        help_text="A ZIP file. Without one no machine can judge the problem.",
+    )
+    image = forms.FileField(
+        label="Judge image",
+        required=False,
+        widget=UnfoldAdminFileFieldWidget,
+        help_text="The container image that judges the problem, as podman save or docker save writes it. Without a file, the image stays.",
+    )
+    props = JsonField(label="Properties (props)", help_text="A JSON object that every machine gets with a submission, or nothing.")
+    anyway = forms.BooleanField(label="Keep it all the same", required=False, widget=UnfoldBooleanSwitchWidget)
+    field_order = ("package", "image", "props", "reason", "anyway")
+    notes: tuple[str, ...] = ()
+    """Oddities of the package that do not prevent judging."""
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if self.row.problem_type == IMAGE_TYPE:
+            self.fields["package"].help_text = "A ZIP file, which the judge image finds as /judge/package.zip, or nothing."
+        else:
+            del self.fields["image"]
+
+    def clean_package(self) -> UploadedFile | None:
+        """At most as large as an upload may be."""
+        package: UploadedFile | None = self.cleaned_data["package"]
+        if package is not None and (package.size or 0) > settings.LIMITS.upload_bytes:
+            raise forms.ValidationError(f"A package may have at most {settings.LIMITS.upload_bytes:,} bytes.")
+        return package
+
+    def clean(self) -> dict[str, Any]:
+        """Every fault of the package at once, each with its file and line; nothing is kept while there is one."""
+        said: dict[str, Any] = super().clean() or {}
+        said["notes"] = ()
+        package = said.get("package")
+        if package is not None and not said.get("anyway"):
+            for words in self._faults(package):
+                self.add_error("package", words)
+            if "package" in self.errors:
+                self.add_error("anyway", "Nothing was kept.")
+            said["notes"] = self.notes
+        return said
+
+    def _faults(self, package: UploadedFile) -> list[str]:
+        content: Any = package.file
+        if not is_archive(content):
+            return ["It is not a ZIP file, so it was not looked into."]
+        found = [f"{one.file}{f':{one.line}' if one.line else ''}: {one.words}".removeprefix(": ") for one in faults(content)]
+        # The reference runner's own reader knows what it will refuse. What it does not read can be broken.
+        looked = look_over(content, self.row.problem_type)
+        content.seek(0)
+        if looked is None:
+            return found
+        if looked.faults:
+            return [*found, *looked.faults]
+        self.notes = (*self._too_long(looked.longest_s), *found, *looked.notes)
+        return []
+
+    def _too_long(self, seconds: float) -> tuple[str, ...]:
+        """Name a package whose tests do not fit into the problem's time: a submission that uses its limits would be cancelled."""
+        allowed = self.row.timeout_seconds
+        if seconds <= allowed:
+            return ()
+        return (f"All tests together may take {seconds:,.0f} s, but the problem allows {allowed:,} s for a whole run. Change one of them.",)
+
+
+class ProblemForm(forms.ModelForm):
+    """A problem, with words beside what its author would have to guess."""
+
+    class Meta:
+        widgets = {"file_paths": UnfoldAdminTextInputWidget}
+        help_texts = {
+            "problem_type": "The format of its packages. The reference program judges standard-io@1, icpc@1 and output-only@1. "
+            "A problem of the type image@1 is judged by a container image of its own.",
+            "external": "Judged outside this installation, by machines that forward it.",
+            "max_deliveries": "How many machines may fail on a submission before it is given up.",
+            "timeout_seconds": "How long judging a submission may take, all tests together. The package has the limits of a test.",
+            "adapter": "How the output of a run becomes a verdict.",
+            "file_paths": "Files in which a run on the channel may leave its verdict, such as /tmp/verdict.json. Separated by commas.",
+        }
+
+    def clean_problem_type(self) -> str:
+        """Refuse a kind that nothing judges: a slip of the pen would show only when the first team waits."""
+        said: str = self.cleaned_data["problem_type"].strip()
+        known = {*KINDS, IMAGE_TYPE, *Runner.objects.annotate(kind=Func("problem_types", function="unnest")).values_list("kind", flat=True)}
+        if said not in known:
+            raise forms.ValidationError(f"No judging machine knows {said}. Known are {', '.join(sorted(known))}.")
+        return said
+
+
+@admin.register(Problem)
+class ProblemPages(Page):
+    """The problems that contests choose from."""
+
+    form = ProblemForm
+    list_display: Any = ["name", "title", "kind", "newest"]
+    search_fields = ("slug", "title")
+    organization_path = "organization"
+    search_help_text = "A title or a short name"
+    fieldsets: Any = [
+        (None, {"fields": ["title", "slug", "problem_type"]}),
+        ("Advanced", {"classes": ["collapse"], "fields": ["external", "max_deliveries", "timeout_seconds", "adapter", "file_paths"]}),
+    ]
+    when_empty = "Make a problem here, give it a version with its package, then add it to a contest."
+    actions_detail = ["publish", "image_key", "remove"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Problem]:
+        return super().get_queryset(request).annotate(last_version=Max("versions__number"))
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Queues carry the type and the flag from when they were made: until there is one, a mistake can be corrected."""
+        return ["slug", "problem_type", "external"] if obj and Lane.objects.filter(problem=obj).exists() else []
+
+    def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
+        """Give a new problem to the organization of its author."""
+        if not change:
+            obj.organization = self.organization(request)
+        super().save_model(request, obj, form, change)
+
+    @act(
+        "New version",
+        permission="judging.add_problemversion",
+        text="What is sent from now on is judged by it, unless a contest uses another version. Versions never change.",
+        submit="Publish it",
+        form=NewVersion,
+        icon="upload",
+        variant=ActionVariant.PRIMARY,
+    )
+    def publish(self, request: HttpRequest, row: Problem, said: Said) -> str:
+        package: UploadedFile | None = said["package"]
+        image: Any = said.get("image")
+        made = problem_versions.publish(
+            row.id,
+            package=package.file if package else None,
+            name=(package.name if package else None) or "package.zip",
+            props=said["props"],
+            image=archive.take(row.id, image.file, by=actor(request)) if image else None,
+        )
+        for note in said["notes"][:MOST_NOTES]:
+            messages.warning(request, note)
+        if len(said["notes"]) > MOST_NOTES:
+            messages.warning(request, f"There are {len(said['notes']) - MOST_NOTES} more notes on the package.")
+        return f"{row.slug} has version {made.number} now."
+
+    @act(
+        "Key to push an image",
+        permission="judging.add_problemversion",
+        text="With this key, skopeo, podman or docker push the container image that judges the problem. Each push is its next version.",
+        submit="Make a key",
+        icon="vpn_key",
+        fits=lambda row: row.problem_type == IMAGE_TYPE,
+    )
+    def image_key(self, request: HttpRequest, row: Problem, said: Said) -> Secret:
+        words = f"Push the image to {request.get_host()}/{row.id} with this key. It is good for 24 hours."
+        return Secret(words, tokens.mint_push(actor(request), problem=row.id))
+
+    @act(
+        "Delete",
+        permission="judging.add_problem",
+        text="For a problem that was made by mistake: it goes with its versions. A problem that a contest has used cannot be deleted.",
+        submit="Delete it",
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def remove(self, request: HttpRequest, row: Problem, said: Said) -> str:
+        remove_unused(row, parts=[row.versions.all(), row.images.all()])
+        return f"{row.title} was deleted."
+
+    name = column("Problem", lambda row: format_html("<strong>{}</strong>", row.slug), ordering="slug")
+
+    @display(description="Type")
+    def kind(self, row: Problem) -> SafeString:
+        """The word runners declare, and the flag."""
+        return format_html("{} {}", html.code(row.problem_type), html.badge("external", "warn") if row.external else "")
+
+    @display(description="Newest version")
+    def newest(self, row: Any) -> SafeString:
+        """Its number; without one nothing can be judged."""
+        return html.badge(f"v{row.last_version}", "off") if row.last_version else html.badge("no version yet", "bad")
+
+
+@admin.register(ProblemVersion)
+class VersionPages(Verifying, Watched):
+    """Versions, which never change."""
+
+    change_form_template = "operators/version.html"
+    list_display: Any = ["name", "size", "made"]
+    list_filter: Any = [("problem", SeenSelectFilter)]
+    list_filter_submit = True
+    search_fields = ("problem__slug",)
+    organization_path = "problem__organization"
+    ordering = ["-created_at"]
+    when_empty = "A version is made on its problem's page, from a package."
+    actions_detail = ["verify"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[ProblemVersion]:
+        return super().get_queryset(request).select_related("problem", "package", "image")
+
+    name = column("Version", lambda row: format_html("<strong>{}</strong> v{}", row.problem.slug, row.number))
+    size = column("Package", lambda row: f"{row.package.size_bytes:,} bytes" if row.package else "none")
+    made = column("Made", lambda row: html.moment(row.created_at))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        """One version: its package by hash, its document, and how its own submissions fared."""
+        title = f"{row.problem.slug} v{row.number}"
+        found = verifications_of(row)
+        live = any(tone == "busy" for _, tone, _ in found)
+        return {"title": title, "version": row, "props": document(row.props), "verifications": found, "live": live}
+
+
+def verifications_of(row: ProblemVersion) -> list[tuple[Any, str, str]]:
+    """The latest, each with its tone and its summary."""
+    latest = list(row.verifications.order_by("-created_at")[:MOST_VERIFICATIONS])
+    found = verification.tallies(latest)
+    return [(each, TONES[VerificationState(each.state)], found[each.id].summary) for each in latest]

@@ -1,0 +1,179 @@
+"""Verifications of problem versions: asking for one, and what each found."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from django import forms
+from django.conf import settings
+from django.contrib import admin
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.contrib.filters.admin import ChoicesCheckboxFilter
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
+
+from contests.admin.queue.timeline import actors
+from contests.admin.shared import html
+from contests.admin.shared.actions import REASON_LENGTH, Reason, Said, act, actor
+from contests.admin.shared.base import FoundById, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.json_preview import JsonField
+from contests.admin.shared.pool_choice import PoolChoice
+from judging import verification
+from judging.errors import Refusal
+from judging.health import queries
+from judging.health.why_waiting import Need, strength
+from judging.json_documents import compact
+from judging.models import Lane, ProblemVersion, PromiseState, Verification, VerificationState
+from judging.text import many
+from judging.verification import Preview, Wanted
+from runners.agent.packages.formats import KINDS
+from runners.models import DEFAULT_POOL
+
+TONES = {
+    VerificationState.WORKING: "busy",
+    VerificationState.DONE: "info",
+    VerificationState.CANCELLING: "busy",
+    VerificationState.CANCELLED: "off",
+}
+ROW_TONES = {
+    PromiseState.WAITING: "off",
+    PromiseState.SENT: "busy",
+    PromiseState.KEPT: "good",
+    PromiseState.BROKEN: "bad",
+    PromiseState.ENDED: "off",
+    PromiseState.SKIPPED: "warn",
+}
+
+
+class Verify(PoolChoice):
+    """Ask for the pools and the configuration. The defaults are those of the problem's last use."""
+
+    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own, as a contest's is.")
+    reason = forms.CharField(
+        max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
+    )
+    all_tests = forms.BooleanField(
+        label="Run every test",
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+        help_text="Also those after the one that decides. Slow programs take long.",
+    )
+    field_order = ("pools", "more", "config", "all_tests", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        del self.fields["anyway"]
+        site: Any = admin.site
+        if site.organization(self.request) is not None:
+            # Machines are shared: accounts of one organization use the pools they were given.
+            del self.fields["pools"], self.fields["more"]
+        lane = self._used_last()
+        self.initial["config"] = lane.config if lane else ""
+
+    def _used_last(self) -> Lane | None:
+        return Lane.objects.filter(problem=self.row.problem_id, verification=None).order_by("-id").first()
+
+    def worn(self) -> list[str]:
+        lane = self._used_last()
+        return list(lane.pools) if lane else [DEFAULT_POOL]
+
+    def clean(self) -> dict[str, Any]:
+        """As any choice of pools; where there is none to make, those that are worn."""
+        said = super().clean()
+        return said if "pools" in self.fields else said | {"tags": self.worn()}
+
+    def effects(self) -> Iterable[object]:
+        """Yield how many submissions in how many languages, and who could judge them; or why none can be."""
+        config = self.data.get("config", "") if self.is_bound else self.initial["config"]
+        try:
+            found = verification.preview(self.row, config=compact(config or "{}", most_bytes=settings.LIMITS.opaque_bytes))
+        except Refusal as refusal:
+            yield refusal.detail
+            return
+        yield in_words(found)
+        pools = frozenset(self.initial["pools"])
+        able = strength(Need(self.row.problem.problem_type, self.row.problem.external, pools), queries.squads())
+        yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected machine')}, {able.idle} free."
+
+
+def in_words(found: Preview) -> str:
+    """Return how many, and of what."""
+    count, languages = sum(found.languages.values()), len(found.languages)
+    kinds = ", ".join(f"{number} {language}" for language, number in found.languages.items())
+    told = f"{many(count, 'submission')} in {many(languages, 'language')}{': ' if kinds else ''}{kinds}."
+    return f"{told} {found.unknown} more in no language that is known here: not judged." if found.unknown else told
+
+
+class Verifying:
+    """The additions to the page of a version."""
+
+    @act(
+        "Try the jury's solutions",
+        permission="judging.verify_problemversion",
+        text="The package's own submissions are judged after everything that teams wait for, and compared with the verdicts that the "
+        "package expects. They count nowhere.",
+        submit="Try them",
+        form=Verify,
+        icon="fact_check",
+        variant=ActionVariant.PRIMARY,
+        fits=lambda row: row.package_id is not None and row.problem.problem_type in KINDS,
+    )
+    def verify(self, request: HttpRequest, row: ProblemVersion, said: Said) -> str:
+        wanted = Wanted(said["reason"], tuple(said["tags"]), said["config"], all_tests=said["all_tests"])
+        verification.begin(row.id, by=actor(request), wanted=wanted)
+        return "The solutions are being tried: the result is listed below."
+
+
+@admin.register(Verification)
+class VerificationPages(FoundById):
+    """Every time a version was judged against its own submissions."""
+
+    change_form_template = "operators/verification.html"
+    list_display: Any = ["name", "now", "made"]
+    list_filter: Any = [("state", ChoicesCheckboxFilter), ("version__problem", SeenSelectFilter)]
+    list_filter_submit = True
+    list_select_related = ["version__problem", "lane"]
+    organization_path = "version__problem__organization"
+    when_empty = "On the page of a problem version, try the jury's solutions: what came of it is listed here."
+    actions_detail = ["cancel"]
+
+    @display(description="Version")
+    def name(self, row: Verification) -> SafeString:
+        """Return what is verified, and why."""
+        return format_html('<strong>{}</strong><br><span class="az-faint az-cut">{}</span>', row.version, row.reason)
+
+    now = column("Now", lambda row: html.badge(row.get_state_display(), TONES[VerificationState(row.state)]))
+    made = column("Begun", lambda row: html.moment(row.created_at))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        """One verification: expected against found, submission by submission."""
+        found = verification.progress(row)
+        names = actors([row.by, row.settled_by])
+        return {
+            "title": f"Jury solutions of {row.version}",
+            "verification": row,
+            "tone": TONES[VerificationState(row.state)],
+            "live": row.state in {VerificationState.WORKING, VerificationState.CANCELLING},
+            "by": names[row.by].name,
+            "settled_by": names[row.settled_by].name if row.settled_by else "",
+            "found": found,
+            "rows": [(each, ROW_TONES[PromiseState(each.item.state)]) for each in found.rows],
+            "config": row.lane.config,
+        }
+
+    @act(
+        "Cancel",
+        permission="judging.verify_problemversion",
+        text="Nothing more is sent in, and what waits or is being judged is ended.",
+        submit="Stop trying them",
+        form=Reason,
+        icon="block",
+        variant=ActionVariant.DANGER,
+        fits=lambda row: row.state == VerificationState.WORKING,
+    )
+    def cancel(self, request: HttpRequest, row: Verification, said: Said) -> str:
+        verification.cancel(row.id, by=actor(request))
+        return "No more solutions are tried."

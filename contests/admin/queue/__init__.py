@@ -1,0 +1,1 @@
+"""Pages about the queue and its ledger."""

@@ -1,0 +1,202 @@
+"""Jobs: what waits and why, who holds what until when, what came of it, and the acts on one."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from django.contrib import admin
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.contrib.filters.admin import ChoicesCheckboxFilter
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+
+from contests.admin.queue.priorities import Prioritising, is_open
+from contests.admin.queue.timeline import history_of
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason, Said, act, actor
+from contests.admin.shared.base import column
+from contests.admin.shared.bulk_actions import bulk_act, joint_act
+from contests.admin.shared.confirmation import Sworn
+from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
+from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
+from contests.admin.submissions.submission_filters import HeldBy
+from judging import queue
+from judging.health import queries
+from judging.health.why_waiting import URGENT
+from judging.models import Job
+from judging.rules.states import Cause, JobState
+from runners.database import Clock
+
+
+def standing(job: Any) -> SafeString:
+    """Return what matters of a job in its state. `why` and `now` come with the row."""
+    if job.state == JobState.QUEUED:
+        first = next(iter(job.why), None)
+        tone = "az-bad" if first and first.obstacle in URGENT else "az-faint"
+        obstacle = format_html('<span class="{}" title="{}">{}</span>', tone, first.words, first.obstacle) if first else html.NOTHING
+        return format_html("{}<br>{}", obstacle, came_back(job)) if job.deliveries and job.reason else obstacle
+    if job.state == JobState.RUNNING:
+        return format_html("{} {}", html.link(job.runner), html.countdown(job.lease_until, job.now))
+    if job.state == JobState.COMPLETED:
+        return format_html("<strong>{}</strong>{}", job.result.verdict, " (verdict removed)" if job.voided_at else "")
+    tone = "az-bad" if job.state == JobState.FAILED else "az-faint"
+    return format_html('<br><span class="{} az-cut" title="{}">{}</span>', tone, job.reason or "", essence(job.reason or ""))
+
+
+def came_back(job: Any) -> SafeString:
+    """Of a waiting job that was handed out before: how often, and why it was the last time."""
+    words = "came back {} of {} times, last: {}"
+    return format_html(
+        '<span class="az-faint az-cut" title="{}">' + words + "</span>", job.reason, job.deliveries, job.cap, essence(job.reason)
+    )
+
+
+def essence(reason: str) -> str:
+    """A reason from where it tells something: what every given-up job's begins with is said by its state and its deliveries."""
+    _, found, rest = reason.partition(" deliveries: ")
+    return (rest if found else reason).removeprefix(f"{Cause.INFRASTRUCTURE}: ")
+
+
+class EndNow(Reason):
+    """Why a job is ended or taken back, and what that does to its holder."""
+
+    def effects(self) -> Iterable[object]:
+        if self.row.state == JobState.RUNNING:
+            yield format_html(
+                "{} is judging it now; its lease token is retired, and whatever it still reports is refused.", self.row.runner
+            )
+
+
+@admin.register(Job)
+class JobPages(Prioritising):
+    """Every attempt at judging a submission."""
+
+    change_form_template = "operators/job.html"
+    list_display: Any = ["name", "now", "pools", "deliveries", "since"]
+    list_filter: Any = [
+        ("state", ChoicesCheckboxFilter),
+        ("priority", ChoicesCheckboxFilter),
+        ("lane__problem", SeenSelectFilter),
+        ("runner", HeldBy),
+        ("created_at", MomentFilter),
+    ]
+    list_filter_submit = True
+    search_help_text = "The id of a judging, submission or thread, or how it begins"
+    also_found_by = ("submission", "thread")
+    organization_path = "thread__organization"
+    when_empty = "They appear here as soon as somebody submits. Reset the filters to see them all."
+    list_before_template = "operators/listed_jobs.html"
+    actions = ["rejudge_many", "prioritise_many", "cancel_many"]
+    actions_detail = ["rejudge", "give_back", "prioritise", "cancel", "void"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
+        found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
+        return found.annotate(now=Clock())
+
+    def complete(self, rows: list[Any]) -> None:
+        why = queries.why(rows)
+        for row in rows:
+            row.why = why.get(row.id, [])
+
+    @display(description="Judging")
+    def name(self, job: Job) -> SafeString:
+        """The problem and the attempt, and the id to compare."""
+        urgent = html.badge("urgent", "warn") if job.urgent else ""
+        words = "<strong>{}</strong> <span class='az-faint'>attempt {}</span> {}<br>{}"
+        return format_html(words, job.lane.problem.slug, job.attempt, urgent, html.short(job.id))
+
+    def label(self, row: Job) -> object:
+        return self.name(row)
+
+    now = column("Now", lambda job: format_html("{} {}", html.state_badge(job.state), standing(job)))
+    pools = column("Machine groups", lambda job: html.pools(job.lane.pools))
+    deliveries = column("Deliveries", lambda job: f"{job.deliveries} of {job.cap}")
+    since = column("Created", lambda job: html.moment(job.created_at))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        """One job: why it waits or who holds it, its deliveries, its history, its result."""
+        siblings = Job.objects.filter(submission=row.submission_id).exclude(id=row.id).select_related("result").order_by("attempt")
+        return {
+            "title": f"{row.lane.problem.slug}, attempt {row.attempt}",
+            "job": row,
+            "why": queries.why([row]).get(row.id, []),
+            "urgent": URGENT,
+            "history": history_of(row, now=row.now),
+            "siblings": siblings[:50],
+            "files": row.submission.files.select_related("file"),
+        }
+
+    @act(
+        "Cancel",
+        permission="judging.cancel_job",
+        text="The judging ends without a verdict, and only a rejudge judges the submission again. If the judging is a rejudge that had "
+        "replaced a waiting attempt, the submission waits again as before.",
+        submit="Cancel the judging",
+        form=EndNow,
+        icon="block",
+        variant=ActionVariant.DANGER,
+        fits=is_open,
+    )
+    def cancel(self, request: HttpRequest, row: Job, said: Said) -> str:
+        instead = queue.cancel(row.id, by=actor(request), reason=said["reason"])
+        return "The judging was cancelled. The submission waits again as before." if instead else "The judging was cancelled."
+
+    @bulk_act(
+        "Cancel the selected judgings",
+        permission="judging.cancel_job",
+        text="They end without a verdict, and only a rejudge judges a submission again. Where a rejudge had replaced a waiting "
+        "attempt, the submission waits again as before.",
+        submit="Cancel these judgings",
+        variant=ActionVariant.DANGER,
+    )
+    def cancel_many(self, request: HttpRequest, row: Job, said: Said) -> str:
+        queue.cancel(row.id, by=actor(request), reason=said["reason"])
+        return "cancelled."
+
+    @act(
+        "Give it to another machine",
+        permission="judging.give_back_job",
+        text="The judging is taken from its machine and waits for another. The delivery stays counted; this never fails the judging.",
+        submit="Give it to another",
+        form=EndNow,
+        icon="undo",
+        fits=lambda row: row.state == JobState.RUNNING,
+    )
+    def give_back(self, request: HttpRequest, row: Job, said: Said) -> str:
+        queue.give_back(row.id, by=actor(request), reason=said["reason"])
+        return "The judging is back in the queue."
+
+    @joint_act(
+        "Rejudge the submissions of the selected judgings", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany
+    )
+    def rejudge_many(self, request: HttpRequest, rows: list[Job], said: Said) -> str:
+        made = begin(request, list(dict.fromkeys(row.submission_id for row in rows)), said, chosen=f"{len(rows)} ticked in the list")
+        return format_html("{} began.", html.link(made, "The rejudging"))
+
+    @act(
+        "Remove the verdict",
+        permission="judging.void_job",
+        text="The result no longer counts. An earlier verdict of the submission, if there is one, counts again. Nothing is judged again.",
+        submit="Remove the verdict",
+        form=Sworn,
+        icon="gavel",
+        variant=ActionVariant.DANGER,
+        fits=lambda row: row.state == JobState.COMPLETED and row.voided_at is None,
+    )
+    def void(self, request: HttpRequest, row: Job, said: Said) -> str:
+        queue.void(row.id, by=actor(request), reason=said["reason"])
+        return "The result no longer counts."
+
+    @act(
+        "Rejudge",
+        permission="judging.rejudge_submission",
+        text="The submission is judged again. If a machine judges it now, that is finished first.",
+        submit="Rejudge",
+        form=Rejudge,
+        icon="replay",
+    )
+    def rejudge(self, request: HttpRequest, row: Job, said: Said) -> str:
+        queue.rejudge(row.submission_id, by=actor(request), reason=said["reason"], urgent=said["urgent"], priority=said["priority"])
+        return "A new attempt was opened."

@@ -1,0 +1,225 @@
+"""A contest's rejudgings: what each does to the ranking and to verdicts, before it is applied and afterwards."""
+
+from collections import Counter
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass
+from datetime import timedelta
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.contrib import admin
+from django.db.models import Count, Q
+from django.http import Http404, HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
+from django.urls import reverse
+from unfold.widgets import UnfoldBooleanSwitchWidget
+
+from contests.access import EVERYTHING
+from contests.admin.queue.timeline import actors
+from contests.admin.shared.actions import Reason, actor, go
+from contests.admin.shared.page import contest_page, shown
+from contests.admin.submissions.list_view import filters, narrowed
+from contests.admin.submissions.rows import contest_time
+from contests.admin.submissions.verdicts import Shown, verdict
+from contests.models import Activity
+from contests.scoreboard.board import Balloon, board_of, standings_if
+from contests.site.viewer import Viewer
+from contests.standings.compute import MINUTE, Row, Standings
+from judging import rejudging
+from judging.errors import Refusal
+from judging.models import ItemState, Rejudging, RejudgingState, Result
+from judging.text import many
+
+MOST_ROWS = 300
+MOST_LISTED = 100
+NO_VERDICT = Shown("No verdict", "off", "remove")
+
+
+class RejudgeHere(Reason):
+    """Why these submissions are judged again. `row` is what was chosen: the ids of submissions."""
+
+    aside = forms.BooleanField(
+        label="On hold",
+        required=False,
+        initial=True,
+        widget=UnfoldBooleanSwitchWidget,
+        help_text="No team sees a new verdict until you apply the rejudging. You see its effect on the ranking first.",
+    )
+    field_order = ("reason", "aside")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        # Where no team has a verdict yet there is nothing to hold back.
+        self.initial["aside"] = Result.objects.filter(submission__in=self.row[:MOST_ROWS], verdict__gt="").exists()
+
+    def effects(self) -> Iterator[object]:
+        """Yield how many submissions are judged again, and how many not and why."""
+        seen = rejudging.preview(self.row)
+        yield f"{many(seen.submissions - seen.waiting - seen.elsewhere, 'submission')} will be judged again."
+        if seen.waiting:
+            yield f"{seen.waiting} left out: they wait to be judged anyway."
+        if seen.elsewhere:
+            yield f"{seen.elsewhere} left out: another rejudging has them."
+
+
+@contest_page("judging.rejudge_submission")
+def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Ask why, then judge again what the address names: a problem's submissions, a team's, or one."""
+    chosen = filters(request)
+    ids = list(narrowed(viewer, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
+    form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids)
+    refused = ""
+    if form.is_valid():
+        said, site = form.cleaned_data, admin.site
+        organization = site.organization(request)  # type: ignore[attr-defined]
+        words = ", ".join(chosen.values()) or f"all of {viewer.contest.title}"
+        wanted = rejudging.Wanted(said["reason"], words, aside=said["aside"], organization=organization)
+        try:
+            made = rejudging.begin(ids, by=actor(request), wanted=wanted)
+            return go(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
+        except Refusal as refusal:
+            refused = refusal.detail
+    what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
+    dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
+    return TemplateResponse(request, "operators/dialog.html", {"dialog": dialog, "form": form, "row": ids})
+
+
+def rejudgings_of(contest: Activity) -> Any:
+    """Return the rejudgings that have submissions of a contest."""
+    return Rejudging.objects.filter(items__submission__lane__assignment__round__activity=contest).distinct()
+
+
+@contest_page("judging.view_rejudging")
+def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """List the rejudgings of a contest."""
+    opened = Count("items", filter=~Q(items__state=ItemState.SKIPPED), distinct=True)
+    found = list(rejudgings_of(viewer.contest).annotate(size=opened).order_by("-created_at", "-id")[:MOST_LISTED])
+    names = actors(each.by for each in found)
+    rows = [(each, STATES[RejudgingState(each.state)], names[each.by].name) for each in found]
+    return shown(request, "jury/rejudgings.html", viewer, "Rejudgings", rows=rows)
+
+
+STATES = {
+    RejudgingState.WORKING: ("being judged", "busy"),
+    RejudgingState.OPEN: ("on hold", "info"),
+    RejudgingState.DONE: ("counts", "off"),
+    RejudgingState.APPLIED: ("applied", "off"),
+    RejudgingState.CANCELLING: ("discarded", "off"),
+    RejudgingState.CANCELLED: ("discarded", "off"),
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Move:
+    """A team's line after a rejudging beside its line before. `won` is how many places it gains, negative if it loses some."""
+
+    after: Row
+    before: Row
+    won: int
+
+    @property
+    def lost(self) -> int:
+        """Return how many places the team loses."""
+        return -self.won
+
+    @property
+    def minutes(self) -> tuple[int, int]:
+        """Return the penalty time before and after."""
+        return self.before.time // MINUTE, self.after.time // MINUTE
+
+    @property
+    def changes(self) -> bool:
+        """Return whether anything of the line is another than before."""
+        old, new = self.before, self.after
+        return (old.rank, old.solved, old.score, old.time) != (new.rank, new.solved, new.score, new.time)
+
+
+@contest_page("judging.view_rejudging")
+def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
+    """Show what a rejudging changes: the ranking, the verdicts, and what follows from them."""
+    found = rejudgings_of(viewer.contest).filter(id=batch).first()
+    if found is None:
+        raise Http404
+    board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+    old, new = _attempts(found)
+    now = standings_if(viewer.contest, {})
+    is_applied = found.state == RejudgingState.APPLIED
+    before = standings_if(viewer.contest, old) if is_applied else now
+    after = now if is_applied else standings_if(viewer.contest, new)
+    moves = list(_moves(before, after))
+    progress = rejudging.progress(found)
+    names = actors([found.by, found.settled_by])
+    verdicts, unchanged = _verdicts(old, new)
+    facts = {
+        "rejudging": found,
+        "state": STATES[RejudgingState(found.state)],
+        "by": names[found.by].name,
+        "settled_by": names[found.settled_by].name,
+        "progress": progress,
+        "over": progress.judged + progress.given_up + progress.ended,
+        "working": bool(progress.waiting or progress.queued or progress.running),
+        "moves": moves[:MOST_ROWS],
+        "changing": sum(move.changes for move in moves),
+        "staying": sum(not move.changes for move in moves),
+        "verdicts": verdicts,
+        "unchanged": unchanged,
+        "effects": list(_effects(board.balloons, before, after)),
+        "board": board,
+    }
+    return shown(request, "jury/rejudging.html", viewer, f"Rejudging: {found.reason}"[:120], **facts)
+
+
+def _attempts(batch: Rejudging) -> tuple[Mapping[UUID, UUID | None], Mapping[UUID, UUID | None]]:
+    """Return the attempts that count without this rejudging and with it, by submission, where it has a verdict to offer."""
+    chosen = rejudging.last_with_result(batch.id)
+    late = rejudging.overtaken(batch) if batch.state == RejudgingState.OPEN else set()
+    items = {item.id: item for item in batch.items.filter(id__in=chosen.values())}
+    kept = {submission: items[item] for submission, item in chosen.items() if submission not in late}
+    first = dict(batch.items.filter(run=1, job__isnull=False).values_list("submission", "before"))
+    return {each: first.get(each) for each in kept}, {each: item.job for each, item in kept.items()}
+
+
+def _moves(before: Standings, after: Standings) -> Iterator[Move]:
+    rows = {row.team.id: row for row in before.rows}
+    for row in after.rows:
+        old = rows[row.team.id]
+        yield Move(row, old, (old.rank or 0) - (row.rank or 0))
+
+
+def _verdicts(old: Mapping[UUID, UUID | None], new: Mapping[UUID, UUID | None]) -> tuple[list[tuple[Shown, Shown, int]], int]:
+    """Return how many submissions change from which verdict to which, and how many keep theirs."""
+    jobs = [job for job in (*old.values(), *new.values()) if job]
+    results: dict[UUID | None, Result] = {result.job_id: result for result in Result.objects.filter(job__in=jobs)}
+    badges: dict[str, Shown] = {"": NO_VERDICT}
+    pairs: Counter[tuple[str, str]] = Counter()
+    for submission, job in new.items():
+        found = results.get(old[submission]), results.get(job)
+        badges |= {result.verdict: _word(result) for result in found if result and result.verdict}
+        pairs[found[0].verdict if found[0] else "", found[1].verdict if found[1] else ""] += 1
+    changed = [(badges[was], badges[is_], count) for (was, is_), count in pairs.most_common() if was != is_]
+    return changed, sum(count for (was, is_), count in pairs.items() if was == is_)
+
+
+def _word(result: Result) -> Shown:
+    """Return a verdict's badge without what is special to one submission."""
+    found = verdict(result)
+    return Shown(found.word, found.tone, found.icon)
+
+
+def _effects(balloons: tuple[Balloon, ...], before: Standings, after: Standings) -> Iterator[tuple[str, str]]:
+    """Yield what else follows, each with an icon: balloons, and who was the first to solve a problem."""
+    rows = {row.team.id: row for row in before.rows}
+    names = {row.team.id: row.team.name for row in after.rows}
+    for balloon in balloons:
+        pairs = [(rows[row.team.id].cells[balloon.id], row.cells[balloon.id]) for row in after.rows]
+        won = sum(new.solved and not old.solved for old, new in pairs)
+        lost = sum(old.solved and not new.solved for old, new in pairs)
+        if won:
+            yield "celebration", f"{many(won, 'new balloon')} for {balloon.letter}"
+        if lost:
+            yield "remove_circle", f"{many(lost, 'team')} no longer solved {balloon.letter}"
+        first = after.first.get(balloon.id)
+        if first and first != before.first.get(balloon.id):
+            at = next(row.cells[balloon.id].at for row in after.rows if row.team.id == first) or timedelta()
+            yield "trophy", f"{names[first]} is first to solve {balloon.letter}, at {contest_time(at)}"

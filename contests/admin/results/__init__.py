@@ -1,0 +1,1 @@
+"""The jury's scoreboard, published results and exports."""

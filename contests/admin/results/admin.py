@@ -1,0 +1,102 @@
+"""Final results that were published: when, by whom, and as files."""
+
+from typing import Any
+from uuid import UUID
+
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.db.models import QuerySet
+from django.http import Http404, HttpRequest, HttpResponse
+from django.utils.html import format_html
+from unfold.enums import ActionVariant
+
+from contests import publishing
+from contests.admin.queue.timeline import actors
+from contests.admin.results.publishing import standing
+from contests.admin.shared import html
+from contests.admin.shared.actions import Said, act, actor
+from contests.admin.shared.base import Watched, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.models import Override, Publication
+
+
+def _stands(row: Publication) -> bool:
+    return getattr(row, "withdrawal", None) is None
+
+
+@admin.register(Publication)
+class PublicationPages(Watched):
+    """Every set of final results, the newest first."""
+
+    change_form_template = "operators/publication.html"
+    organization_path = "activity__organization"
+    list_display: Any = ["name", "published", "sum"]
+    list_filter: Any = [("activity", SeenSelectFilter)]
+    list_filter_submit = True
+    ordering = ["-at", "-id"]
+    when_empty = "A contest's page publishes its final results, once it is over, everything is judged and an audit has proved it."
+    actions_detail = ["withdraw"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Publication]:
+        found: QuerySet[Publication] = super().get_queryset(request).select_related("activity", "withdrawal")
+        return found.defer("document", "anchor")
+
+    name = column("Results", lambda row: format_html("{} {}", row, "" if _stands(row) else html.badge("withdrawn", "bad")))
+    published = column("Published", lambda row: html.moment(row.at))
+    sum = column("SHA-256", lambda row: html.code(row.sha256))
+
+    def get_custom_urls(self) -> Any:
+        return (
+            ("<uuid:publication>/results.json", "contests_publication_document", self.document),
+            ("<uuid:publication>/results.anchor", "contests_publication_anchor", self.anchor),
+        )
+
+    def document(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
+        row = self._seen(request, publication)
+        return _saved(row.document, f"{row.activity.slug}-{row.number}.json")
+
+    def anchor(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
+        """Return where the ledger of its threads stood, for `manage.py audit --anchor`."""
+        row = self._seen(request, publication)
+        return _saved(row.anchor, f"{row.activity.slug}-{row.number}.anchor")
+
+    def _seen(self, request: HttpRequest, publication: UUID) -> Publication:
+        if not self.has_view_permission(request):
+            raise PermissionDenied
+        row = self.get_queryset(request).filter(id=publication).first()
+        if row is None:
+            raise Http404
+        return row
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        withdrawal = getattr(row, "withdrawal", None)
+        names = actors([row.by, *([withdrawal.by] if withdrawal else [])])
+        return {
+            "title": str(row),
+            "publication": row,
+            "by": names[row.by].name,
+            "despite": [Override(each).label for each in row.despite],
+            "withdrawal": withdrawal,
+            "withdrawn_by": names[withdrawal.by].name if withdrawal else "",
+            "standing": standing(publishing.superseded(row)),
+            "ranking": publishing.ranking_of(row.id),
+        }
+
+    @act(
+        "Withdraw",
+        permission="contests.publish_results",
+        text="Teams no longer see these results. They stay on record as they are, marked as withdrawn with your reason. "
+        "This cannot be undone; you can publish again.",
+        submit="Withdraw them",
+        icon="unpublished",
+        variant=ActionVariant.DANGER,
+        fits=_stands,
+    )
+    def withdraw(self, request: HttpRequest, row: Publication, said: Said) -> str:
+        publishing.withdraw(row.id, by=actor(request), reason=said["reason"])
+        return f"Number {row.number} was withdrawn. Teams no longer see it."
+
+
+def _saved(text: str, name: str) -> HttpResponse:
+    """A file to keep; a slug and a number make its name."""
+    return HttpResponse(text, content_type="application/json", headers={"Content-Disposition": f'attachment; filename="{name}"'})

@@ -1,0 +1,67 @@
+"""A contest as one ZIP: its results, submissions, teams and clarifications as tables, and every program."""
+
+from collections.abc import Iterable, Mapping, Sequence
+from uuid import UUID
+
+from django.core.exceptions import PermissionDenied
+from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
+
+from contests.access import EVERYTHING
+from contests.admin.shared.csv_table import csv_table
+from contests.admin.shared.page import contest_page
+from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, safe_name, zipped
+from contests.admin.submissions.downloads import READ_SOURCE
+from contests.admin.submissions.rows import Row, rows_of
+from contests.admin.teams.team_sheet import teams_of
+from contests.models import Clarification
+from contests.publishing import newest
+from contests.scoreboard.board import Board, board_of
+from contests.site.viewer import Viewer
+from contests.standings.compute import MINUTE
+from contests.visibility import submissions_in
+from judging.text import instant
+
+
+@contest_page("judging.view_submission")
+def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHttpResponse:
+    """Send the ZIP while it is made."""
+    if not request.user.has_perm(READ_SOURCE):
+        raise PermissionDenied
+    contest = viewer.contest
+    board = board_of(contest, EVERYTHING, now=viewer.now)
+    sent = submissions_in(contest, author=None, evidence=True)[:MOST_SUBMISSIONS]
+    rows = rows_of(contest, sent, board.balloons, now=viewer.now)
+    folders = {row.submission.id: safe_name(f"{row.name}-{row.balloon.letter}-{row.team.removeprefix('#')}") for row in rows}
+    published = newest(contest)
+    texts = {
+        "scoreboard.csv": _scoreboard(board),
+        "submissions.csv": _submissions(rows, folders),
+        "teams.csv": csv_table(("number", "team", "affiliation", "login", "seat"), _teams(viewer)),
+        "clarifications.csv": csv_table(("asked", "team", "question", "answer"), _clarifications(viewer)),
+        **({"results.json": published.document, "results.anchor": published.anchor} if published else {}),
+    }
+    return zipped(folders, texts=texts, name=contest.slug)
+
+
+def _scoreboard(board: Board) -> str:
+    letters = [balloon.letter for balloon in board.balloons]
+    score = "score" if board.has_points else "solved"
+    rows = []
+    for row in board.table.rows:
+        solved = ["solved" if row.cells[balloon.id].solved else "" for balloon in board.balloons]
+        rows.append((row.rank, row.team.name, getattr(row, score), row.time // MINUTE, *solved))
+    return csv_table(("place", "team", score, "minutes", *letters), rows)
+
+
+def _submissions(rows: Iterable[Row], folders: Mapping[UUID, str]) -> str:
+    told = ((folders[row.submission.id], row.at, row.team, row.balloon.letter, row.language, row.state.word) for row in rows)
+    return csv_table(("folder", "contest time", "team", "problem", "language", "verdict"), told)
+
+
+def _teams(viewer: Viewer) -> Iterable[Sequence[object]]:
+    return ((team.number, team.name, team.affiliation, team.user.username, team.seat) for team in teams_of(viewer.contest))
+
+
+def _clarifications(viewer: Viewer) -> Iterable[Sequence[object]]:
+    found = Clarification.objects.filter(activity=viewer.contest).select_related("team").order_by("asked_at")
+    return ((instant(one.asked_at), one.team.name if one.team else "The jury, to all", one.question, one.answer) for one in found)

@@ -1,0 +1,89 @@
+"""The dialog that publishes final results, and the line that says what was published."""
+
+from collections.abc import Iterator
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.widgets import UnfoldBooleanSwitchWidget
+
+from contests import publishing
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason
+from contests.admin.shared.confirmation import Seen
+from contests.models import Activity
+from contests.publishing import Override, Readiness
+from judging.text import many
+
+LATER = {"required": "Tick this, or publish later."}
+
+
+class Publishing(Seen, Reason):
+    """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
+
+    despite_open = forms.BooleanField(
+        label="Publish although the contest still takes submissions",
+        help_text="The document says so. Publish again when it is over: uploads can arrive for half a minute after the end.",
+        widget=UnfoldBooleanSwitchWidget,
+        error_messages=LATER,
+    )
+    despite_unjudged = forms.BooleanField(
+        label="Publish although not everything has a verdict",
+        help_text="The document says so, and shows those submissions without a verdict.",
+        widget=UnfoldBooleanSwitchWidget,
+        error_messages=LATER,
+    )
+    field_order = ("despite_open", "despite_unjudged", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        for each in set(Override) - set(self.ready.unfinished):
+            del self.fields[f"despite_{each}"]
+
+    @cached_property
+    def ready(self) -> Readiness:
+        """Return what they rest on, asked once."""
+        return publishing.readiness(self.row)
+
+    def clean(self) -> dict[str, Any]:
+        """Return what was said, with the overrides as `publish` takes them."""
+        said = super().clean()
+        return said | {"despite": [each for each in Override if said.get(f"despite_{each}")]}
+
+    def mark(self) -> str:
+        """The sum of what would be published."""
+        return self.ready.sum
+
+    def effects(self) -> Iterator[object]:
+        """How much was judged, what is still open or on hold, and when the ledger was audited last."""
+        ready = self.ready
+        yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
+        yield f"{many(ready.open, 'judging')} not over yet." if ready.open else "Every judging is over."
+        for one in publishing.held_rejudgings(self.row):
+            page = reverse("jury_rejudging", args=[self.row.slug, one.id])
+            words = '<b>A rejudging is on hold:</b> <a class="az-link" href="{}">{}</a>. Its verdicts are not in these results.'
+            yield format_html(words, page, one.reason)
+        yield from _audited(ready)
+
+
+def _audited(ready: Readiness) -> Iterator[object]:
+    if last := ready.last_audit:
+        yield format_html("The last audit was {}: {}.", html.moment(last.at), last.get_result_display())
+    if ready.proof is None:
+        yield "The audit log was not checked since the last verdict. It is checked before anything is published."
+
+
+def latest(activity: Activity) -> SafeString:
+    """Return the publication that counts, else the newest, with whether it still is what counts."""
+    row = publishing.newest(activity) or activity.publications.first()
+    if row is None:
+        return html.NOTHING
+    return format_html("{} {} {}", html.link(row, f"number {row.number}"), html.moment(row.at), standing(publishing.superseded(row)))
+
+
+def standing(words: str) -> SafeString:
+    """A mark for a publication: the newest, or superseded and by what."""
+    return html.badge(words or "counts", "warn" if words else "good")

@@ -1,0 +1,29 @@
+"""The scoreboard as the jury and as the public see it, with what makes it final."""
+
+from django.http import HttpRequest, HttpResponse
+
+from contests.access import EVERYTHING, Role, access_to
+from contests.admin.shared.page import contest_page, shown
+from contests.scoreboard.board import Board, board_of
+from contests.site.cells import lines_of
+from contests.site.viewer import Viewer
+
+
+@contest_page("judging.view_submission")
+def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Show every team. The page fetches itself again every few seconds."""
+    public = is_public(request)
+    board = board_for(viewer, public=public)
+    facts = {"board": board, "lines": lines_of(board), "public": public, "published": viewer.contest.publications.first()}
+    return shown(request, "jury/scoreboard.html", viewer, "Scoreboard", **facts)
+
+
+def is_public(request: HttpRequest) -> bool:
+    """Return whether the address asks for what the public sees."""
+    return request.GET.get("board") == "public"
+
+
+def board_for(viewer: Viewer, *, public: bool) -> Board:
+    """Return the scoreboard of the jury, or that of the teams and the public."""
+    access = access_to(viewer.contest, Role.TEAM, at=viewer.now) if public else EVERYTHING
+    return board_of(viewer.contest, access, now=viewer.now)

@@ -1,0 +1,97 @@
+"""The part that contests and their parts share: which machine groups judge them, and what stays once queues were made."""
+
+from collections.abc import Iterable, Sequence
+from typing import Any
+
+from django import forms
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason
+from contests.admin.shared.base import Page
+from contests.admin.shared.pool_choice import PoolChoice, pool_names
+from contests.models import Activity, Round
+from judging.health import queries
+from judging.health.why_waiting import Need, Squad, stranded, strength
+from judging.models import Lane
+from judging.text import many
+from runners.models import pools_of
+from runners.registration import note_pools
+
+
+class Pooled(forms.ModelForm):
+    """A new activity or round: its pools are kept as they are compared."""
+
+    def clean_pools(self) -> list[str]:
+        """Trimmed, lowercased, deduplicated."""
+        return pool_names(self.cleaned_data["pools"] or [])
+
+
+class Routed(Reason, PoolChoice):
+    """Other pools for an activity or a round, what follows them, and who would judge it."""
+
+    def lanes(self) -> QuerySet[Lane]:
+        """The lanes that follow."""
+        return Lane.objects.filter(assignment__round=self.row) if isinstance(self.row, Round) else following(self.row)
+
+    def effects(self) -> Iterable[object]:
+        """Yield how many streams of work follow, and what judges them now."""
+        lanes = list(self.lanes())
+        yield f"{many(len(lanes), 'problem')} follow at once, waiting submissions included."
+        yield format_html("Judged now by {}.", ability(lanes))
+
+    def stranded(self, tags: list[str]) -> list[Need]:
+        """Waiting work of these lanes that no runner could take in the new pools."""
+        fallback = self.row.activity.pools if isinstance(self.row, Round) else []
+        pools = frozenset(pools_of(tags or fallback))
+        waiting = self.lanes().filter(threads__claimable=True).values_list("problem_type", "external").distinct()
+        return stranded([Need(kind, external, pools) for kind, external in waiting], queries.squads())
+
+
+def following(activity: Activity) -> QuerySet[Lane]:
+    """The lanes of an activity whose rounds have no pools of their own."""
+    return Lane.objects.filter(assignment__round__activity=activity, assignment__round__pools=[])
+
+
+def ability(lanes: Iterable[Lane], fleet: Sequence[Squad] | None = None) -> SafeString:
+    """Return how many runners may judge these lanes; the weakest lane counts. `fleet` where it was asked for already."""
+    fleet = queries.squads() if fleet is None else fleet
+    able = [strength(queries.need_of(lane), fleet) for lane in lanes]
+    if not able:
+        return html.badge("no problem yet", "off")
+    weakest = min(able, key=lambda each: (each.connected, each.approved))
+    words = f"{many(weakest.approved, 'machine')}, {weakest.connected} connected"
+    least = "least served: " if len(set(able)) > 1 else ""
+    return html.badge(least + words, "good" if weakest.connected else "bad")
+
+
+class Settled(Page):
+    """A page whose rows keep what the lanes were made from; saving writes only what was edited.
+
+    The pools may have been changed by their own dialog while a form was open: a whole row would put them back.
+    """
+
+    settled: tuple[str, ...] = ()
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Return what queues were made from, once there are any; the pools are named by those who may see them."""
+        if obj and self.is_settled(obj):
+            return [*self.settled, "runners"]
+        return ["runners"] if self.organization(request) is None else ["pools", "runners"]
+
+    def is_settled(self, obj: Any) -> bool:
+        """Return whether queues were made from this row."""
+        raise NotImplementedError
+
+    def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
+        """Write a new row whole, and of an old one what was edited."""
+        if change:
+            obj.save(update_fields=[name for name in form.changed_data if name in form.fields])
+            return
+        if isinstance(obj, Activity) and (organization := self.organization(request)) is not None:
+            obj.organization_id = organization
+        super().save_model(request, obj, form, change)
+        note_pools(obj.pools)

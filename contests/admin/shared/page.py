@@ -1,0 +1,69 @@
+"""The common part of a contest's pages: check the reader's rights and find the contest."""
+
+from collections.abc import Callable
+from functools import wraps
+from typing import Any, Concatenate, ParamSpec
+
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
+from django.template.response import TemplateResponse
+
+from contests.access import EVERYTHING, Role
+from contests.admin.shared.actions import actor
+from contests.models import Activity
+from contests.schedule.interruptions import open_one
+from contests.site.viewer import Viewer
+from contests.submissions.submit import database_now
+from judging.transactions import signed
+
+P = ParamSpec("P")
+LAST = "contest"
+"""In the session: the contest that this person opened last, which the side bar shows on other pages."""
+
+
+Answer = HttpResponse | StreamingHttpResponse
+
+
+def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpRequest, Viewer, P], Answer]], Callable[..., Answer]]:
+    """Let a view be opened by operators with one of these permissions, and hand it the contest of its address."""
+
+    def decorate(view: Callable[Concatenate[HttpRequest, Viewer, P], Answer]) -> Callable[..., Answer]:
+        @wraps(view)
+        def opened(request: HttpRequest, slug: str, *args: P.args, **kwargs: P.kwargs) -> Answer:
+            if not any(request.user.has_perm(permission) for permission in permissions):
+                raise PermissionDenied
+            contest = contests_of(request).filter(slug=slug).first()
+            if contest is None:
+                raise Http404
+            # A page that fetches itself again in another window is not opened anew.
+            if "HX-Request" not in request.headers and request.session.get(LAST) != slug:
+                request.session[LAST] = slug
+            now = database_now()
+            viewer = Viewer(contest, Role.JURY, None, EVERYTHING, now, open_one(contest, at=now))
+            with signed(actor(request)):
+                return view(request, viewer, *args, **kwargs)
+
+        return admin.site.admin_view(opened)
+
+    return decorate
+
+
+def contests_of(request: HttpRequest) -> Any:
+    """Return the contests that this account may see."""
+    site: Any = admin.site
+    organization = site.organization(request)
+    found = Activity.objects.all()
+    return found if organization is None else found.filter(organization=organization)
+
+
+def note(request: HttpRequest, row: Any, words: str) -> None:
+    """Keep what this person did in the history of the row."""
+    page: Any = admin.site.get_model_admin(type(row))
+    page.log_change(request, row, words)
+
+
+def shown(request: HttpRequest, template: str, viewer: Viewer, title: str, **facts: Any) -> HttpResponse:
+    """Render a page inside the operators' site."""
+    frame = admin.site.each_context(request)
+    return TemplateResponse(request, template, {**frame, "title": title, "viewer": viewer, "contest": viewer.contest, **facts})

@@ -1,0 +1,222 @@
+"""Submissions: what was sent, shown so that it cannot deceive or act, its attempts, and judging it again."""
+
+from collections.abc import Sequence
+from typing import Any
+
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, StreamingHttpResponse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.decorators import display
+from unfold.enums import ActionVariant
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason, Said, act, actor
+from contests.admin.shared.base import column
+from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
+from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
+from contests.admin.shared.json_preview import Document, document
+from contests.admin.submissions.download_zip import zipped
+from contests.admin.submissions.downloads import READ_SOURCE, Downloads
+from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
+from contests.admin.submissions.runner_details import ROLE, Details, details_of
+from contests.admin.submissions.submission_filters import Counted, JudgedBy, LanguageWord, State, VerdictWord
+from judging import queue, rejudging
+from judging.errors import Refusal
+from judging.files.file_responses import Shown, shown
+from judging.models import Attachment, Job, Submission
+from judging.models.counting import Counting, on_hold
+from judging.queue import exclude
+
+MOST_TABLES = 3
+
+
+class LeavingOut(Reason):
+    """Why a submission does not count."""
+
+    readers = "The team reads this beside its submission."
+
+
+def told(row: Submission, *, readable: bool) -> dict[str, Any]:
+    """One submission for its template; contents only where they are `readable` for who asks."""
+    jobs = list(row.jobs.select_related("result__runner", "runner").annotate(aside=on_hold()).order_by("-attempt")[:100])
+    files = list(row.files.select_related("file").order_by("position"))
+    attachments = _attachments(row)
+    return {
+        "title": f"Submission to {row.lane.problem.slug}",
+        "submission": row,
+        "jobs": jobs,
+        "sources": [(item, shown(item.file) if readable else None) for item in files],
+        "readable": readable,
+        "props": document(row.props),
+        "config": document(row.lane.config),
+        "attachments": attachments,
+        "tables": _tables(attachments) if readable else [],
+        "result_documents": _documents(jobs) if readable else [],
+    }
+
+
+def _attachments(row: Submission) -> list[Attachment]:
+    left = Attachment.objects.filter(delivery__job__submission=row).select_related("file", "delivery__job", "delivery__runner")
+    return list(left.order_by("-delivery__claimed_at", "name")[:100])
+
+
+def _tables(attachments: list[Attachment]) -> list[tuple[str, Details | None, Shown | None]]:
+    """The newest deliveries' details: a table, or the text where it is none."""
+    told = [(each, details_of(each.file)) for each in attachments if each.name == ROLE][:MOST_TABLES]
+    return [(f"Tests of attempt {each.delivery.job.attempt}", table, None if table else shown(each.file)) for each, table in told]
+
+
+def _documents(jobs: Sequence[Job]) -> list[tuple[str, Document | None, Document | None]]:
+    """Return what the results carry besides a verdict: for everybody (`extra`) and for the participant (`props`)."""
+    results = [(job, getattr(job, "result", None)) for job in jobs]
+    return [
+        (f"Attempt {job.attempt}", document(result.extra), document(result.props))
+        for job, result in results
+        if result and (result.extra or result.props)
+    ]
+
+
+def _can_be_rejudged(row: Submission) -> bool:
+    return row.deleted_at is None
+
+
+@admin.register(Submission)
+class SubmissionPages(Downloads):
+    """Everything that was sent in."""
+
+    change_form_template = "operators/submission.html"
+    list_display: Any = ["name", "attempt", "sent"]
+    list_filter: Any = [
+        State,
+        VerdictWord,
+        ("lane__problem", SeenSelectFilter),
+        ("jobs__runner", JudgedBy),
+        Counted,
+        ("created_at", MomentFilter),
+        ("props", LanguageWord),
+    ]
+    list_filter_submit = True
+    search_help_text = "The id of a submission, its author or its thread, or how it begins"
+    also_found_by = ("author", "thread")
+    organization_path = "organization"
+    when_empty = "Submissions appear here as teams send them. Reset the filters to see them all."
+    list_before_template = "operators/listed.html"
+    actions = ["rejudge_many", "download_many"]
+    actions_detail = ["rejudge", "leave_out", "count_again", "withdraw"]
+
+    def get_custom_urls(self) -> Any:
+        return (("rejudge-listed/", "judging_submission_rejudge_listed", self.rejudge_listed), *super().get_custom_urls())
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Submission]:
+        found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version")
+        return found.annotate(counting=Counting("id"))
+
+    @display(description="Submission")
+    def name(self, row: Submission) -> SafeString:
+        """The problem, and the id to compare."""
+        late = html.badge("too late", "warn") if row.late else ""
+        gone = html.badge("deleted", "bad") if row.deleted_at else html.badge("not counted", "warn") if row.excluded_at else ""
+        return format_html("<strong>{}</strong> {} {}<br>{}", row.lane.problem.slug, late, gone, html.short(row.id))
+
+    def label(self, row: Submission) -> object:
+        return self.name(row)
+
+    @display(description="Judged")
+    def attempt(self, row: Any) -> SafeString:
+        """The state of the attempt that counts, and its verdict once there is one."""
+        counting = row.counting
+        if counting is None:
+            return html.NOTHING
+        verdict = format_html("<strong>{}</strong>", counting.verdict) if counting.verdict else ""
+        number = format_html('<span class="az-faint">attempt {} of {}</span>', counting.number, row.attempts) if row.attempts > 1 else ""
+        voided = html.badge("voided", "bad") if counting.voided else ""
+        return format_html("{} {} {} {}", html.state_badge(counting.state), verdict, voided, number)
+
+    sent = column("Sent", lambda row: html.moment(row.created_at))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        """One submission: its attempts, its files as text, and the documents that travel with it."""
+        return told(row, readable=request.user.has_perm(READ_SOURCE))
+
+    @act(
+        "Rejudge",
+        permission="judging.rejudge_submission",
+        text="The submission is judged again. If a machine judges it now, that is finished first.",
+        submit="Rejudge",
+        form=Rejudge,
+        icon="replay",
+        variant=ActionVariant.PRIMARY,
+        fits=_can_be_rejudged,
+    )
+    def rejudge(self, request: HttpRequest, row: Submission, said: Said) -> str:
+        queue.rejudge(row.id, by=actor(request), reason=said["reason"], urgent=said["urgent"], priority=said["priority"])
+        return "A new attempt was opened."
+
+    @joint_act("Rejudge the selected submissions", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany)
+    def rejudge_many(self, request: HttpRequest, rows: list[Submission], said: Said) -> str:
+        made = begin(request, [row.id for row in rows], said, chosen=f"{len(rows)} ticked in the list")
+        return format_html("{} began.", html.link(made, "The rejudging"))
+
+    def rejudge_listed(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:
+        """Ask about everything that the list shows under the filters of this address, and begin its rejudging."""
+        if not (self.has_view_permission(request) and request.user.has_perm(REJUDGE)):
+            raise PermissionDenied
+        ids = list(listed(self, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
+        posted = request.method == "POST"
+        said = RejudgeMany(request.POST if posted else None, request=request, row=ids)
+        seen = mark_of(ids)
+        moved = posted and request.POST.get("counted") != seen
+        chosen = in_words([(name, request.GET[name]) for name in request.GET])
+        if posted and not moved and said.is_valid():
+            try:
+                return HttpResponseRedirect(html.page_of(begin(request, ids, said.cleaned_data, chosen=chosen)))
+            except Refusal as refusal:
+                said.add_error(None, refusal.detail)
+        asked = {"title": "Rejudge what is listed", "text": EACH_AGAIN, "submit": "Rejudge all of these"}
+        return ask_about_all(self, request, said, asked=asked, counted=len(ids), seen=seen, moved=moved, chosen=chosen)
+
+    @reading_act("Download the sources of the selected submissions", permission=READ_SOURCE)
+    def download_many(self, request: HttpRequest, rows: list[Submission]) -> StreamingHttpResponse:
+        return zipped([row.id for row in rows])
+
+    @act(
+        "Do not count",
+        permission="judging.exclude_submission",
+        text="It no longer counts for the team, and the scoreboard changes at once. You can count it again later.",
+        submit="Do not count it",
+        form=LeavingOut,
+        icon="person_off",
+        fits=lambda row: row.deleted_at is None and row.excluded_at is None,
+    )
+    def leave_out(self, request: HttpRequest, row: Submission, said: Said) -> str:
+        exclude.exclude(row.id, by=actor(request), reason=said["reason"])
+        return "The submission no longer counts."
+
+    @act(
+        "Count again",
+        permission="judging.exclude_submission",
+        text="The submission counts again, with the verdict it has.",
+        submit="Count it",
+        icon="person_add",
+        fits=lambda row: row.deleted_at is None and row.excluded_at is not None,
+    )
+    def count_again(self, request: HttpRequest, row: Submission, said: Said) -> str:
+        exclude.include(row.id, by=actor(request), reason=said["reason"])
+        return "The submission counts again."
+
+    @act(
+        "Delete for ever",
+        permission="judging.delete_submission",
+        text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. This cannot be undone.",
+        submit="Delete it for ever",
+        form=Reason,
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        fits=_can_be_rejudged,
+    )
+    def withdraw(self, request: HttpRequest, row: Submission, said: Said) -> str:
+        queue.delete_submission(row.id, by=actor(request), reason=said["reason"])
+        return "The submission was deleted for ever."

@@ -1,0 +1,122 @@
+"""By what submissions are filtered: the attempt that counts, who judged it, whether it counts, what its client said."""
+
+from typing import Any
+
+from django.db.models import Exists, OuterRef, QuerySet
+from django.http import HttpRequest
+from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter
+
+from contests.admin.queue.timeline import is_uuid
+from contests.admin.shared.base import FEW
+from contests.admin.shared.filters import SeenSelectFilter
+from judging.models import Delivery, Job, Result
+from judging.rules.states import OPEN, JobState
+
+
+class State(DropdownFilter):
+    """By the state of the attempt that counts."""
+
+    title = "state"
+    parameter_name = "state"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        return [(state.value, state.value) for state in JobState]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        """Submissions whose counting attempt is in this state.
+
+        A state that few jobs are in is looked up first: without it, PostgreSQL would ask for the attempt of every submission.
+        A state of many jobs is soon met, from the newest job in that state backwards.
+        """
+        state = self.value()
+        if not state:
+            return queryset
+        return _near(queryset, state).filter(counting__state=state)
+
+
+def _near(submissions: QuerySet[Any], state: str) -> QuerySet[Any]:
+    """At least those of which some attempt is in this state."""
+    if state == JobState.COMPLETED:
+        return submissions
+    jobs = Job.objects.filter(state=state)
+    # Open jobs have no index by age; they are few, or soon found.
+    ordered = jobs.order_by() if state in OPEN else jobs.order_by("-created_at")
+    seen = list(ordered.values_list("submission", "created_at")[: FEW + 1])
+    if len(seen) <= FEW:
+        return submissions.filter(id__in={id_ for id_, _ in seen})
+    return submissions if state in OPEN else submissions.filter(created_at__lte=seen[0][1])
+
+
+class VerdictWord(DropdownFilter):
+    """By the verdict that counts; the words are those that runners use."""
+
+    title = "verdict"
+    parameter_name = "verdict"
+    most_words = 30
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        organization = model_admin.organization(request)
+        seen = Job.objects.filter(finished_at__isnull=False, **({"thread__organization": organization} if organization else {}))
+        lately = seen.order_by("-finished_at").values_list("result__verdict", flat=True)[:1000]
+        return [(word, word) for word in sorted({word for word in lately if word})[: self.most_words]]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        """Asked inside the query; a word that is rare, or that no runner ever used, is looked up first."""
+        word = self.value()
+        if not word:
+            return queryset
+        return queryset.filter(id__in=Result.objects.filter(verdict=word).values("submission"), counting__verdict=word)
+
+
+class JudgedBy(SeenSelectFilter):
+    """Submissions of which a runner holds or has held an attempt."""
+
+    path = "job__submission"
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        """By the deliveries, so that finished ones and those without a result are found too.
+
+        A machine's few are looked up first: behind those of all the others they may never come. Of a machine with many
+        the newest are soon found, from its own last delivery backwards.
+        """
+        runner = self.value()
+        if not runner:
+            return queryset
+        if not is_uuid(runner):
+            return queryset.none()
+        lately = list(Delivery.objects.filter(runner=runner).order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
+        if len(lately) <= FEW:
+            return queryset.filter(id__in={id_ for id_, _ in lately})
+        held = Exists(Delivery.objects.filter(**{self.path: OuterRef("id")}, runner=runner))
+        return queryset.filter(held, created_at__lte=lately[0][1])
+
+
+class HeldBy(JudgedBy):
+    """Jobs that a runner holds or has held."""
+
+    path = "job"
+
+
+class Counted(DropdownFilter):
+    """Filter by submissions that count, and those that do not."""
+
+    title = "whether it counts"
+    parameter_name = "counts"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        return [("late", "too late"), ("excluded", "does not count"), ("withdrawn", "deleted"), ("yes", "counts")]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        chosen: dict[str, dict[str, Any]] = {
+            "late": {"late": True},
+            "excluded": {"excluded_at__isnull": False},
+            "withdrawn": {"deleted_at__isnull": False},
+            "yes": {"excluded_at": None, "deleted_at": None},
+        }
+        return queryset.filter(**chosen.get(str(self.value()), {}))
+
+
+class LanguageWord(FieldTextFilter):
+    """By a word in what the author's client said of it; the server does not read that document, it compares text."""
+
+    title = "language or another word sent with it (props)"

@@ -1,0 +1,224 @@
+"""Why a submission has no verdict yet, in plain sentences: the cause, what happens next, and the page that can change it."""
+
+from collections.abc import Iterator
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.contrib.humanize.templatetags.humanize import ordinal
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.translation import override
+
+from contests.admin.shared import html
+from contests.admin.submissions.verdicts import length
+from judging.health import queries
+from judging.health.queries import need_of
+from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
+from judging.models import Delivery, Installation, Job, Lane, Submission
+from judging.queue.place_in_queue import waiting
+from judging.rules.failures import LEASE_RAN_OUT
+from judging.rules.states import JobState, RecordType
+from judging.text import many
+from runners.models import Runner, RunnerState
+from runners.silence import is_silent
+
+RUNNERS, MAINTENANCE = "admin:runners_runner_changelist", "admin:judging_installation_changelist"
+
+
+@dataclass(frozen=True, slots=True)
+class Cure:
+    """A button. `asks` when it opens a dialog instead of leading to a page; `permission` is needed to see it."""
+
+    words: str
+    address: str
+    permission: str
+    asks: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Why:
+    """The cause in one sentence, what happens next in another, and what can be done."""
+
+    cause: str
+    then: str | SafeString = ""
+    cures: tuple[Cure, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Event:
+    """Something that happened to a submission, or will happen."""
+
+    words: str
+    at: datetime | None
+    tone: str = "off"
+
+
+def why(job: Job, *, now: datetime) -> Why:
+    """Return why the judging that counts has no verdict."""
+    if job.state == JobState.QUEUED:
+        return _why_queued(job)
+    if job.state != JobState.RUNNING:
+        rejudge = Cure(
+            "Rejudge", reverse("admin:judging_submission_rejudge", args=[job.submission_id]), "judging.rejudge_submission", asks=True
+        )
+        return Why("Judging ended without a verdict.", f"{job.reason or 'No reason was given.'} Find the cause, then rejudge.", (rejudge,))
+    assert job.runner is not None
+    assert job.claimed_at is not None
+    name, machine = job.runner.name, _open(job)
+    if not is_silent(job.runner, now=now, granted=job.granted):
+        return Why(f"{name} is judging it, since {length(now - job.claimed_at)}.", "You do not have to do anything.", (machine,))
+    seen = job.runner.last_seen_at
+    since = f"{length(now - seen)} ago " if seen else ""
+    give = Cure("Give it to another machine now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
+    others = strength(need_of(job.lane), queries.squads()).connected
+    cures = (give, machine) if others else (machine,)
+    return Why(f"{name} stopped answering {since}while it judged this submission.", after_silence(job, now=now), cures)
+
+
+def _open(job: Job) -> Cure:
+    assert job.runner is not None
+    return Cure(f"Open {job.runner.name}", reverse("admin:runners_runner_change", args=[job.runner_id]), "runners.view_runner")
+
+
+def after_silence(job: Job, *, now: datetime) -> str | SafeString:
+    """Return what happens to a held job if its machine stays silent."""
+    assert job.lease_until is not None
+    if job.heard and job.deliveries >= job.cap:
+        last = "If it stays silent, judging ends {} without a verdict: {} machines were lost with this submission."
+        return format_html(last, _when(job.lease_until, now), job.deliveries)
+    need = need_of(job.lane)
+    able = strength(need, queries.squads())
+    if able.idle:
+        free = f"{many(able.idle, 'other machine')} {'is' if able.idle == 1 else 'are'} free."
+        again = "If it stays silent, another machine starts again {}. You do not have to do anything. {}"
+        return format_html(again, _when(job.lease_until, now), free)
+    if able.connected:
+        again = "If it stays silent, the next machine that becomes free starts again, {} at the earliest. {}"
+        return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other machine')} can judge it, all busy.")
+    return "No other machine can judge this problem now: start one, or mend this one."
+
+
+def _when(at: datetime, now: datetime) -> SafeString:
+    """Return a moment with the time left, which the page counts down."""
+    if at <= now:
+        return format_html("{}", "now")
+    return format_html("at {}, <b>in {}</b>", html.moment(at), html.countdown(at, now))
+
+
+def obstacle_of(lane: Lane, fleet: tuple[Squad, ...], switches: Installation, *, place: Place | None = None) -> Obstacle:
+    """Return what keeps a problem's submissions waiting, the worst first."""
+    place = place or Place(paused=lane.paused_at is not None, level=switches.level, external_judging=switches.external_judging)
+    return obstacles(need_of(lane), place, fleet)[0]
+
+
+def _spoken(place: int) -> str:
+    with override("en"):  # like the sentence around it
+        return str(ordinal(place)) if place > 1 else "next"
+
+
+def _why_queued(job: Job) -> Why:
+    fleet, switches = queries.squads(), Installation.read()
+    obstacle = obstacle_of(job.lane, fleet, switches, place=queries.place_of(job, switches))
+    able = strength(need_of(job.lane), fleet)
+    cause = cause_of(obstacle, job.lane.assignment.slug, paused=able.paused)
+    if obstacle is Obstacle.ALL_BUSY:
+        stands = waiting(job)
+        soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""
+        before = f"It is {_spoken(stands.place)} in line."
+        return Why(f"All {able.connected} machines that can judge it are busy." if able.connected > 1 else cause, before + soon)
+    if obstacle is Obstacle.IN_LINE:
+        return Why("It was just sent.", f"{many(able.idle, 'free machine')} can judge it and will take it at any moment.")
+    new = f" {many(able.pending, 'new machine')} could judge it, once you allow it." if able.pending else ""
+    return Why(cause, f"Nothing judges it until that changes.{new}" if obstacle in CURES else new.strip(), cures_of(obstacle, job.lane))
+
+
+CAUSES = {
+    Obstacle.CLOSED: "Maintenance stops all judging.",
+    Obstacle.DRAINING: "Maintenance begins: machines finish what they judge and start nothing new.",
+    Obstacle.PAUSED: "Judging of problem {letter} is paused.",
+    Obstacle.EXTERNAL_OFF: "Problem {letter} is judged elsewhere, and judging elsewhere is switched off.",
+    Obstacle.SIBLING_RUNNING: "An earlier submission of this team to the problem is being judged; this one follows.",
+    Obstacle.BEHIND_SIBLING: "An earlier submission of this team to the problem is judged first.",
+    Obstacle.NO_TYPE: "No machine can judge problem {letter}.",
+    Obstacle.NO_FLAG: "No machine can judge problem {letter}.",
+    Obstacle.NO_POOL: "No machine of this contest's machine groups can judge problem {letter}.",
+    Obstacle.NONE_CONNECTED: "No machine that can judge problem {letter} answers.",
+    Obstacle.ALL_PAUSED: "{machines} that can judge problem {letter} {are} paused.",
+    Obstacle.ALL_BUSY: "The only machine that can judge it is busy.",
+    Obstacle.IN_LINE: "A free machine takes it at any moment.",
+}
+CURES = {
+    Obstacle.CLOSED: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
+    Obstacle.DRAINING: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
+    Obstacle.EXTERNAL_OFF: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
+    Obstacle.NO_TYPE: ("Open judging machines", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_FLAG: ("Open judging machines", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_POOL: ("Open judging machines", RUNNERS, "runners.view_runner"),
+    Obstacle.NONE_CONNECTED: ("Open judging machines", RUNNERS, "runners.view_runner"),
+    Obstacle.ALL_PAUSED: ("Open judging machines", RUNNERS, "runners.view_runner"),
+}
+"""Where each lasting cause can be removed. A paused problem has a page of its own."""
+
+
+def cause_of(obstacle: Obstacle, *letters: str, paused: int) -> str:
+    """Return the sentence about one problem or several. `paused` is how many of the machines that can judge them are paused."""
+    named = " or ".join(filter(None, [", ".join(letters[:-1]), letters[-1]]))
+    return CAUSES[obstacle].format(letter=named, machines=many(paused, "machine"), are="is" if paused == 1 else "are")
+
+
+def cures_of(obstacle: Obstacle, lane: Lane) -> tuple[Cure, ...]:
+    """Return the button that leads to the page where the cause can be removed."""
+    if obstacle is Obstacle.PAUSED:
+        return (Cure("Resume judging", reverse("admin:judging_lane_change", args=[lane.id]), "judging.pause_lane"),)
+    if obstacle not in CURES:
+        return ()
+    if CURES[obstacle][1] == RUNNERS and (helpful := _helpful(obstacle, need_of(lane))):
+        return (helpful,)
+    words, route, permission = CURES[obstacle]
+    return (Cure(words, reverse(route), permission),)
+
+
+def _helpful(obstacle: Obstacle, need: Need) -> Cure | None:
+    """Return the button to a machine that could judge this once it is resumed or allowed, or to all that are paused."""
+    able = Runner.objects.filter(problem_types__contains=[need.problem_type], external=need.external).order_by("-last_seen_at", "name")
+    if obstacle is Obstacle.ALL_PAUSED:
+        word, permission, found = "Resume", "runners.pause_runner", able.filter(state=RunnerState.APPROVED).exclude(paused_at=None)
+    else:
+        word, permission, found = "Allow", "runners.approve_runner", able.filter(state=RunnerState.PENDING)
+    fitting = [runner for runner in found[:100] if need.pools & runner.pools]
+    if obstacle is Obstacle.ALL_PAUSED and len(fitting) > 1:
+        return Cure("Open the paused machines", reverse(RUNNERS) + "?paused=yes", permission)
+    return Cure(f"{word} {fitting[0].name}", html.page_of(fitting[0]), permission) if fitting else None
+
+
+_ENDINGS = {
+    RecordType.EXPIRED: "{} did not answer any more, so the submission was taken from it.",
+    RecordType.RELEASED: "{} was stopped and gave the submission back.",
+    RecordType.REQUEUED: "The submission was taken from {}.",
+    RecordType.REPORTED: "{} reported the result.",
+    RecordType.CANCELLED: "Judging by {} was cancelled.",
+}
+
+
+def history(submission: Submission, job: Job, team: str, *, now: datetime) -> Iterator[Event]:
+    """Yield what happened to a submission and its present judging, in order, and what comes next."""
+    yield Event(f"{team} sent the program.", submission.created_at)
+    if job.attempt > 1:
+        yield Event("Somebody asked for it to be judged again.", job.created_at)
+    for delivery in job.delivery_set.all():
+        name = delivery.runner.name if delivery.runner else "A machine"
+        yield Event(f"{name} started to judge it.", delivery.claimed_at)
+        if delivery.ended_at:
+            yield Event(_ending(delivery, name), delivery.ended_at, "off" if delivery.ending == RecordType.REPORTED else "warn")
+    if job.state == JobState.RUNNING and job.runner and is_silent(job.runner, now=now, granted=job.granted) and job.lease_until:
+        heard = [at for at in (job.claimed_at, job.runner.last_seen_at) if at]
+        yield Event(f"{job.runner.name} answered for the last time.", max(heard, default=None), "warn")
+        yield Event("Next: it is taken from this machine and judged from the start.", job.lease_until)
+
+
+def _ending(delivery: Delivery, name: str) -> str:
+    if delivery.failure == LEASE_RAN_OUT:  # our words: a machine that is lost gives no reason
+        return _ENDINGS[RecordType.EXPIRED].format(name)
+    words = _ENDINGS.get(RecordType(delivery.ending), "Judging by {} ended.") if delivery.ending else "Judging by {} ended."
+    return words.format(name) + (f" Its reason: {delivery.failure[:300]}" if delivery.failure else "")

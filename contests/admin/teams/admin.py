@@ -1,0 +1,133 @@
+"""The teams of contests."""
+
+from typing import Any
+
+from django.contrib import admin
+from django.db.models import F
+from django.http import HttpRequest
+from unfold.enums import ActionVariant
+
+from contests import clarifications
+from contests.accounts import team_passwords
+from contests.admin.clarifications.admin import Message
+from contests.admin.shared import html
+from contests.admin.shared.actions import Done, Said, act, actor
+from contests.admin.shared.base import Page, column
+from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.teams.changing_team import Changing
+from contests.admin.teams.erasing import Erasing
+from contests.admin.teams.team_sheet import Renewing, sheet
+from contests.models import Participant
+from contests.scoreboard.board import POINTS
+from contests.submissions.erase import erase_participant
+from judging.errors import NotFound, StillUsed
+from judging.models import Submission
+from judging.text import many
+from judging.transactions import remove_unused
+
+
+@admin.register(Participant)
+class ParticipantPages(Page):
+    """Each team with its account."""
+
+    list_display: Any = ["team", "affiliation", "account", "seat", "in_activity"]
+    list_filter: Any = [("activity", SeenSelectFilter)]
+    list_filter_submit = True
+    list_select_related = ["activity", "user"]
+    autocomplete_fields = ["activity", "user"]
+    organization_path = "activity__organization"
+    search_fields = ("name", "user__username", "affiliation")
+    fields: Any = [
+        "activity",
+        "user",
+        ("number", "name"),
+        "affiliation",
+        ("seat", "groups"),
+        "ranked",
+        ("penalty_minutes", "penalty_reason"),
+    ]
+    ordering = [F("number").asc(nulls_last=True), "name"]
+    when_empty = "Teams are added from a table on the contest's page Teams."
+    actions_detail = ["adjust", "new_password", "message", "remove", "erase"]
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Leave to *Change* what needs a reason once the contest has started."""
+        return ["activity", "user", *Changing.base_fields.keys() - {"reason"}] if obj else []
+
+    def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Leave the penalty out where points alone decide: it would change no place."""
+        in_vain = obj is not None and obj.activity.scoring in POINTS
+        return self.fields[:-1] if in_vain else self.fields
+
+    account = column("Account", lambda row: row.user.get_username())
+    team = column("Team", lambda row: row.called)
+    in_activity = column("Contest", lambda row: html.link(row.activity, row.activity.title))
+
+    @act(
+        "Change",
+        permission="contests.change_participant",
+        text="The scoreboard shows the changes at once.",
+        submit="Save",
+        form=Changing,
+        icon="edit",
+    )
+    def adjust(self, request: HttpRequest, row: Participant, said: Said) -> str:
+        if not Participant.objects.filter(id=row.id).update(**{name: value for name, value in said.items() if name != "reason"}):
+            raise NotFound
+        return f"{said['name']} was changed."
+
+    @act(
+        "New password",
+        permission="contests.reset_team_password",
+        text="The team gets a new password, which you see once. The old one no longer works, and a team that is logged in has to log in "
+        "again.",
+        submit="Make a new password",
+        form=Renewing,
+        icon="key",
+    )
+    def new_password(self, request: HttpRequest, row: Participant, said: Said) -> Done:
+        made = team_passwords.renew([row], only=self.organization(request))
+        return sheet(request, row.activity, f"{row.name} has a new password.", {row: made[row.id]})
+
+    @act(
+        "Message this team",
+        permission="contests.answer_clarification",
+        text="This team alone sees it, at once, among its clarifications.",
+        submit="Send",
+        form=Message,
+        icon="chat",
+    )
+    def message(self, request: HttpRequest, row: Participant, said: Said) -> str:
+        """Tell one team something."""
+        clarifications.message(row, said["text"], by=actor(request))
+        return f"{row.called} sees your message."
+
+    @act(
+        "Delete",
+        permission="contests.add_participant",
+        text="For a team that was added by mistake. Its account stays. A team that has sent something cannot be deleted.",
+        submit="Delete it",
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def remove(self, request: HttpRequest, row: Participant, said: Said) -> str:
+        if Submission.objects.filter(author=row.id).exists():
+            raise StillUsed(f"{row.name} stays, because it has sent submissions.")
+        remove_unused(row)
+        return f"{row.name} was deleted."
+
+    @act(
+        "Erase",
+        permission="contests.delete_participant",
+        text="The team leaves the contest, and everything it sent is deleted for ever, also what arrives at this moment. "
+        "The account stays. This cannot be undone.",
+        submit="Erase the team",
+        form=Erasing,
+        icon="person_remove",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
+        withdrawn = erase_participant(row.id, by=actor(request), reason=said["reason"])
+        return f"{row.name} was erased, with {many(withdrawn, 'submission')}."

@@ -1,0 +1,71 @@
+"""The dialog in which a director changes a team."""
+
+from typing import Any
+
+from django import forms
+from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
+
+from contests.access import has_started
+from contests.admin.shared.actions import Reason
+from contests.models import Participant
+from contests.scoreboard.board import POINTS
+from contests.submissions.submit import database_now
+
+MOST_MINUTES = 10_000
+
+
+class Changing(Reason):
+    """Let a director change a team. Added minutes need a reason, which everybody reads below the scoreboard.
+
+    After the contest has started, every other change needs a reason too.
+    """
+
+    name = forms.CharField(max_length=200, widget=UnfoldAdminTextInputWidget)
+    affiliation = forms.CharField(max_length=200, required=False, widget=UnfoldAdminTextInputWidget)
+    seat = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    ranked = forms.BooleanField(
+        label="Takes a place", required=False, widget=UnfoldBooleanSwitchWidget, help_text="Without it the team is a guest."
+    )
+    penalty_minutes = forms.IntegerField(
+        label="Penalty minutes",
+        required=False,
+        min_value=-MOST_MINUTES,
+        max_value=MOST_MINUTES,
+        widget=UnfoldAdminIntegerFieldWidget,
+        help_text="They count against the team on the scoreboard. It gets no more time to solve problems.",
+    )
+    penalty_reason = forms.CharField(
+        label="Why it gets them",
+        max_length=200,
+        required=False,
+        widget=UnfoldAdminTextInputWidget,
+        help_text="Everybody reads this below the scoreboard.",
+    )
+
+    field_order = ("name", "affiliation", "seat", "ranked", "penalty_minutes", "penalty_reason", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        row: Participant = self.row
+        self.named = row.name
+        self.initial.update({name: getattr(row, name) for name in self.fields if name != "reason"})
+        if row.activity.scoring in POINTS:
+            # Added minutes change nothing where only points decide the places.
+            del self.fields["penalty_minutes"], self.fields["penalty_reason"]
+        if not has_started(row.activity, at=database_now()):
+            del self.fields["reason"]
+        elif "penalty_reason" in self.fields and self.data.get("penalty_reason", "").strip() not in ("", row.penalty_reason):
+            self.fields["reason"].required = False  # who says why it gets minutes need not say it twice
+
+    def clean(self) -> dict[str, Any]:
+        """Require a reason for added minutes. Clear it when no minutes are added."""
+        given = super().clean() or {}
+        if "reason" in given:
+            given["reason"] = given["reason"] or given.get("penalty_reason", "")
+        if "penalty_minutes" in given:
+            given["penalty_minutes"] = given["penalty_minutes"] or 0
+            if not given["penalty_minutes"]:
+                given["penalty_reason"] = ""
+            elif not given.get("penalty_reason"):
+                self.add_error("penalty_reason", "Say why: the teams will ask.")
+        return given

@@ -1,0 +1,34 @@
+"""One team: where it sits, how it stands, and what it sent and asked."""
+
+from uuid import UUID
+
+from django.http import Http404, HttpRequest, HttpResponse
+
+from contests.access import EVERYTHING
+from contests.admin.shared.page import contest_page, shown
+from contests.admin.submissions.rows import rows_of
+from contests.models import Participant
+from contests.scoreboard.board import board_of
+from contests.site.cells import lines_of
+from contests.site.viewer import Viewer
+from contests.visibility import submissions_in
+
+MOST_SENT = 200
+
+
+@contest_page("contests.view_participant")
+def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
+    """Show a team of this contest."""
+    found = Participant.objects.filter(activity=viewer.contest, id=team).select_related("user").first()
+    if found is None:
+        raise Http404
+    board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+    sent = submissions_in(viewer.contest, author=found.id, evidence=True)[:MOST_SENT]
+    facts = {
+        "team": found,
+        "board": board,
+        "lines": [line for line in lines_of(board) if line.row.team.id == str(found.id)],
+        "rows": rows_of(viewer.contest, sent, board.balloons, now=viewer.now),
+        "asked": found.questions.select_related("about"),
+    }
+    return shown(request, "jury/team.html", viewer, found.called, **facts)

@@ -1,0 +1,46 @@
+"""The addresses of a contest's jury pages, below /admin/contest/."""
+
+from django.urls import path
+
+from contests.admin import balloons
+from contests.admin.clarifications import views as clarifications
+from contests.admin.contest import settings
+from contests.admin.overview import views as overview
+from contests.admin.problems import detail_view as problem
+from contests.admin.problems import list_view as problems
+from contests.admin.rejudgings import views as rejudgings
+from contests.admin.results import everything, scoreboard
+from contests.admin.shared import taken
+from contests.admin.submissions import detail_view as submission
+from contests.admin.submissions import list_view as submissions
+from contests.admin.teams import detail_view as team
+from contests.admin.teams import list_view as teams
+
+ONE = "<slug:slug>/submissions/<uuid:submission>/"
+urlpatterns = [
+    path("<slug:slug>/", overview.page, name="jury_overview"),
+    path("<slug:slug>/colors.css", overview.colors, name="jury_colors"),
+    path("<slug:slug>/submissions/", submissions.listed, name="jury_submissions"),
+    path(ONE, submission.page, name="jury_submission"),
+    path(f"{ONE}tests/<int:number>/<slug:part>", submission.download, name="jury_test"),
+    path("<slug:slug>/balloons/", balloons.page, name="jury_balloons"),
+    path("<slug:slug>/balloons/<uuid:team>/<slug:letter>/", balloons.deliver, name="jury_balloon"),
+    path("<slug:slug>/printouts/<uuid:printout>/", balloons.printout, name="jury_printout"),
+    path("<slug:slug>/rejudge/", rejudgings.begin, name="jury_rejudge"),
+    path("<slug:slug>/rejudgings/", rejudgings.listed, name="jury_rejudgings"),
+    path("<slug:slug>/rejudgings/<uuid:batch>/", rejudgings.page, name="jury_rejudging"),
+    path("<slug:slug>/scoreboard/", scoreboard.page, name="jury_scoreboard"),
+    path("<slug:slug>/problems/", problems.page, name="jury_problems"),
+    path("<slug:slug>/problems/add", problems.add, name="jury_add"),
+    path("<slug:slug>/problems/leave-out", problems.leave_out, name="jury_leave_out"),
+    path("<slug:slug>/problems/order", problems.order, name="jury_order"),
+    path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
+    path("<slug:slug>/problems/<slug:letter>/", problem.page, name="jury_problem"),
+    path("<slug:slug>/problems/<slug:letter>/versions/<int:number>", problem.package, name="jury_package"),
+    path("<slug:slug>/clarifications/", clarifications.page, name="jury_clarifications"),
+    path("<slug:slug>/take", taken.take, name="jury_take"),
+    path("<slug:slug>/teams/", teams.page, name="jury_teams"),
+    path("<slug:slug>/teams/<uuid:team>/", team.page, name="jury_team"),
+    path("<slug:slug>/everything.zip", everything.download, name="jury_everything"),
+    path("<slug:slug>/settings/", settings.page, name="jury_settings"),
+]

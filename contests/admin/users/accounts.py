@@ -1,0 +1,168 @@
+"""Accounts, roles and second factors, in the site's own look and with no secret on any page."""
+
+from typing import Any
+
+from django.contrib import admin
+from django.contrib.admin import RelatedFieldListFilter
+from django.contrib.auth.admin import GroupAdmin, UserAdmin
+from django.contrib.auth.models import Group, User
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.html import format_html
+from django_otp.plugins.otp_static.models import StaticDevice
+from django_otp.plugins.otp_totp.models import TOTPDevice
+from unfold.enums import ActionVariant
+from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationForm
+from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Reason, Said, act
+from contests.admin.shared.base import Page, Watched, column
+
+ROLES = {
+    "balloons": "brings balloons and printouts",
+    "clarifications": "answers questions and announces to all teams",
+    "observer": "sees contests and judging, changes nothing",
+    "judge": "also reads programs, rejudges and answers questions",
+    "contest operator": "also prepares and directs contests",
+    "administrator": "everything, also users and maintenance",
+}
+"""The usual roles with their tasks. An administrator can make others."""
+
+# Stock pages of third parties: in another look, with secrets on them, or with deletes that ask for no reason.
+for model in (User, Group, TOTPDevice, StaticDevice):
+    if admin.site.is_registered(model):
+        admin.site.unregister(model)
+
+# The pages' own words for models of Django and django-otp.
+Group._meta.verbose_name, Group._meta.verbose_name_plural = "role", "roles"
+TOTPDevice._meta.verbose_name, TOTPDevice._meta.verbose_name_plural = "login code", "login codes"
+
+
+class AccountForm(UserChangeForm):
+    """An account, with its rights in the words of this site."""
+
+    class Meta(UserChangeForm.Meta):
+        labels = {
+            "is_active": "May log in",
+            "is_staff": "May open this site",
+            "is_superuser": "All rights",
+            "user_permissions": "Further rights",
+        }
+        help_texts = {
+            "is_active": "Switch it off instead of deleting an account.",
+            "is_staff": "Accounts with a role always may.",
+            "is_superuser": "Also rights that no role gives.",
+            "user_permissions": "In addition to those of the roles.",
+        }
+
+
+class RoleFilter(RelatedFieldListFilter):
+    """By role, under the name that the pages use."""
+
+    def __init__(self, *given: Any, **more: Any) -> None:
+        super().__init__(*given, **more)
+        self.title = "role"
+
+
+@admin.register(User)
+class AccountPages(UserAdmin, Page):
+    """Everybody who can log in: operators, and participants."""
+
+    form = AccountForm
+    add_form = UserCreationForm
+    change_password_form = AdminPasswordChangeForm
+    list_display = ("username", "full_name", "roles", "is_active")
+    list_filter = (("groups", RoleFilter), "is_active")
+    add_fieldsets = [(None, {"fields": ["username", "password1", "password2", "groups"]})]
+    fieldsets = [
+        (None, {"fields": ["username", "new_password", "groups", "is_active"]}),
+        ("Person", {"fields": ["first_name", "last_name", "email", "last_login"]}),
+        ("Advanced", {"classes": ["collapse"], "fields": ["is_staff", "is_superuser", "user_permissions"]}),
+    ]
+    readonly_fields = ["new_password", "last_login"]
+    filter_horizontal = ["user_permissions"]
+    actions = None
+    when_empty = "Nobody has an account yet."
+
+    new_password = column("Password", lambda user: format_html('<a class="az-link" href="{}">Set a new one</a>', _password_page(user)))
+    full_name = column("Name", lambda user: user.get_full_name())
+    roles = column("Roles", lambda user: ", ".join(role.name for role in user.groups.all()) or ("all rights" if user.is_superuser else ""))
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[User]:
+        return super().get_queryset(request).prefetch_related("groups")
+
+    def formfield_for_manytomany(self, db_field: Any, request: HttpRequest, **more: Any) -> Any:
+        """Show the roles as boxes to tick."""
+        if db_field.name == "groups":
+            more |= {"widget": UnfoldAdminCheckboxSelectMultipleWidget, "label": "Roles", "help_text": "Teams have no role."}
+            field = db_field.formfield(**more)
+            field.label_from_instance = lambda role: f"{role.name}: {ROLES[role.name]}" if role.name in ROLES else role.name
+            return field
+        return _in_words(super().formfield_for_manytomany(db_field, request, **more))
+
+    def save_related(self, request: HttpRequest, form: Any, formsets: Any, change: Any) -> None:
+        """Let an account with a role into the operators' site."""
+        super().save_related(request, form, formsets, change)
+        if "groups" in form.changed_data:
+            User.objects.filter(pk=form.instance.pk).update(is_staff=form.instance.is_superuser or form.instance.groups.exists())
+
+
+def _in_words(field: Any) -> Any:
+    """Let a field of permissions say what each allows: Django would begin with the names of its app and its model."""
+    field.label_from_instance = lambda permission: permission.name.removeprefix("Can ").capitalize()
+    return field
+
+
+def _password_page(user: User) -> str:
+    return reverse("admin:auth_user_password_change", args=[user.pk])
+
+
+@admin.register(Group)
+class RolePages(GroupAdmin, Page):  # type: ignore[misc]
+    """Say what an account may do, by role."""
+
+    actions: Any = None
+    when_empty = "There is no role. Only accounts with all rights can open this site."
+    can_delete = True
+
+    def formfield_for_manytomany(self, db_field: Any, request: HttpRequest | None = None, **more: Any) -> Any:
+        """Show the rights by what they allow."""
+        return _in_words(super().formfield_for_manytomany(db_field, request, **more))
+
+    def get_deleted_objects(self, objs: Any, request: HttpRequest) -> tuple[list[str], dict[str, int], set[str], list[str]]:
+        """Name the role alone: Django's own list has a line for each of its rights."""
+        return [str(role) for role in objs], {"roles": len(objs)}, set(), []
+
+
+@admin.register(TOTPDevice)
+class SecondFactorPages(Watched):
+    """List the operators with a second factor. No page shows the secrets."""
+
+    change_form_template = "operators/factor.html"
+    list_display: Any = ["user", "name", "since", "used"]
+    list_select_related = ["user"]
+    search_fields = ("user__username",)
+    when_empty = "Nobody has a second factor. On the server: python3 manage.py operator_otp NAME"
+    actions_detail = ["remove"]
+
+    since = column("Since", lambda device: html.moment(device.created_at))
+    used = column("Last used", lambda device: html.moment(device.last_used_at))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        return {"title": f"Login code of {row.user}", "device": row}
+
+    @act(
+        "Remove",
+        permission="otp_totp.delete_totpdevice",
+        text="The operator cannot log in until a new one is made on the server: for a phone that was lost.",
+        submit="Remove it",
+        form=Reason,
+        icon="delete",
+        variant=ActionVariant.DANGER,
+        then="changelist",
+    )
+    def remove(self, request: HttpRequest, row: TOTPDevice, said: Said) -> str:
+        TOTPDevice.objects.filter(id=row.id).delete()
+        return f"The second factor of {row.user} was removed."
