@@ -402,3 +402,6 @@ class PublicationWithdrawal(models.Model):
 
     def __str__(self) -> str:
         return f"withdrawn: {self.reason}"
+
+
+HEX = r"^#[0-9a-fA-F]{6}$"

@@ -16,11 +16,11 @@ from django.db.models import Prefetch, Q, QuerySet
 from contests.access import Role, access_to
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Operator, Participant
-from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.models import Delivery, Job, Submission
 from judging.models.counting import Counting, CountingAttempt, on_hold
 from judging.rules.states import OPEN
+from runners.database import database_now
 
 JURY = "judging.view_submission"
 """The permission that makes an operator see a contest as its jury does."""

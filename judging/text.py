@@ -43,3 +43,6 @@ _WITH_DIGITS = len("2026-03-01T09:00:07.120331+00:00")
 """Without, a time of a whole second has none. Twice as fast as asking for them always; an audit asks a lot."""
 _latest: list[tuple[datetime | None, str]] = [(None, "")]
 """The last one asked for: a record's time is written in the record and in the row it leaves. One entry, set at once."""
+
+
+REASON_LENGTH = 500

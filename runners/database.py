@@ -5,6 +5,7 @@ claim. psycopg forgets all of them when a transaction is rolled back. Use this o
 whose parameters keep their types: None, or a longer integer, makes another prepared statement.
 """
 
+from datetime import datetime
 from typing import Any, Self
 
 import psycopg
@@ -70,3 +71,11 @@ def prepared_cursor() -> CursorWrapper:
     with connection.wrap_database_errors:
         cursor = _Prepared(connection.connection)
     return connection.make_cursor(cursor)  # type: ignore[arg-type] # the stubs take what it returns for what it wraps
+
+
+def database_now() -> datetime:
+    """The database's clock: a web node's own may be wrong by hours."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT judge_now()")
+        now: datetime = cursor.fetchone()[0]
+    return now

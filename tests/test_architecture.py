@@ -22,10 +22,26 @@ MAY_IMPORT = {
 }
 # The rooms and files of judging/, from the ground up: each may import only those before it.
 JUDGING = [
-    *("rules", "errors", "text", "json_documents", "json_body", "sql", "notify", "models", "html", "transactions"),
-    *("files", "ledger", "rejudging", "verification", "queue", "api", "channel", "admin"),
-    *("apps", "templatetags", "management"),
+    *("rules", "errors", "text", "json_documents", "json_body", "sql", "notify", "models", "transactions"),
+    *("files", "ledger", "rejudging", "verification", "queue", "health", "api", "channel"),
+    *("apps", "management"),
 ]
+# The same for contests/ and for the operators' pages.
+CONTESTS = [
+    *("errors", "access", "standings", "models"),
+    *("audited", "visibility", "clarifications", "scoreboard", "pools", "accounts"),
+    *("apps", "login", "onsite", "problems"),
+    *("submissions", "schedule"),
+    *("publishing", "importing"),
+    *("api", "site", "admin"),
+    *("templatetags", "demo", "management"),
+]
+ADMIN = [
+    *("shared", "menu", "search", "users", "runners", "submissions", "rejudgings", "queue"),
+    *("problems", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls"),
+]
+ORDERS = {"judging": JUDGING, "contests": CONTESTS, "contests.admin": ADMIN}
+MOST_LOOSE_FILES = 10
 MOST_ROOMS = 12
 OF_DJANGO = {"management", "migrations", "static", "templatetags"}
 OURS = {"config", "contests", "db_backend", "judging", "queue_contract", "runners"}
@@ -111,13 +127,28 @@ def test_no_files_import_each_other_in_a_circle():
     TopologicalSorter({module_of(path): files_imported(path) for path in SOURCES}).prepare()
 
 
-@pytest.mark.parametrize("room", JUDGING)
-def test_each_room_of_judging_imports_only_those_below_it(room):
-    above = {f"judging.{name}" for name in JUDGING[JUDGING.index(room) + 1 :]}
-    inside = [path for path in SOURCES if module_of(path).split(".")[:2] == ["judging", room]]
+def part_of(module, package):
+    """Return the folder or file directly below the package that holds the module, or None."""
+    return module.removeprefix(f"{package}.").split(".")[0] if module.startswith(f"{package}.") else None
 
-    assert inside
-    assert {path.name: met for path in inside if (met := {".".join(name.split(".")[:2]) for name in files_imported(path)} & above)} == {}
+
+@pytest.mark.parametrize("package", ORDERS)
+def test_each_part_imports_only_those_below_it(package):
+    order = ORDERS[package]
+    parts = {path: part for path in SOURCES if (part := part_of(module_of(path), package))}
+    assert set(parts.values()) == set(order)
+
+    upwards = [
+        f"{module_of(path)} imports {name}"
+        for path, part in parts.items()
+        for name in files_imported(path)
+        if part_of(name, package) in order[order.index(part) + 1 :]
+    ]
+    assert upwards == []
+
+
+def test_contests_has_few_loose_files():
+    assert len(list((PROJECT / "contests").glob("*.py"))) <= MOST_LOOSE_FILES
 
 
 def test_judging_has_few_rooms():

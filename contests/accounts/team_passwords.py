@@ -9,8 +9,8 @@ from django.db.models import QuerySet
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
-from contests.submissions.submit import database_now
 from judging.transactions import one_transaction
+from runners.database import database_now
 
 
 def renew(teams: Iterable[Participant], *, only: UUID | None) -> dict[UUID, str]:

@@ -3,7 +3,6 @@
 import contests.admin.clarifications.admin
 import contests.admin.contest.admin
 import contests.admin.contest.rounds
-import contests.admin.judging_pages
 import contests.admin.problems.admin
 import contests.admin.problems.library
 import contests.admin.problems.verifications

@@ -201,7 +201,7 @@ def _to_deliver(request: HttpRequest, contest: Activity) -> dict[str, Any]:
 
 def _machines(request: HttpRequest) -> dict[str, Any]:
     """Return the mark of the judging machines: how many are silent, else how many wait to be allowed."""
-    from contests.admin.overview.attention import silent_machines  # noqa: PLC0415
+    from judging.health.queries import silent_machines  # noqa: PLC0415
     from runners.models import Runner, RunnerState  # noqa: PLC0415
 
     if not request.user.has_perm("runners.view_runner"):

@@ -17,7 +17,7 @@ from contests.demo.seed import TEAM, Part, make_problem
 from contests.demo.solutions import Solution
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
-from contests.submissions.submit import database_now
+from runners.database import database_now
 
 TITLE = "Northern Lakes Collegiate"
 PASSWORD = "team-development-only"

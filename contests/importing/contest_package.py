@@ -19,8 +19,8 @@ from typing import IO, Any
 from django.utils import timezone
 
 from contests.errors import PackageRefused
+from contests.models import HEX
 from contests.problems.packages import letter_at
-from contests.site.colors import HEX
 from judging.text import storable
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import unpack

@@ -14,9 +14,9 @@ from contests.importing.contest_package import ContestPackage, PackagedProblem
 from contests.models import Activity, Assignment, Participant
 from contests.problems import packages as problem_packages
 from contests.schedule import prepare
-from contests.submissions.submit import database_now
 from judging.models import StoredFile
 from judging.transactions import one_transaction
+from runners.database import database_now
 
 
 def faults_of(package: ContestPackage) -> Iterator[str]:

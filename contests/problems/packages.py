@@ -21,7 +21,6 @@ from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign, configure, pin
-from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.package_check import faults, is_archive
@@ -32,6 +31,7 @@ from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of, unpacked
 from runners.agent.packages.yaml_documents import parse_yaml
+from runners.database import database_now
 
 MOST_FAULTS = 5
 TITLE_LENGTH, SLUG_LENGTH = 200, 60

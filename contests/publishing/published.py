@@ -17,11 +17,10 @@ from contests.publishing.results import results
 from contests.publishing.standings import basis_of, digest
 from contests.scoreboard.board import POINTS
 from contests.standings.compute import MINUTE, NO_TIME
-from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.text import storable
 from judging.transactions import one_transaction, signed
-from runners.database import Clock
+from runners.database import Clock, database_now
 
 
 @dataclass(slots=True)

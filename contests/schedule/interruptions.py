@@ -6,9 +6,9 @@ from uuid import UUID
 from contests.access import has_ended, has_started
 from contests.errors import ClockRuns, ContestNotRunning, EndsTooSoon, InterruptionsOverlap
 from contests.models import Activity, Interruption, Round
-from contests.submissions.submit import database_now
 from judging.errors import NotFound
 from judging.transactions import one_transaction
+from runners.database import database_now
 
 
 def interrupt(contest: UUID, *, starts_at: datetime, ends_at: datetime, reason: str, ends_later: bool) -> Interruption:

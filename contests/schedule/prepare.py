@@ -9,10 +9,10 @@ from django.utils.text import slugify
 from contests.access import has_ended, has_started
 from contests.errors import ContestHasBegun, ContestNotRunning, NotFrozen
 from contests.models import Activity, Assignment, Round
-from contests.submissions.submit import database_now
 from judging.errors import StillUsed
 from judging.models import Lane, Submission
 from judging.transactions import one_transaction, remove_unused
+from runners.database import database_now
 
 MOMENTS = ("opens_at", "closes_at", "freeze_at")
 TIMES = ("title", *MOMENTS)

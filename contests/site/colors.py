@@ -4,7 +4,6 @@ from collections.abc import Iterable
 
 from contests.scoreboard.board import Balloon
 
-HEX = r"^#[0-9a-fA-F]{6}$"
 LIGHT_PAGE, DARK_PAGE = "#ffffff", "#11151b"
 WHITE_IN_THE_DARK = "#dfe4eb"
 """Pure white glares on a dark page."""

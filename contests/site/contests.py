@@ -15,8 +15,8 @@ from contests.models import Activity, Participant, Publication
 from contests.publishing import ranking_of
 from contests.scoreboard.board import assignments_of
 from contests.site.viewer import viewer_of
-from contests.submissions.submit import database_now
 from contests.visibility import known_to
+from runners.database import database_now
 
 ALWAYS = datetime.min.replace(tzinfo=UTC)
 """The start of a contest that has none."""

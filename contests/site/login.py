@@ -11,7 +11,7 @@ from django.utils.translation import gettext_lazy as _
 
 from contests.models import Activity
 from contests.site.contests import by_phase
-from contests.submissions.submit import database_now
+from runners.database import database_now
 
 
 class TeamLogin(AuthenticationForm):

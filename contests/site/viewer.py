@@ -14,8 +14,8 @@ from contests.schedule.interruptions import open_one
 from contests.scoreboard.board import Board, board_of
 from contests.site.newcomers import NAME, is_stand_in
 from contests.site.refusals import LoginNeeded
-from contests.submissions.submit import database_now
 from contests.visibility import HELPER, JURY, known_to, may, organization_of
+from runners.database import database_now
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,9 +5,9 @@ from datetime import timedelta
 from django.conf import settings
 
 from contests.models import Activity
-from contests.submissions.submit import database_now
 from judging import queue, verification
 from judging.models import Lane
+from runners.database import database_now
 
 SHORTEST = timedelta(hours=25)
 """A ticket lives at least this long, so that a client that slept through a day still finds its receipt."""

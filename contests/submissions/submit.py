@@ -20,6 +20,7 @@ from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import ProblemVersion
 from judging.queue import NewSubmission, Receipt, SourceFile
+from runners.database import database_now
 
 MOST_RIVALS = 50
 """How many others pass between two waiting submissions of one participant at most. In a larger contest each of the others
@@ -160,14 +161,6 @@ def assignment_of(activity: Activity, slug: str, *, at: datetime) -> Assignment:
     if not rounds:
         raise ProblemUnknown
     return rounds[-1]
-
-
-def database_now() -> datetime:
-    """The database's clock: a web node's own may be wrong by hours."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT judge_now()")
-        now: datetime = cursor.fetchone()[0]
-    return now
 
 
 def phase_of(assignment: Assignment, at: datetime) -> Phase:

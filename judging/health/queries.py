@@ -215,3 +215,9 @@ def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
 def _why(job: Job, fleet: tuple[Squad, ...], switches: Installation) -> list[Why]:
     need = need_of(job.lane)
     return [Why(what, sentence(what, need, fleet)) for what in obstacles(need, place_of(job, switches), fleet)]
+
+
+def silent_machines(now: datetime) -> int:
+    """Return how many machines hold a job and do not answer."""
+    held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
+    return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})

@@ -8,8 +8,8 @@ import pytest
 from contests.models import Activity, Interruption
 from contests.pools import routing
 from contests.schedule import interruptions
-from contests.submissions.submit import database_now
 from judging.errors import NotFound
+from runners.database import database_now
 from tests import factories
 from tests.admin.reading import told, words
 from tests.factories import ActivityFactory, RoundFactory

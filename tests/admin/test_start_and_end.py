@@ -5,7 +5,7 @@ from datetime import timedelta
 import pytest
 
 from contests.schedule import practice
-from contests.submissions.submit import database_now
+from runners.database import database_now
 from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 

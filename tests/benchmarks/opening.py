@@ -28,7 +28,7 @@ from django.test import override_settings
 from contests.demo import lakes, seed
 from contests.models import Activity, Organization, Participant, Round
 from contests.pools.routing import assign
-from contests.submissions.submit import database_now
+from runners.database import database_now
 from tests.benchmarks import load
 from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.scratch import direct

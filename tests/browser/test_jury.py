@@ -7,9 +7,9 @@ import pytest
 from contests import clarifications
 from contests.models import Activity, Participant
 from contests.onsite import printing
-from contests.submissions.submit import database_now
 from judging import queue
 from judging.models.counting import counting_attempt
+from runners.database import database_now
 from tests.browser import scene as scenes
 from tests.browser.conftest import LAPTOP, PHONE
 

@@ -9,10 +9,10 @@ from contests import clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
 from contests.schedule import prepare
-from contests.submissions.submit import database_now
 from judging import queue
 from judging.models import Submission
 from judging.queue import Report
+from runners.database import database_now
 from tests import factories
 from tests.browser.conftest import LAPTOP, PHONE
 from tests.site.conftest import cup  # noqa: F401 - a fixture

@@ -16,10 +16,11 @@ from contests.demo.packages import package
 from contests.models import Activity, Participant, Publication
 from contests.pools.routing import assign
 from contests.scoreboard import submissions
-from contests.submissions.submit import database_now, submit
+from contests.submissions.submit import submit
 from judging import queue
 from judging.models import Problem, Submission
 from judging.queue import Report, SourceFile
+from runners.database import database_now
 from tests import factories
 from tests.factories import (
     ActivityFactory,

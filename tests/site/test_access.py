@@ -9,7 +9,7 @@ import pytest
 
 from contests.access import Role, access_to, has_ended
 from contests.scoreboard import board
-from contests.submissions.submit import database_now
+from runners.database import database_now
 from tests.ledger.conftest import damage
 from tests.site.conftest import PHASES, judged_with
 

@@ -14,8 +14,8 @@ from contests.models import Activity, Participant
 from contests.publishing import Override, published
 from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
-from contests.submissions.submit import database_now
 from judging.ledger.audit import audit
+from runners.database import database_now
 from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory
 from tests.site.conftest import HOUR

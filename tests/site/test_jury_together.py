@@ -11,7 +11,7 @@ from django.urls import reverse
 from contests import clarifications
 from contests.access import Role
 from contests.models import Activity, Clarification, Participant, TakenMatter
-from contests.submissions.submit import database_now
+from runners.database import database_now
 from tests.admin.reading import words
 from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.site.conftest import HOUR

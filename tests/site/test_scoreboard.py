@@ -10,9 +10,9 @@ from contests.access import Role
 from contests.models import Activity, Participant
 from contests.pools.routing import assign
 from contests.scoreboard import board as boards
-from contests.submissions.submit import database_now
 from judging import queue
 from judging.queue import Report
+from runners.database import database_now
 from tests import factories
 from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory

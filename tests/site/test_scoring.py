@@ -11,8 +11,8 @@ from contests.models import Activity
 from contests.scoreboard.board import board_of
 from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
-from contests.submissions.submit import database_now
 from judging.queue import exclude
+from runners.database import database_now
 from tests.admin.reading import words
 from tests.ledger.conftest import damage
 

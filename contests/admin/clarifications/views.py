@@ -2,7 +2,7 @@
 
 from django.http import HttpRequest, HttpResponse
 
-from contests.admin.queue.timeline import actors
+from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.shared.taken import matter_of, takers
 from contests.models import Clarification

@@ -37,11 +37,10 @@ from contests.models import Activity
 from contests.pools import reservation, routing
 from contests.schedule import interruptions, prepare
 from contests.submissions.erase import reset_rehearsal
-from contests.submissions.submit import database_now
 from judging.files import open_file, remove_unattached
 from judging.models import Lane
 from judging.text import many
-from runners.database import Clock
+from runners.database import Clock, database_now
 from runners.models import pools_of
 
 ADVANCED = {"retag", "reserve", "give_back", "publish", "reset"}

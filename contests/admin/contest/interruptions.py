@@ -14,7 +14,7 @@ from contests.admin.shared.actions import Reason
 from contests.admin.shared.base import MomentField
 from contests.models import Interruption
 from contests.schedule.interruptions import open_one
-from contests.submissions.submit import database_now
+from runners.database import database_now
 
 
 class Interrupting(Reason):

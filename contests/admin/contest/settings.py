@@ -15,11 +15,11 @@ from unfold.widgets import (
     UnfoldBooleanSwitchWidget,
 )
 
-from contests.admin.shared.actions import REASON_LENGTH
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity
 from contests.site.viewer import Viewer
 from contests.standings import Scoring
+from judging.text import REASON_LENGTH
 from judging.transactions import one_transaction
 
 CHANGE = "contests.change_activity"

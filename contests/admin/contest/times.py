@@ -18,8 +18,8 @@ from contests.admin.shared.actions import Dialog, Reason
 from contests.admin.shared.base import MomentField
 from contests.models import Activity
 from contests.scoreboard.board import assignments_of
-from contests.submissions.submit import database_now
 from judging.text import many
+from runners.database import database_now
 
 MINUTE = timedelta(minutes=1)
 USUAL_FREEZE, MOST_MINUTES, MOST_ADDED = 60, 100_000, 1440

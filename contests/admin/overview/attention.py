@@ -12,6 +12,7 @@ from django.utils.html import conditional_escape
 from django.utils.safestring import SafeString
 
 from contests.access import has_ended
+from contests.admin.problems.detail_view import failing_tests
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
 from contests.models import Activity, Assignment, Clarification, Participant
@@ -23,7 +24,7 @@ from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import URGENT, Obstacle, strength
 from judging.json_documents import read_object
-from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Result, Submission, Thread
+from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Submission, Thread
 from judging.models.counting import Counting
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
@@ -35,8 +36,6 @@ MANY_TEAMS = 10
 """From so many teams that tried and failed, the test may be wrong rather than the teams."""
 SUSPECT = 0.8
 """The test is named when at least this part of all tries fails on it."""
-MOST_TRIES = 500
-MOST_TESTS = 5
 LATELY = timedelta(minutes=30)
 LONG = timedelta(minutes=10)
 """A balloon or a printout that waits for so long was forgotten."""
@@ -209,26 +208,6 @@ def _unsolved(contest: Activity, board: Board) -> Iterator[Line]:
             )
 
 
-@dataclass(frozen=True, slots=True)
-class Failing:
-    """A test, how many tries failed on it first, and the latest of them."""
-
-    no: int
-    tries: int
-    example: UUID
-
-
-def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
-    """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
-    tries = Submission.objects.filter(lane=lane, deleted_at=None, excluded_at=None).exclude(author=None).order_by("-created_at")
-    counting = tries.values_list(Counting("id"), flat=True)[:MOST_TRIES]
-    judged = Result.objects.filter(job__in=[one.job for one in counting if one and one.verdict]).order_by("-submission__created_at")
-    told = [(read_object(props).get("failedTest"), sent) for props, sent in judged.values_list("props", "submission")]
-    latest = {test: sent for test, sent in reversed(told) if type(test) is int}
-    common = Counter(test for test, _ in told if type(test) is int).most_common(MOST_TESTS)
-    return len(told), [Failing(test, count, latest[test]) for test, count in common]
-
-
 def _suspect(contest: Activity, balloon: Balloon, words: str) -> Line | None:
     """Return a line about the test on which nearly all tries fail; None when there is no such test."""
     tries, failing = failing_tests(UUID(balloon.id))
@@ -286,9 +265,3 @@ def _to_bring(contest: Activity, board: Board, now: datetime) -> Iterator[Line]:
 def _oldest(count: int, what: str, waits: timedelta) -> tuple[str, str]:
     """Return the two halves of a sentence about things that were not brought."""
     return f"{many(count, what)} {'was' if count == 1 else 'were'} not brought yet,", f"the first for {length(waits)}."
-
-
-def silent_machines(now: datetime) -> int:
-    """Return how many machines hold a job and do not answer."""
-    held = Job.objects.filter(state=JobState.RUNNING).select_related("runner")
-    return len({job.runner_id for job in held if job.runner and is_silent(job.runner, now=now, granted=job.granted)})

@@ -16,13 +16,12 @@ from unfold.widgets import (
 
 from contests.access import has_started
 from contests.admin.shared.actions import Reason
-from contests.models import Assignment, Round
+from contests.models import HEX, Assignment, Round
 from contests.problems.packages import newest_version, read, time_limit, with_letter
 from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, assignments_of
-from contests.site.colors import HEX
-from contests.submissions.submit import database_now
 from judging.errors import Refusal
+from runners.database import database_now
 
 
 def already(letter: str, part: Round, *, but: UUID) -> str:

@@ -1,9 +1,12 @@
 """One problem: how the teams fare with it, on which tests they fail, and the packages that it was judged with."""
 
+from collections import Counter
+from dataclasses import dataclass
+from uuid import UUID
+
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
-from contests.admin.overview.attention import failing_tests
 from contests.admin.problems import list_view as problems
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
@@ -12,7 +15,9 @@ from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
-from judging.models import ProblemVersion
+from judging.json_documents import read_object
+from judging.models import ProblemVersion, Result, Submission
+from judging.models.counting import Counting
 
 CHANGE_PACKAGES = "judging.add_problemversion"
 LATEST = 20
@@ -51,3 +56,27 @@ def package(request: HttpRequest, viewer: Viewer, letter: str, number: int) -> F
     if version is None or version.package is None:
         raise Http404
     return saved(version.package, name=version.package.name or f"{letter}.zip")
+
+
+MOST_TRIES = 500
+MOST_TESTS = 5
+
+
+@dataclass(frozen=True, slots=True)
+class Failing:
+    """A test, how many tries failed on it first, and the latest of them."""
+
+    no: int
+    tries: int
+    example: UUID
+
+
+def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
+    """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
+    tries = Submission.objects.filter(lane=lane, deleted_at=None, excluded_at=None).exclude(author=None).order_by("-created_at")
+    counting = tries.values_list(Counting("id"), flat=True)[:MOST_TRIES]
+    judged = Result.objects.filter(job__in=[one.job for one in counting if one and one.verdict]).order_by("-submission__created_at")
+    told = [(read_object(props).get("failedTest"), sent) for props, sent in judged.values_list("props", "submission")]
+    latest = {test: sent for test, sent in reversed(told) if type(test) is int}
+    common = Counter(test for test, _ in told if type(test) is int).most_common(MOST_TESTS)
+    return len(told), [Failing(test, count, latest[test]) for test, count in common]

@@ -1,6 +1,7 @@
 """Verifications of problem versions: asking for one, and what each found."""
 
 from collections.abc import Iterable
+from contextlib import suppress
 from typing import Any
 
 from django import forms
@@ -14,20 +15,21 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
-from contests.admin.queue.timeline import actors
 from contests.admin.shared import html
-from contests.admin.shared.actions import REASON_LENGTH, Reason, Said, act, actor
+from contests.admin.shared.actions import Reason, Said, act, actor
+from contests.admin.shared.actors import actors
 from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
 from contests.admin.shared.pool_choice import PoolChoice
+from contests.problems.statements import statement_of
 from judging import verification
 from judging.errors import Refusal
 from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.json_documents import compact
 from judging.models import Lane, ProblemVersion, PromiseState, Verification, VerificationState
-from judging.text import many
+from judging.text import REASON_LENGTH, many
 from judging.verification import Preview, Wanted
 from runners.agent.packages.formats import KINDS
 from runners.models import DEFAULT_POOL
@@ -152,8 +154,12 @@ class VerificationPages(FoundById):
         """One verification: expected against found, submission by submission."""
         found = verification.progress(row)
         names = actors([row.by, row.settled_by])
+        limit = None
+        with suppress(OSError):  # the storage has lost the package
+            limit = statement_of(row.version, row.lane.config).time_ms
         return {
             "title": f"Jury solutions of {row.version}",
+            "limit_ms": limit,
             "verification": row,
             "tone": TONES[VerificationState(row.state)],
             "live": row.state in {VerificationState.WORKING, VerificationState.CANCELLING},

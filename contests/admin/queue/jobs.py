@@ -20,6 +20,7 @@ from contests.admin.shared.base import column
 from contests.admin.shared.bulk_actions import bulk_act, joint_act
 from contests.admin.shared.confirmation import Sworn
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
+from contests.admin.shared.senders import ACTIVITY, author, sender
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
 from contests.admin.submissions.submission_filters import HeldBy
 from judging import queue
@@ -74,13 +75,14 @@ class JobPages(Prioritising):
     """Every attempt at judging a submission."""
 
     change_form_template = "operators/job.html"
-    list_display: Any = ["name", "now", "pools", "deliveries", "since"]
+    list_display: Any = ["name", "now", "from_whom", "pools", "deliveries", "since"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),
         ("priority", ChoicesCheckboxFilter),
         ("lane__problem", SeenSelectFilter),
         ("runner", HeldBy),
         ("created_at", MomentFilter),
+        (f"lane__{ACTIVITY}", SeenSelectFilter),
     ]
     list_filter_submit = True
     search_help_text = "The id of a judging, submission or thread, or how it begins"
@@ -93,7 +95,9 @@ class JobPages(Prioritising):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
-        return found.annotate(now=Clock())
+        return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(now=Clock(), author_name=author("submission__author"))
+
+    from_whom = column("From", lambda row: sender(row, row.lane, row.submission.author))
 
     def complete(self, rows: list[Any]) -> None:
         why = queries.why(rows)

@@ -17,6 +17,7 @@ from contests.admin.shared.actions import Said, act
 from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import document
+from contests.admin.shared.senders import ACTIVITY
 from judging import queue
 from judging.health import queries
 from judging.health.queries import need_of
@@ -36,16 +37,17 @@ class LanePages(FoundById):
 
     change_form_template = "operators/lane.html"
     list_display: Any = ["name", "waiting", "oldest", "in_pools", "able"]
-    list_filter: Any = [("active", BooleanRadioFilter), ("problem", SeenSelectFilter)]
+    list_filter: Any = [("active", BooleanRadioFilter), ("problem", SeenSelectFilter), (ACTIVITY, SeenSelectFilter)]
     list_filter_submit = True
     ordering = ["-active", "-id"]
     search_help_text = "The id of a queue, or how it begins"
+    organization_path = f"{ACTIVITY}__organization"
     when_empty = "A queue is made for each problem of a contest. Add a problem to a contest to begin."
     actions_detail = ["pause", "resume"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Lane]:
         waits = Thread.objects.filter(lane=OuterRef("id"), claimable=True).order_by().values("lane")
-        found = super().get_queryset(request).select_related("problem")
+        found = super().get_queryset(request).select_related("problem", ACTIVITY)
         return found.annotate(
             now=Clock(),
             depth=Coalesce(Subquery(waits.annotate(n=Count("*")).values("n")), 0),
@@ -59,9 +61,11 @@ class LanePages(FoundById):
 
     @display(description="Queue")
     def name(self, lane: Any) -> SafeString:
-        """The problem and its type."""
+        """The contest, the problem and its type."""
         paused = html.badge("paused", "warn") if _paused(lane) else ""
-        return format_html("<strong>{}</strong> {}<br>{}", lane.problem.slug, paused, html.code(lane.problem_type))
+        task = getattr(lane, "assignment", None)
+        place = format_html('<span class="az-faint">{}: {}</span><br>', task.round.activity.title, task.slug) if task else ""
+        return format_html("{}<strong>{}</strong> {}<br>{}", place, lane.problem.slug, paused, html.code(lane.problem_type))
 
     waiting = column("Waiting", lambda lane: str(lane.depth))
     oldest = column("Oldest waits", lambda lane: html.span(lane.oldest_at, lane.now) or "nothing waits")

@@ -10,8 +10,8 @@ from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesDropdownFilter
 from unfold.decorators import display
 
-from contests.admin.queue.timeline import actors
 from contests.admin.shared import html
+from contests.admin.shared.actors import actors
 from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
 from judging.models import Delivery, Job, LedgerRecord, Submission

@@ -13,11 +13,12 @@ from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
-from contests.admin.queue.timeline import actors
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act, actor
+from contests.admin.shared.actors import actors
 from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.confirmation import Seen
+from contests.models import Assignment, Participant
 from judging import rejudging
 from judging.models import Rejudging, RejudgingState
 from judging.rules.states import Priority
@@ -113,12 +114,13 @@ class RejudgingPages(FoundById):
         }
 
     def names(self, authors: list[UUID | None]) -> dict[UUID | None, str]:
-        """Return the names of authors. The queue itself only has their ids."""
-        return {}
+        """Return the names of authors."""
+        return dict(Participant.objects.filter(id__in=[author for author in authors if author]).values_list("id", "name"))
 
     def places(self, lanes: list[UUID]) -> dict[UUID, str]:
         """Return what lanes are called where scores are told."""
-        return {}
+        found = Assignment.objects.filter(lane__in=lanes).select_related("round__activity")
+        return {each.lane_id: f"{each.round.activity.title}: {each.slug}" for each in found}
 
     @act(
         "Apply",

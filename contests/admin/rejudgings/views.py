@@ -16,8 +16,8 @@ from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from contests.access import EVERYTHING
-from contests.admin.queue.timeline import actors
 from contests.admin.shared.actions import Reason, actor, go
+from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rows import contest_time

@@ -11,10 +11,10 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from contests import publishing
-from contests.admin.queue.timeline import actors
 from contests.admin.results.publishing import standing
 from contests.admin.shared import html
 from contests.admin.shared.actions import Said, act, actor
+from contests.admin.shared.actors import actors
 from contests.admin.shared.base import Watched, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Override, Publication

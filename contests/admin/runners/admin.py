@@ -13,10 +13,10 @@ from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter, DropdownFilter
 from unfold.decorators import display
 
-from contests.admin.queue.timeline import actors
 from contests.admin.runners.runner_actions import Keys, is_pending
 from contests.admin.runners.runner_dialogs import record_of
 from contests.admin.shared import html
+from contests.admin.shared.actors import actors
 from contests.admin.shared.base import column
 from contests.admin.shared.json_preview import document
 from judging.files.file_responses import saved

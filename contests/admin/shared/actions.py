@@ -21,6 +21,7 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget
 
 from judging.errors import Refusal
+from judging.text import REASON_LENGTH
 from judging.transactions import signed
 
 B = TypeVar("B", bound=Callable[..., Any])
@@ -51,7 +52,6 @@ class Secret:
 Done = str | Secret
 Act = Callable[[Any, HttpRequest, Any, Said], Done]
 """(page, request, row or None, what the form says) -> what was done, in a sentence. May raise a Refusal."""
-REASON_LENGTH = 500
 
 
 class Dialog(forms.Form):

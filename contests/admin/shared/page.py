@@ -14,8 +14,8 @@ from contests.admin.shared.actions import actor
 from contests.models import Activity
 from contests.schedule.interruptions import open_one
 from contests.site.viewer import Viewer
-from contests.submissions.submit import database_now
 from judging.transactions import signed
+from runners.database import database_now
 
 P = ParamSpec("P")
 LAST = "contest"

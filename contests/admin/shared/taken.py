@@ -7,8 +7,8 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from contests.admin.queue.timeline import actors
 from contests.admin.shared.actions import actor
+from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page
 from contests.models import Activity, Clarification, TakenMatter
 from contests.site.viewer import Viewer

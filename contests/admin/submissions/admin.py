@@ -18,11 +18,12 @@ from contests.admin.shared.base import column
 from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
 from contests.admin.shared.json_preview import Document, document
+from contests.admin.shared.senders import ACTIVITY, author, sender
 from contests.admin.submissions.download_zip import zipped
 from contests.admin.submissions.downloads import READ_SOURCE, Downloads
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
 from contests.admin.submissions.runner_details import ROLE, Details, details_of
-from contests.admin.submissions.submission_filters import Counted, JudgedBy, LanguageWord, State, VerdictWord
+from contests.admin.submissions.submission_filters import ByParticipant, Counted, JudgedBy, LanguageWord, State, VerdictWord
 from judging import queue, rejudging
 from judging.errors import Refusal
 from judging.files.file_responses import Shown, shown
@@ -88,7 +89,7 @@ class SubmissionPages(Downloads):
     """Everything that was sent in."""
 
     change_form_template = "operators/submission.html"
-    list_display: Any = ["name", "attempt", "sent"]
+    list_display: Any = ["name", "from_whom", "attempt", "sent"]
     list_filter: Any = [
         State,
         VerdictWord,
@@ -97,6 +98,9 @@ class SubmissionPages(Downloads):
         Counted,
         ("created_at", MomentFilter),
         ("props", LanguageWord),
+        (f"lane__{ACTIVITY}", SeenSelectFilter),
+        ("lane__assignment__round", SeenSelectFilter),
+        ByParticipant,
     ]
     list_filter_submit = True
     search_help_text = "The id of a submission, its author or its thread, or how it begins"
@@ -111,8 +115,10 @@ class SubmissionPages(Downloads):
         return (("rejudge-listed/", "judging_submission_rejudge_listed", self.rejudge_listed), *super().get_custom_urls())
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Submission]:
-        found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version")
-        return found.annotate(counting=Counting("id"))
+        found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version", f"lane__{ACTIVITY}")
+        return found.annotate(counting=Counting("id"), author_name=author("author"))
+
+    from_whom = column("From", lambda row: sender(row, row.lane, row.author))
 
     @display(description="Submission")
     def name(self, row: Submission) -> SafeString:

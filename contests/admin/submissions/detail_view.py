@@ -13,7 +13,7 @@ from django.http import Http404, HttpRequest, HttpResponse
 from django.urls import reverse
 
 from contests.access import EVERYTHING
-from contests.admin.queue.timeline import actors
+from contests.admin.shared.actors import actors
 from contests.admin.shared.html import spoken
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.downloads import READ_SOURCE

@@ -7,7 +7,7 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
 from django.http import FileResponse, Http404, HttpRequest, StreamingHttpResponse
 
-from contests.admin.queue.timeline import is_uuid
+from contests.admin.shared.actors import is_uuid
 from contests.admin.shared.base import FoundById
 from contests.admin.shared.bulk_actions import listed
 from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, zipped

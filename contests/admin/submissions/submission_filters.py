@@ -2,13 +2,14 @@
 
 from typing import Any
 
-from django.db.models import Exists, OuterRef, QuerySet
+from django.db.models import Exists, OuterRef, Q, QuerySet
 from django.http import HttpRequest
-from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter
+from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter, TextFilter
 
-from contests.admin.queue.timeline import is_uuid
+from contests.admin.shared.actors import is_uuid
 from contests.admin.shared.base import FEW
 from contests.admin.shared.filters import SeenSelectFilter
+from contests.models import Participant
 from judging.models import Delivery, Job, Result
 from judging.rules.states import OPEN, JobState
 
@@ -120,3 +121,25 @@ class LanguageWord(FieldTextFilter):
     """By a word in what the author's client said of it; the server does not read that document, it compares text."""
 
     title = "language or another word sent with it (props)"
+
+
+MOST_NAMED = 300
+
+
+class ByParticipant(TextFilter):
+    """Submissions of those whose name, or login name, has this in it."""
+
+    title = "team"
+    parameter_name = "participant"
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        """By the ids of the participants, looked up first: for a few of them the database then asks an index.
+
+        A word that many have, such as a school's name, is left to the query.
+        """
+        word = self.value()
+        if not word:
+            return queryset
+        people = Participant.objects.filter(Q(name__icontains=word) | Q(user__username__icontains=word)).values_list("id", flat=True)
+        found = list(people[: MOST_NAMED + 1])
+        return queryset.filter(author__in=found if len(found) <= MOST_NAMED else people)

@@ -9,7 +9,7 @@ from contests.access import has_started
 from contests.admin.shared.actions import Reason
 from contests.models import Participant
 from contests.scoreboard.board import POINTS
-from contests.submissions.submit import database_now
+from runners.database import database_now
 
 MOST_MINUTES = 10_000
 

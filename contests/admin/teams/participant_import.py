@@ -13,9 +13,9 @@ from contests.admin.shared import html
 from contests.admin.shared.actions import Reason
 from contests.importing import participant_import
 from contests.importing.participant_import import MOST_LINES, Line
-from contests.submissions.submit import database_now
 from judging.files.source_text import decode
 from judging.text import many
+from runners.database import database_now
 
 MOST_BYTES = 1024 * 1024
 SEEN = "seen"
