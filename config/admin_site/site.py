@@ -28,14 +28,14 @@ MOST_FOUND = 100
 
 
 class OperatorsConfig(AdminConfig):
-    """Django's admin with our site in the place of its own, and the accounts registered on it."""
+    """Django's admin with our site in the place of its own, and our pages registered on it."""
 
     default_site = "config.admin_site.site.OperatorsSite"
 
     def ready(self) -> None:
         """Let every app register its pages, then put ours in the place of those that third parties registered."""
         super().ready()
-        import_module("contests.admin.users.accounts")
+        import_module("contests.admin.registry")
 
 
 class OperatorsSite(UnfoldAdminSite):

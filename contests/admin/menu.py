@@ -16,6 +16,8 @@ from django.http import HttpRequest
 from django.urls import Resolver404, ResolverMatch, resolve, reverse
 from django.utils import timezone
 
+from contests.onsite import balloons, printing
+
 if TYPE_CHECKING:
     from contests.models import Activity
 
@@ -188,10 +190,6 @@ def _found(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
 
 def _to_deliver(request: HttpRequest, contest: Activity) -> dict[str, Any]:
     """Return how many balloons and printouts a helper must still bring to seats."""
-    from contests.onsite import (
-        balloons,  # noqa: PLC0415
-        printing,  # noqa: PLC0415
-    )
 
     if not request.user.has_perm("contests.deliver_balloon"):
         return {}
