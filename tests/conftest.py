@@ -19,9 +19,9 @@ from psycopg.errors import DeadlockDetected
 from config import dev_postgres, launch
 from db_backend.base import lives
 from db_backend.call import Call, begin
-from tests.progress import Progress
 from tests.support import needs
-from tests.template_database import drop_remains, template
+from tests.support.progress import Progress
+from tests.support.template_database import drop_remains, template
 
 DATABASE_SLOTS = 32
 

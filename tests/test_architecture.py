@@ -1,6 +1,7 @@
 """The house's rules that a machine can check."""
 
 import ast
+import re
 import subprocess
 import sys
 from collections.abc import Iterator
@@ -38,7 +39,7 @@ CONTESTS = [
 ]
 ADMIN = [
     *("shared", "menu", "search", "users", "runners", "submissions", "rejudgings", "queue"),
-    *("problems", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls"),
+    *("problems", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls", "registry"),
 ]
 ORDERS = {"judging": JUDGING, "contests": CONTESTS, "contests.admin": ADMIN}
 MOST_LOOSE_FILES = 10
@@ -210,3 +211,9 @@ def test_nothing_happens_by_signal():
     ]
 
     assert met == []
+
+
+def test_tests_import_nothing_from_a_conftest_or_another_test():
+    pattern = re.compile(r"^\s*from tests\S*\.(conftest|test_\w+) import", re.MULTILINE)
+
+    assert [path.name for path in (PROJECT / "tests").rglob("*.py") if pattern.search(path.read_text())] == []

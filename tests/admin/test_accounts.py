@@ -5,8 +5,8 @@ import re
 import pytest
 from django.contrib.auth.models import Group, User
 
-from tests.admin.reading import words
 from tests.factories import StaffFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 PASSWORD = "a-long-password"

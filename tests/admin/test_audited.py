@@ -7,7 +7,7 @@ from judging import queue
 from judging.ledger.audit import Scope, audit, shown
 from judging.models import Audit, AuditResult, AuditScope, Lane, Result
 from tests import factories
-from tests.admin.reading import words
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 NEVER = "The audit log was never checked: manage.py audit ."

@@ -7,7 +7,7 @@ import pytest
 from judging import queue
 from judging.health.blame import Tally, blame, lately
 from tests import factories
-from tests.admin.reading import words
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 

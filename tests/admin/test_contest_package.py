@@ -15,8 +15,8 @@ from contests.models import Activity, Assignment, Participant
 from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, UserFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)

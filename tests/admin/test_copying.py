@@ -5,8 +5,8 @@ import pytest
 from contests.models import Assignment
 from contests.pools import routing
 from tests import factories
-from tests.admin.reading import told
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
+from tests.support.reading import told
 
 pytestmark = pytest.mark.django_db
 

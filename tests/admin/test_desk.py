@@ -18,10 +18,10 @@ from contests.models import Activity, Assignment, Clarification, Participant
 from contests.pools import routing
 from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
-from tests.ledger.conftest import damage
-from tests.site.conftest import with_statements
+from tests.support.ledger import damage
+from tests.support.reading import words
+from tests.support.site import with_statements
 
 pytestmark = pytest.mark.django_db
 DESK = "/admin/contest/finals/"

@@ -18,8 +18,8 @@ from judging import queue, rejudging
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import ActivityFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 JOBS = "/admin/judging/job/"

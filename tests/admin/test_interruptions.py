@@ -11,8 +11,8 @@ from contests.schedule import interruptions
 from judging.errors import NotFound
 from runners.database import database_now
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import ActivityFactory, RoundFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)

@@ -11,7 +11,7 @@ from django.utils import timezone
 from judging import queue
 from judging.models import Job, LedgerRecord
 from tests import factories
-from tests.admin.reading import told, words
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 JOBS = "/admin/judging/job/"

@@ -11,8 +11,8 @@ from contests.demo.packages import package
 from judging.files.package_check import faults, is_archive
 from judging.models import Problem, ProblemVersion, StoredFile
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import LaneFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 

@@ -8,7 +8,7 @@ from judging import queue
 from judging.models import Installation, Job, Lane, Maintenance
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import told, words
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/judging/installation/"

@@ -17,7 +17,6 @@ from judging.models import Installation, Job, LedgerRecord, Rejudging
 from judging.rejudging import Wanted
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import (
     ActivityFactory,
     OperatorFactory,
@@ -28,6 +27,7 @@ from tests.factories import (
     StaffFactory,
     logged_in,
 )
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 ROLES = {"A": "administrator", "C": "contest operator", "J": "judge", "O": "observer"}

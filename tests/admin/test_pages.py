@@ -14,8 +14,8 @@ from django.urls import reverse
 from contests.pools import routing
 from judging import queue
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import RoundFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 

@@ -7,7 +7,7 @@ from contests.admin.queue import priorities
 from judging import queue
 from judging.models import Job, LedgerRecord
 from tests import factories
-from tests.admin.reading import told, words
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 LIST = "/admin/judging/job/"

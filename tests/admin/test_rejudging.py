@@ -9,7 +9,7 @@ from judging import queue
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
-from tests.admin.reading import told, words
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 LISTED = "/admin/judging/submission/rejudge-listed/"

@@ -13,8 +13,8 @@ from judging.errors import NotFound
 from judging.models import Lane
 from runners.models import Pool, Runner
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import ActivityFactory, PoolFactory, RoundFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 

@@ -10,8 +10,8 @@ from django.test import Client
 from contests.errors import RosterMoved
 from contests.importing import participant_import
 from contests.models import Activity, Participant
-from tests.admin.reading import told, words
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 

@@ -12,8 +12,8 @@ from runners import authentication, channel_keys
 from runners.errors import RunnerNotApproved
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import PoolFactory
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"

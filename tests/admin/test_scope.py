@@ -14,9 +14,9 @@ from contests.models import Activity, Assignment, Operator, Participant
 from contests.pools import reservation
 from judging.models import Job, Problem, Rejudging
 from tests import factories
-from tests.admin.reading import told, words
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
 from tests.houses import OWNED, ROLES, route
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db
 SHARED = ["runners.Runner", "runners.Pool", "judging.LedgerRecord", "judging.Installation", "auth.User", "auth.Group", "contests.Operator"]

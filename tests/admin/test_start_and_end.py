@@ -6,8 +6,8 @@ import pytest
 
 from contests.schedule import practice
 from runners.database import database_now
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)

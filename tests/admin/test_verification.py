@@ -19,8 +19,8 @@ from judging.models import AuditResult, AuditScope, Job, Lane, Problem, Submissi
 from judging.queue import Report
 from judging.rules.states import Priority
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"

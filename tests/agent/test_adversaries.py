@@ -17,7 +17,7 @@ import pytest
 
 from runners.agent.judging import compilation
 from runners.agent.sandbox import UNPRIVILEGED_UID
-from tests.agent.test_program import anybody, needs_root, readable
+from tests.support.other_user import anybody, needs_root, readable
 
 __all__ = ["anybody", "readable"]
 FOLDER = Path(__file__).parent / "adversaries"

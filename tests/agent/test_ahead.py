@@ -14,9 +14,9 @@ from runners.agent.errors import InfrastructureFailure
 from runners.agent.sandbox import Command, Limits
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.agent import leftovers
-from tests.agent.conftest import never, ran
-from tests.agent.test_program import anybody, needs_root, readable
-from tests.patience import until
+from tests.support.judging import never, ran
+from tests.support.other_user import anybody, needs_root, readable
+from tests.support.patience import until
 
 __all__ = ["anybody", "readable"]
 pytestmark = pytest.mark.box

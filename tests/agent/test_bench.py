@@ -9,7 +9,7 @@ import pytest
 from runners.agent import bench
 from runners.agent.errors import Interrupted
 from runners.agent.sandbox import BoxSettings
-from tests.agent.conftest import never
+from tests.support.judging import never
 
 pytestmark = pytest.mark.box
 

@@ -18,9 +18,9 @@ from runners.agent.errors import Interrupted
 from runners.agent.sandbox import Command, Ended, Limits
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob
-from tests.agent.conftest import Ran, never, ran
-from tests.patience import until
 from tests.support import needs
+from tests.support.judging import Ran, never, ran
+from tests.support.patience import until
 
 pytestmark = pytest.mark.box
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")

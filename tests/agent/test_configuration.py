@@ -6,7 +6,7 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import languages
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.packages.validation import overlay
-from tests.agent.conftest import PLAIN, SUM
+from tests.support.judging import PLAIN, SUM
 
 LANGUAGES = {language.id: language for language in languages()}
 

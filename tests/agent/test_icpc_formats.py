@@ -15,8 +15,8 @@ from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import never
 from tests.agent.icpc import ADD, NEW, legacy, new, scoring
+from tests.support.judging import never
 
 pytestmark = pytest.mark.box
 SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"

@@ -13,9 +13,9 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.icpc.judge import Judge
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import never
 from tests.agent.icpc import ADD, legacy, new, written
-from tests.patience import until
+from tests.support.judging import never
+from tests.support.patience import until
 
 pytestmark = pytest.mark.box
 

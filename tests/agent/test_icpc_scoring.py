@@ -16,8 +16,8 @@ from runners.agent.packages.icpc.package import read_package
 from runners.agent.packages.icpc.scoring import Folder, OutOfRange, Round, final
 from runners.agent.packages.validation import Reading
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import never
 from tests.agent.icpc import scoring, written
+from tests.support.judging import never
 
 AC, WA, TLE, RTE = Verdict.ACCEPTED, Verdict.WRONG_ANSWER, Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR
 SUBTASKS = {

@@ -8,7 +8,7 @@ from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
-from tests.agent.conftest import PLAIN, SUM
+from tests.support.judging import PLAIN, SUM
 
 PUBLISHED = """format: standard-io
 version: 1

@@ -11,7 +11,7 @@ from runners.agent.errors import InfrastructureFailure, Interrupted, Unjudgeable
 from runners.agent.judging import checkers, compilation
 from runners.agent.judging.details import details, log
 from runners.agent.judging.verdicts import Verdict
-from tests.agent.conftest import PLAIN, SUM
+from tests.support.judging import PLAIN, SUM
 
 pytestmark = pytest.mark.box
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"

@@ -13,7 +13,7 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.standard_io.judge import Judge
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import PLAIN, SUM, never
+from tests.support.judging import PLAIN, SUM, never
 
 LONG = {"go", "kotlin", "typescript"}
 """Their compilers take seconds."""

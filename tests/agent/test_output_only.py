@@ -16,7 +16,7 @@ from runners.agent.packages.output_only.package import read_package
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import made_package, never
+from tests.support.judging import made_package, never
 
 CONFIG = "type: output-only@1\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {"1a": ("1 2\n", "3\n"), "1b": ("20 22\n", "42\n"), "2a": ("5 5\n", "10\n")}

@@ -18,8 +18,8 @@ from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.prefetch import Prefetch
-from tests.agent.conftest import PLAIN, SUM, made_package, never, zipped
 from tests.agent.server import FakeServer, Problem
+from tests.support.judging import PLAIN, SUM, made_package, never, zipped
 
 ROOT = Path(__file__).resolve().parents[2]
 CHECKER = "int main() { return 0; }"

@@ -1,16 +1,13 @@
 """The whole program, as an operator starts, stops and kills it."""
 
-import contextlib
 import io
 import os
-import shutil
 import signal
 import subprocess
 import sys
 from pathlib import Path
 
 import pytest
-import yaml
 
 from runners.agent import doctor, sandbox
 from runners.agent.client.identity import load_identity
@@ -18,12 +15,14 @@ from runners.agent.judging.languages import Toolchains
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.sweep import sweep
 from runners.agent.worker.agent import Settings
-from tests.agent.conftest import GROUPED, SUM, made_package, processes_named, zipped
 from tests.agent.icpc import legacy, written
 from tests.agent.server import FakeServer
-from tests.patience import until
+from tests.support.judging import GROUPED, SUM, made_package, processes_named, zipped
+from tests.support.other_user import ROOT, anybody, needs_root, readable
+from tests.support.patience import until
 
-ROOT = Path(__file__).resolve().parents[2]
+__all__ = ["anybody", "readable"]
+
 ACCEPTED = b"print(sum(map(int, input().split())))"
 SLEEPS = b"import time\ntime.sleep(600)"
 SLOW = b"import time\na, b = map(int, input().split())\ntime.sleep(5 * (a == 1))\nprint(a + b)"
@@ -437,53 +436,6 @@ def test_an_invalid_package_is_refused_with_every_fault(tmp_path):
 
     assert done.returncode == 1
     assert len(done.stdout.splitlines()) == 3
-
-
-USER = 64321
-NEEDED_BY_THE_AGENT = (
-    *("yaml", "rich", "httpx", "httpcore", "h11", "anyio", "idna", "certifi", "pygments", "markdown_it", "mdurl"),
-    *("cryptography", "cffi", "_cffi_backend*.so", "typing_extensions.py", "websockets"),
-)
-needs_root = pytest.mark.skipif(os.geteuid() != 0 or not shutil.which("setpriv"), reason="needs root, to become somebody else")
-
-
-@pytest.fixture
-def anybody(tmp_path):
-    """How to run as an unprivileged user whose administrator prepared control groups; on v1 only."""
-    from runners.agent.sandbox.cgroup import Hierarchy1
-    from runners.agent.sandbox.hierarchy import find_hierarchy
-
-    hierarchy = find_hierarchy(f"assize-test-{os.getpid()}")
-    if not isinstance(hierarchy, Hierarchy1):
-        pytest.skip("on cgroup v2 an unprivileged user needs a delegated group, which systemd makes")
-    hierarchy.prepare()
-    for folder in hierarchy.parents().values():
-        for path in (folder, *folder.iterdir()):
-            with contextlib.suppress(OSError):
-                os.chown(path, USER, USER)
-    command = ("setpriv", "--reuid", str(USER), "--regid", str(USER), "--clear-groups", "--")
-    yield command, hierarchy.parent
-    for folder in hierarchy.parents().values():
-        folder.rmdir()
-
-
-@pytest.fixture
-def readable():
-    """A copy of the agent that everybody may read, with a Python that everybody may run."""
-    python = shutil.which("python3", path="/usr/bin")
-    place = Path("/tmp") / f"assize-agent-test-{os.getpid()}"
-    shutil.copytree(ROOT / "runners" / "agent", place / "runners" / "agent", ignore=shutil.ignore_patterns("__pycache__"))
-    (place / "runners" / "__init__.py").touch()
-    libraries = Path(yaml.__file__).parents[1]
-    for name in NEEDED_BY_THE_AGENT:
-        for source in libraries.glob(name):
-            copy = shutil.copytree if source.is_dir() else shutil.copy
-            copy(source, place / source.name)
-    state = place / "state"
-    state.mkdir()
-    os.chown(state, USER, USER)
-    yield place, python
-    shutil.rmtree(place)
 
 
 CHECKER = (

@@ -21,9 +21,9 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS, type_of
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox.memfd import Blob, holding
-from tests.agent.conftest import never
 from tests.agent.icpc import legacy, new, scoring, written
-from tests.patience import until
+from tests.support.judging import never
+from tests.support.patience import until
 
 GROUPS = "limits: {timeMs: 400, memoryBytes: 67108864}\ngroups:\n- {group: 1, points: 40}\n- {group: 2, points: 60}\n"
 TESTS = {f"{group}{letter}": (f"{number} 1\n", f"{number + 1}\n") for group in (1, 2) for number, letter in enumerate("abcde")}

@@ -10,8 +10,8 @@ import pytest
 
 from runners.agent.sandbox.hierarchy import find_hierarchy
 from runners.agent.sandbox.sweep import remove_tree, sweep
-from tests.agent.conftest import processes_named
-from tests.patience import until
+from tests.support.judging import processes_named
+from tests.support.patience import until
 
 
 def test_a_tree_of_1500_nested_folders_is_removed(tmp_path):

@@ -7,8 +7,8 @@ import pytest
 
 from runners.agent.sandbox import BoxSettings, Ended, open_box
 from runners.agent.sandbox.sweep import session_pids
-from tests.agent.conftest import ran
-from tests.patience import until
+from tests.support.judging import ran
+from tests.support.patience import until
 
 
 @pytest.fixture

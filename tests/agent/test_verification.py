@@ -16,12 +16,12 @@ from runners.agent.sandbox.sweep import sweep
 from runners.agent.worker.agent import Settings
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
-from tests.agent.conftest import zipped
 from tests.agent.icpc import ADD, legacy, written
-from tests.channel.conftest import serving
 from tests.factories import UserFactory
-from tests.patience import until
+from tests.support.channel import serving
+from tests.support.judging import zipped
+from tests.support.patience import until
+from tests.support.reading import words
 
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
 JURY = {

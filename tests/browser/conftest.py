@@ -10,6 +10,7 @@ from config import launch
 from tests.browser import scene as scenes
 from tests.factories import UserFactory
 from tests.support import needs
+from tests.support.browser import LAPTOP
 
 FLAGS = [
     "--no-sandbox",
@@ -20,8 +21,6 @@ FLAGS = [
     "--disable-component-update",
     "--disable-sync",
 ]
-LAPTOP = {"width": 1280, "height": 800}
-PHONE = {"width": 390, "height": 844}
 
 
 QUICK = {

@@ -2,10 +2,13 @@
 
 import pytest
 
-from tests.browser.conftest import LAPTOP, PHONE
-from tests.browser.test_team import contest  # noqa: F401 - a fixture
-from tests.browser.test_team import log_in as log_in_team
-from tests.site.conftest import cup  # noqa: F401 - a fixture
+from tests.support.browser import (
+    LAPTOP,
+    PHONE,
+    contest,  # noqa: F401 - a fixture
+)
+from tests.support.browser import log_in as log_in_team
+from tests.support.site import cup  # noqa: F401 - a fixture
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600)]
 RULES = {

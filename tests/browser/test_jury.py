@@ -11,7 +11,7 @@ from judging import queue
 from judging.models.counting import counting_attempt
 from runners.database import database_now
 from tests.browser import scene as scenes
-from tests.browser.conftest import LAPTOP, PHONE
+from tests.support.browser import LAPTOP, PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 MINUTE = timedelta(minutes=1)

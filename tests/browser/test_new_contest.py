@@ -8,7 +8,7 @@ import pytest
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
 from tests.browser.asking import told
-from tests.browser.conftest import PHONE
+from tests.support.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 TITLES = (

@@ -11,7 +11,7 @@ from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner, RunnerState
 from tests.browser.asking import asked
-from tests.browser.conftest import PHONE
+from tests.support.browser import PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

@@ -14,33 +14,18 @@ from judging.models import Submission
 from judging.queue import Report
 from runners.database import database_now
 from tests import factories
-from tests.browser.conftest import LAPTOP, PHONE
-from tests.site.conftest import cup  # noqa: F401 - a fixture
+from tests.support.browser import LAPTOP, PASSWORD, PHONE, contest, log_in
+from tests.support.site import cup  # noqa: F401 - a fixture
+
+__all__ = ["contest"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
-PASSWORD = "seven otters swim"
 PROGRAM = "print(sum(map(int, input().split())))"
 DROP = """name => {
     const dataTransfer = new DataTransfer();
     dataTransfer.items.add(new File(["int main() {}"], name));
     document.body.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true }));
 }"""
-
-
-@pytest.fixture
-def contest(cup):  # noqa: F811
-    """A contest that begins in an hour, and a password for the Ravens."""
-    cup.at("before")
-    cup.ravens.user.set_password(PASSWORD)
-    cup.ravens.user.save()
-    return cup
-
-
-def log_in(page):
-    page.goto("/login")
-    page.get_by_label("Team or user name").fill("ravens")
-    page.get_by_label("Password").fill(PASSWORD)
-    page.get_by_role("main").get_by_role("button", name="Log in").click()
 
 
 def begin_soon(page, contest):

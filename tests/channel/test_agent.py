@@ -16,8 +16,8 @@ from contests.demo.packages import package
 from judging import queue
 from runners.models import Runner, RunnerState, Transport
 from tests import factories
-from tests.channel.conftest import OPERATOR, free_port, serving, stored
-from tests.patience import until
+from tests.support.channel import OPERATOR, free_port, serving, stored
+from tests.support.patience import until
 
 RIGHT = b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
 SLOW = b"import time\ntime.sleep(2)\n" + RIGHT

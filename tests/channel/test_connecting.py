@@ -11,8 +11,8 @@ from judging.errors import RunnerNotApproved
 from runners import authentication
 from runners.models import BearerToken, ChannelKey, Runner
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, stored
-from tests.patience import until
+from tests.support.channel import ACCEPTED, OPERATOR, stored
+from tests.support.patience import until
 
 
 def refusal(hall, runner, **how):

@@ -17,8 +17,8 @@ from websockets.server import ServerProtocol
 from config.server.long_messages import LONGEST_FRAME, Frames, LongText
 from judging.channel.messages import Heartbeat, read_file
 from tests import factories
-from tests.channel.conftest import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
-from tests.patience import until
+from tests.support.channel import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
+from tests.support.patience import until
 
 
 def raw(wire: Wire, data: bytes) -> None:

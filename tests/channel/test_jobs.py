@@ -7,8 +7,8 @@ from judging import queue
 from judging.channel import messages
 from judging.rules.run_output import Iteration
 from tests import factories
-from tests.channel.conftest import claimed_by, outcome_of, token_of
 from tests.factories import StaffFactory, UserFactory, logged_in
+from tests.support.channel import claimed_by, outcome_of, token_of
 
 OUTPUT = messages.document([Iteration(0, "hello", "", {"out.txt": "1"})])
 

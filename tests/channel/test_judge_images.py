@@ -21,11 +21,11 @@ from judging.files.images import IMAGE_TYPE, job_image
 from judging.files.images.manifest import digest_of
 from judging.models import ImageBlob, JudgeImage, ProblemVersion, StoredFile
 from tests import factories
-from tests.admin.reading import words
-from tests.channel.conftest import stored
 from tests.channel.pushing import a_manifest, ask, package, push_blob, put
-from tests.patience import until
 from tests.support import needs
+from tests.support.channel import stored
+from tests.support.patience import until
+from tests.support.reading import words
 
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"

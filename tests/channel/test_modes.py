@@ -10,8 +10,8 @@ from judging import queue
 from judging.models import Maintenance
 from runners.models import Runner
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, stored
-from tests.patience import until
+from tests.support.channel import ACCEPTED, OPERATOR, stored
+from tests.support.patience import until
 
 BAD = [
     "no json",

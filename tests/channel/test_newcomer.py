@@ -19,11 +19,11 @@ from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Workshop
 from tests import factories
-from tests.agent.conftest import zipped
 from tests.agent.icpc import legacy, written
-from tests.channel.conftest import Hall, is_quiet, stored
 from tests.channel.pushing import ask
-from tests.patience import until
+from tests.support.channel import Hall, is_quiet, stored
+from tests.support.judging import zipped
+from tests.support.patience import until
 
 STANDARD_IO = (factories.STANDARD_IO,)
 SUM = {

@@ -19,10 +19,23 @@ from judging.files.blobs import local_path
 from judging.models import Outcome, Thread
 from runners.models import ChannelKey, Runner, Transport
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, Hall, frame, handshake, is_quiet, lines_at, memory, opening, serving, stored, workers
-from tests.channel.test_recovery import at_once
-from tests.locks import until_waiting
-from tests.patience import until
+from tests.support.channel import (
+    ACCEPTED,
+    OPERATOR,
+    Hall,
+    at_once,
+    frame,
+    handshake,
+    is_quiet,
+    lines_at,
+    memory,
+    opening,
+    serving,
+    stored,
+    workers,
+)
+from tests.support.locks import until_waiting
+from tests.support.patience import until
 
 MEGABYTE = 2**20
 LONGEST = 4 * MEGABYTE

@@ -11,8 +11,8 @@ from judging import queue
 from judging.channel.oci_image import CONFIG
 from judging.files.images.manifest import digest_of
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, stored
-from tests.patience import until
+from tests.support.channel import ACCEPTED, OPERATOR, stored
+from tests.support.patience import until
 
 PACKAGE = b"PK a package of some bytes" * 1000
 

@@ -3,24 +3,23 @@
 import json
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from datetime import datetime
 
 import pytest
-from django.db import connections, transaction
+from django.db import transaction
 
 from judging import queue
 from judging.channel import messages
 from judging.files import run_outputs
-from judging.models import Outcome, Problem, Thread
+from judging.models import Outcome, Problem
 from judging.rules.run_output import Iteration
 from runners.models import Runner
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, Hall, is_quiet, outcome_of, serving, stored
-from tests.ledger.conftest import equal
-from tests.locks import until_waiting
-from tests.patience import until
+from tests.support.channel import ACCEPTED, OPERATOR, Hall, at_once, is_quiet, outcome_of, serving, stored
+from tests.support.ledger import equal
+from tests.support.locks import until_waiting
+from tests.support.patience import until
 
 LAPSED = 101
 OVER_LIMIT = 3661
@@ -333,27 +332,6 @@ def test_an_outcome_whose_document_is_gone_fails_its_job(hall, runner):
     queue.process(outcome)
 
     assert (stored(job).state, stored(job).reason) == ("failed", "the output makes no result: the output document is gone")
-
-
-def at_once(job, *acts):
-    """Let these acts meet at the job's lock, and pass in this order."""
-
-    def run(act):
-        try:
-            return act()
-        except Exception as error:
-            return error
-        finally:
-            connections.close_all()
-
-    with ThreadPoolExecutor(len(acts)) as pool:
-        with transaction.atomic():
-            list(Thread.objects.select_for_update(no_key=True).filter(jobs=job))
-            futures = []
-            for n, act in enumerate(acts, start=1):
-                futures.append(pool.submit(run, act))
-                until_waiting(n)
-        return [future.result(30) for future in futures]
 
 
 def test_cancel_before_completed_drops_the_outcome(hall, wire):

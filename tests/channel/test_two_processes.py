@@ -9,8 +9,8 @@ import pytest
 from judging import queue
 from judging.models import Outcome
 from tests import factories
-from tests.channel.conftest import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
-from tests.patience import until
+from tests.support.channel import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
+from tests.support.patience import until
 
 
 @pytest.fixture(scope="module")

@@ -7,7 +7,7 @@ import sys
 import pytest
 
 from config import launch
-from tests.front.conftest import empty_database
+from tests.support.front import empty_database
 
 PRODUCTION = {
     "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",

@@ -26,10 +26,10 @@ from judging.queue.run_rejudgings import work_off
 from judging.rejudging import Wanted
 from judging.text import instant
 from tests import factories
-from tests.contests.conftest import send
 from tests.factories import ActivityFactory, RoundFactory
-from tests.ledger.conftest import altered, another, damage, diverged, equal, unconstrained
-from tests.queue.conftest import ACCEPTED
+from tests.support.contests import send
+from tests.support.ledger import altered, another, damage, diverged, equal, unconstrained
+from tests.support.queue import ACCEPTED
 
 __all__ = ["unconstrained"]
 pytestmark = pytest.mark.django_db(transaction=True)

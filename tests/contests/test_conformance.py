@@ -12,7 +12,7 @@ from schemathesis.checks import not_a_server_error
 from schemathesis.specs.openapi.checks import response_schema_conformance
 
 from config.wsgi import application
-from tests.contests.conftest import account, send
+from tests.support.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
 pytestmark = pytest.mark.slow

@@ -14,8 +14,8 @@ from judging.models import Job, Problem, Rejudging
 from judging.queue import Report
 from judging.rejudging import Wanted
 from tests import factories
-from tests.admin.reading import words
-from tests.contests.conftest import send
+from tests.support.contests import send
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"

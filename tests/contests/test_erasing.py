@@ -16,8 +16,8 @@ from judging.models import AuditResult, Submission
 from judging.queue import Report, SourceFile, delete
 from runners.keys import new_id
 from tests import factories
-from tests.admin.reading import told, words
-from tests.contests.conftest import program, send
+from tests.support.contests import program, send
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"

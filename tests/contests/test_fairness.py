@@ -10,8 +10,8 @@ from judging import queue
 from judging.models import StoredFile, Submission
 from judging.queue import ClaimedJob, Report
 from tests import factories
-from tests.contests.conftest import Contest, at_once, participant, program, send
-from tests.ledger.conftest import equal
+from tests.support.contests import Contest, at_once, participant, program, send
+from tests.support.ledger import equal
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -19,9 +19,9 @@ from judging import queue
 from judging.channel import tokens
 from judging.notify import Poll
 from tests import factories, houses
-from tests.contests.conftest import program
 from tests.factories import UserFactory, logged_in
 from tests.houses import ROLES, House
+from tests.support.contests import program
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

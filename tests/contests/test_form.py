@@ -3,7 +3,7 @@
 import pytest
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
-from tests.contests.conftest import multipart
+from tests.support.contests import multipart
 
 
 def taken_apart(*fields):

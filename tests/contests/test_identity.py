@@ -11,8 +11,8 @@ from django_otp.plugins.otp_static.models import StaticDevice
 from django_otp.plugins.otp_totp.models import TOTPDevice
 from django_structlog.signals import bind_extra_request_metadata
 
-from tests.contests.conftest import API, PASSWORD, account
 from tests.factories import logged_in
+from tests.support.contests import API, PASSWORD, account
 
 LOGIN = f"{API}/identity/login?useSessionCookies=true"
 pytestmark = pytest.mark.django_db(transaction=True)

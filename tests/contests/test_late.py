@@ -19,10 +19,10 @@ from judging.models import Job, Submission
 from judging.queue import Report
 from judging.rules.states import Priority
 from tests import factories
-from tests.admin.reading import told, words
-from tests.contests.conftest import PASSWORD, program, send
 from tests.factories import RoundFactory
-from tests.protocol.test_live import Server
+from tests.support.contests import PASSWORD, program, send
+from tests.support.live_server import Server
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SUBMISSIONS = "/admin/judging/submission/"

@@ -11,8 +11,8 @@ from judging.models import Installation, Job, LedgerRecord
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
-from tests.contests.conftest import API, account, operator_with, program, send
 from tests.factories import logged_in
+from tests.support.contests import API, account, operator_with, program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -23,10 +23,10 @@ from judging.models import AuditScope, ProblemVersion, Submission, Thread, Threa
 from judging.queue import NewSubmission, Report, exclude
 from judging.rejudging import Wanted
 from tests import factories
-from tests.admin.reading import words
-from tests.contests.conftest import API, operator_with, send
 from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
-from tests.ledger.conftest import damage
+from tests.support.contests import API, operator_with, send
+from tests.support.ledger import damage
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONG_AGO, HOUR = datetime(2026, 1, 1, tzinfo=UTC), timedelta(hours=1)

@@ -17,8 +17,8 @@ from judging.ledger.audit import audit
 from judging.models import Job
 from judging.queue import Report, exclude
 from tests import factories
-from tests.admin.reading import told, words
-from tests.contests.conftest import participant, send
+from tests.support.contests import participant, send
+from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 HOUR = timedelta(hours=1)

@@ -19,10 +19,10 @@ from judging.queue import Report
 from judging.queue.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
-from tests.contests.conftest import send
 from tests.kill.scenes import OUTPUT
-from tests.meeting import in_threads
-from tests.queue.conftest import token_of
+from tests.support.contests import send
+from tests.support.meeting import in_threads
+from tests.support.queue import token_of
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)

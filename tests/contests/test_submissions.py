@@ -18,8 +18,8 @@ from judging.queue import Report, exclude
 from runners.agent.judging.language_table import languages
 from runners.keys import new_id
 from tests import factories
-from tests.contests.conftest import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
+from tests.support.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -19,10 +19,10 @@ from judging.queue import exclude
 from judging.queue.run_rejudgings import work_off
 from judging.rejudging import Wanted
 from tests import factories
-from tests.contests.conftest import participant, send
 from tests.factories import ActivityFactory, RoundFactory
-from tests.ledger.conftest import equal, past_the_triggers, role_of_application
-from tests.queue.conftest import ACCEPTED, WRONG
+from tests.support.contests import participant, send
+from tests.support.ledger import equal, past_the_triggers, role_of_application
+from tests.support.queue import ACCEPTED, WRONG
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -15,8 +15,8 @@ from contests.models import Activity, Assignment, Participant, Round
 from judging import files
 from judging.models import Job, Problem, ProblemVersion, StoredFile, Submission
 from runners.agent.packages.yaml_documents import parse_yaml
-from tests.contests.conftest import account, program
 from tests.factories import ActivityFactory, logged_in
+from tests.support.contests import account, program
 
 API = "/api/v1"
 

@@ -11,7 +11,7 @@ import pytest
 from config.server import long_poll
 from config.server.long_poll import LONGEST_WAIT_SECONDS, LongPoll, shortened
 from judging.notify import Everyone, Fits, Hub, Poll, Work, soon
-from tests.patience import SOON
+from tests.support.patience import SOON
 
 A = Fits(frozenset({"a"}), external=False, pools=frozenset({"default"}))
 WORK = Work("a", False, frozenset({"default"}))

@@ -14,8 +14,8 @@ import pytest
 
 from config import launch
 from config.server.process import TURN_SECONDS, settle
-from tests.front.conftest import PROJECT, serving
-from tests.patience import SOON, until
+from tests.support.front import PROJECT, serving
+from tests.support.patience import SOON, until
 
 
 @pytest.fixture

@@ -7,7 +7,7 @@ import time
 import httpx
 import pytest
 
-from tests.patience import until
+from tests.support.patience import until
 
 PAGE = "/contests/cup/scoreboard"
 

@@ -17,9 +17,8 @@ from uvicorn.config import Config
 from uvicorn.server import ServerState
 
 from config.server.uvicorn_http import Connection
-from tests.front.conftest import PATIENCE, serving
-from tests.front.test_traffic import MEGABYTE, peak_memory
-from tests.patience import until
+from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
+from tests.support.patience import until
 
 FILES = "/api/v1/runner/files"
 

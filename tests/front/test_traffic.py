@@ -10,16 +10,8 @@ import pytest
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 
-from tests.patience import until
-
-MEGABYTE = 2**20
-
-
-def peak_memory(site):
-    """The most memory the worker ever had, in bytes."""
-    (worker,) = site.workers()
-    lines = Path(f"/proc/{worker}/status").read_text().splitlines()
-    return next(int(line.split()[1]) * 1024 for line in lines if line.startswith("VmHWM"))
+from tests.support.front import MEGABYTE, peak_memory
+from tests.support.patience import until
 
 
 def threads(site):

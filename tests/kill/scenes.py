@@ -18,7 +18,7 @@ from judging.queue.report import check_lease
 from judging.rules.states import Priority
 from runners import registration
 from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory
-from tests.queue.conftest import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
+from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
 
 WHY = "the kill tests"
 OUTPUT = b'{"results": [{"exit_code": 0, "stdout": "{\\"verdict\\": \\"Accepted\\"}"}]}'

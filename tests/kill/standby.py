@@ -19,8 +19,8 @@ import psycopg
 from config import launch
 from config.dev_postgres import binaries
 from config.dev_postgres.os_user import ENVIRONMENT, Account, account_for
-from tests.channel.conftest import free_port
-from tests.patience import until
+from tests.support.channel import free_port
+from tests.support.patience import until
 
 SETTINGS = {"listen_addresses": "127.0.0.1", "fsync": "off", "shared_buffers": "32MB", "max_connections": "60", "wal_level": "replica"}
 

@@ -4,28 +4,27 @@ from __future__ import annotations
 
 import os
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from http import HTTPStatus
-from typing import Any
 
 import httpx
 import psycopg
 import pytest
-from django.db import connection, connections, transaction
+from django.db import connection, transaction
 from psycopg.conninfo import make_conninfo
 
 from judging import queue
-from judging.errors import Refusal, StorageBusy
+from judging.errors import StorageBusy
 from judging.models import Thread
 from judging.queue import Nothing
 from tests import factories
-from tests.channel.conftest import serving
 from tests.kill.scenes import Scene, stands
-from tests.queue.conftest import claimed
+from tests.support.channel import serving
+from tests.support.database_limits import bounded
+from tests.support.queue import claimed
 
-WAIT_MS = 60
 FOR_A_THREAD = [
     "rejudge", "undo", "renew", "progress", "attach", "release", "report", "report_again", "cancel", "give_back",
     "prioritise", "void", "delete", "revoke", "start", "finish", "lose",
@@ -38,23 +37,6 @@ def threads_held() -> Iterator[None]:
     with transaction.atomic():
         list(Thread.objects.select_for_update(no_key=True))
         yield
-
-
-def bounded(call: Callable[[], Any], bound: str) -> Any:
-    """Return the result of a call on a connection with a small limit, or the refusal."""
-
-    def run() -> Any:
-        try:
-            with connection.cursor() as cursor:
-                cursor.execute(f"SET {bound} = {WAIT_MS}")
-            return call()
-        except Refusal as refusal:
-            return refusal
-        finally:
-            connections.close_all()
-
-    with ThreadPoolExecutor(1) as pool:
-        return pool.submit(run).result(30)
 
 
 @pytest.mark.slow

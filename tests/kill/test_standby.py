@@ -25,9 +25,9 @@ import pytest
 
 from config import launch
 from contests.demo.seed import ACTIVITY, STUDENTS
-from tests.channel.conftest import serving
 from tests.kill.standby import Server, prepared
-from tests.patience import until
+from tests.support.channel import serving
+from tests.support.patience import until
 
 pytestmark = pytest.mark.slow
 

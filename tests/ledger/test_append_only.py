@@ -8,7 +8,7 @@ from django.db.models import F
 
 from judging.ledger.replay import Kind
 from judging.models import Job, LedgerRecord, Thread, ThreadSeal
-from tests.ledger.conftest import damage, diverged, equal, quoted_role, role_of_application
+from tests.support.ledger import damage, diverged, equal, quoted_role, role_of_application
 
 APPEND_ONLY = "AZ002"
 NEEDS_RECORD = "AZ003"

@@ -14,8 +14,8 @@ from judging.ledger.replay import Kind
 from judging.models import AuditResult, Job, LedgerRecord
 from judging.queue.baseline import baseline
 from judging.queue.lock import lock_job
-from tests.ledger.conftest import damage, diverged, equal, past_the_triggers
-from tests.queue.conftest import claimed, report
+from tests.support.ledger import damage, diverged, equal, past_the_triggers
+from tests.support.queue import claimed, report
 
 
 @pytest.fixture

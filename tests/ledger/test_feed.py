@@ -10,8 +10,8 @@ from judging.errors import MalformedRequest
 from judging.ledger import feed
 from judging.ledger.feed import Cursor, CursorOutdated
 from judging.models import FeedEpoch, LedgerRecord
-from tests.ledger.conftest import damage, equal, past_the_triggers
-from tests.queue.conftest import claimed, report
+from tests.support.ledger import damage, equal, past_the_triggers
+from tests.support.queue import claimed, report
 
 
 def everything(after: Cursor | None = None, **options) -> tuple[list[tuple], Cursor]:

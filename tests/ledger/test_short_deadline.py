@@ -13,8 +13,8 @@ from judging import queue
 from judging.files.blobs import readable_by
 from judging.models import Job, LedgerRecord
 from tests import factories
-from tests.ledger.conftest import equal, past_the_triggers
-from tests.queue.conftest import ACCEPTED, claimed
+from tests.support.ledger import equal, past_the_triggers
+from tests.support.queue import ACCEPTED, claimed
 
 ROWS = Path(__file__).parent / "versions" / "short-deadline.rows.jsonl"
 

@@ -12,8 +12,8 @@ from judging.queue import SourceFile
 from judging.queue.exclude import ExclusionUnchanged, exclude, include
 from runners.keys import new_id
 from tests.factories import stored_file
-from tests.ledger.conftest import altered, another, columns_of, damage, diverged, equal
-from tests.queue.conftest import claimed
+from tests.support.ledger import altered, another, columns_of, damage, diverged, equal
+from tests.support.queue import claimed
 
 
 @pytest.fixture

@@ -13,9 +13,9 @@ from judging.ledger.replay import Difference, Divergence, Kind, __main__, replay
 from judging.ledger.replay.export_file import LEDGER, read_record, read_sealed
 from judging.rules.states import RecordType
 from judging.rules.transitions import row_of
-from tests.ledger.conftest import diverged, rewrite
 from tests.ledger.logs import THREAD, Log, job
-from tests.queue.conftest import claimed
+from tests.support.ledger import diverged, rewrite
+from tests.support.queue import claimed
 
 FROZEN = Path(__file__).parent / "versions"
 """A ledger of each earlier version, as a server of that time exported it. These files never change."""

@@ -17,8 +17,8 @@ from judging.rules.job import JobRow, Move, column_of
 from judging.rules.limits import Head, head_of
 from judging.rules.states import JobState, RecordType
 from judging.rules.transitions import apply
-from tests.ledger.conftest import equal, past_the_triggers
-from tests.queue.conftest import ACCEPTED, claimed, release, report, token_of
+from tests.support.ledger import equal, past_the_triggers
+from tests.support.queue import ACCEPTED, claimed, release, report, token_of
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -7,7 +7,7 @@ import pytest
 
 from judging.models import Job
 from tests import factories
-from tests.protocol.conftest import refused
+from tests.support.protocol import refused
 
 LEASES, RELEASES = "runner/jobs/leases", "runner/jobs/releases"
 

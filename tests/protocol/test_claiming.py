@@ -9,7 +9,7 @@ from judging import queue
 from judging.models import Job, Maintenance
 from judging.notify import Fits, Poll
 from tests import factories
-from tests.protocol.conftest import refused
+from tests.support.protocol import refused
 
 INSTANT = re.compile(r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z")
 

@@ -12,7 +12,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from judging import files, queue
 from judging.models import Attachment, RunnerAttachment, StoredFile
 from tests import factories
-from tests.protocol.conftest import refused
+from tests.support.protocol import refused
 
 UPLOADS = "runner/files"
 BOUNDARY = "multipart/form-data; boundary=x"

@@ -9,8 +9,8 @@ from judging import queue
 from judging.models import Job, LedgerRecord
 from judging.queue.tests_done import at_test
 from tests import factories
-from tests.meeting import in_threads, thread_locked
-from tests.protocol.conftest import refused
+from tests.support.meeting import in_threads, thread_locked
+from tests.support.protocol import refused
 
 VERBS = {"lease": 200, "progress": 204, "release": 204, "files": 204, "report": 200}
 

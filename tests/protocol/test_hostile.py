@@ -10,7 +10,7 @@ from hypothesis import strategies as st
 from config.wsgi import application as site
 from judging import json_documents
 from tests import factories
-from tests.protocol.test_problems import AN_ID, CALLS
+from tests.support.protocol import AN_ID, CALLS
 
 POSTS = [path for method, path in CALLS if method == "POST"]
 DEEP = b"[" * 200_000 + b"]" * 200_000

@@ -12,7 +12,7 @@ from rest_framework.throttling import ScopedRateThrottle
 from judging import queue
 from runners.models import Runner
 from tests import factories
-from tests.protocol.conftest import Api, refused
+from tests.support.protocol import Api, refused
 
 REGISTER = "runner/register"
 CHALLENGE = "runner/auth/challenge"

@@ -8,29 +8,8 @@ from judging import queue
 from judging.api import errors
 from judging.models import Installation, Maintenance
 from tests import factories
-from tests.protocol.conftest import Api, refused
+from tests.support.protocol import AN_ID, CALLS, Api, refused
 
-CALLS = [
-    ("POST", "runner/register"),
-    ("POST", "runner/auth/challenge"),
-    ("POST", "runner/auth/token"),
-    ("POST", "runner/jobs/claim"),
-    ("POST", "runner/jobs/leases"),
-    ("POST", "runner/jobs/releases"),
-    ("POST", "runner/jobs/{id}/lease"),
-    ("POST", "runner/jobs/{id}/progress"),
-    ("POST", "runner/jobs/{id}/release"),
-    ("POST", "runner/jobs/{id}/report"),
-    ("POST", "runner/jobs/{id}/files"),
-    ("POST", "runner/files"),
-    ("POST", "runner/files/attach"),
-    ("GET", "runner/files/{id}"),
-    ("GET", "runner/packages"),
-    ("GET", "runner/packages/{id}"),
-    ("POST", "runner/heartbeat"),
-    ("POST", "runner/trials/claim"),
-]
-AN_ID = "01939d5e-7a3c-7000-8000-000000000000"
 WITHOUT_TOKEN = {"runner/register", "runner/auth/challenge", "runner/auth/token"}
 
 

@@ -10,7 +10,7 @@ from judging import queue
 from judging.models import Attachment, Delivery, Job, Result
 from runners.models import Runner
 from tests import factories
-from tests.protocol.conftest import refused
+from tests.support.protocol import refused
 
 TOO_LARGE = {"a": "x" * 262_144}
 

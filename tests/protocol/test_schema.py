@@ -12,7 +12,7 @@ from judging import queue
 from judging.json_body import Reading
 from judging.models import Maintenance
 from tests import factories
-from tests.protocol.test_problems import CALLS
+from tests.support.protocol import CALLS
 
 OPERATIONS = {
     "GET /api/v1/health": "readHealth",

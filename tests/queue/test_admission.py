@@ -4,7 +4,7 @@ import pytest
 
 from judging import queue
 from judging.errors import JobAdmitted, LeaseStale, MalformedRequest
-from tests.queue.conftest import claimed, release, stored
+from tests.support.queue import claimed, release, stored
 
 
 def hand_over(job, outside):

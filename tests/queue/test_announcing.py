@@ -5,7 +5,7 @@ import importlib
 import pytest
 
 from judging.notify import Judged, Work
-from tests.queue.conftest import claimed, report
+from tests.support.queue import claimed, report
 
 module = importlib.import_module("judging.queue.report")  # the package says report() by this name
 

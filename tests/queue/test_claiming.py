@@ -13,9 +13,9 @@ from judging.queue import Nothing
 from judging.queue.claim import CLAIM
 from runners.keys import new_id
 from tests.factories import ActivityFactory, ProblemFactory, ProblemVersionFactory, RoundFactory
-from tests.locks import until_waiting
-from tests.meeting import in_threads
-from tests.queue.conftest import OPERATOR, claimed, release, report, stored
+from tests.support.locks import until_waiting
+from tests.support.meeting import in_threads
+from tests.support.queue import OPERATOR, claimed, release, report, stored
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ from judging.errors import LeaseStale, NotFound
 from judging.models import Job, Result
 from judging.queue import delete as delete_module
 from runners.keys import new_id
-from tests.queue.conftest import OPERATOR, claimed, renew, report, stored
+from tests.support.queue import OPERATOR, claimed, renew, report, stored
 
 
 def delete(submission, **fields):

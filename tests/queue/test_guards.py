@@ -14,8 +14,8 @@ from judging.models import Job, LedgerRecord, Thread
 from judging.queue import reap
 from judging.queue.lock import lock_job, lock_thread
 from judging.rules.states import RecordType
-from tests.locks import until_waiting
-from tests.queue.conftest import OPERATOR, claimed, renew, report, stored
+from tests.support.locks import until_waiting
+from tests.support.queue import OPERATOR, claimed, renew, report, stored
 
 LEASE = "token = gen_random_uuid(), runner_id = gen_random_uuid(), claimed_at = now(), lease_until = now(), granted = 60"
 COUNTS = ("attempt", "cap", "priority", "releases", "refunds", "timeout", "deliveries")

@@ -20,7 +20,7 @@ from judging.rules.states import JobState
 from runners import registration
 from runners.keys import new_id
 from runners.models import Runner
-from tests.queue.conftest import ACCEPTED, BROKEN, OPERATOR, WRONG, claimed, renew, report, stored, token_of
+from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, WRONG, claimed, renew, report, stored, token_of
 
 
 def test_a_runner_that_lost_its_lease_cannot_report(hall, box_1, box_2, clock):

@@ -15,7 +15,7 @@ from judging.errors import JobStateWrong, LeaseStale, NotFound
 from judging.models import Job, Result, Submission
 from judging.queue import ClaimedJob
 from tests.machine.soundness import assert_sound
-from tests.queue.conftest import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, report, stored
+from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, report, stored
 
 CONTESTANTS, TRIES, RUNNERS, WITHDRAWN = 12, 5, 12, 5
 

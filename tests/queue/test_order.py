@@ -8,9 +8,9 @@ import pytest
 
 from judging.rules.states import Priority
 from runners.keys import new_id
-from tests.ledger.conftest import equal
-from tests.meeting import in_threads
-from tests.queue.conftest import claimed, report
+from tests.support.ledger import equal
+from tests.support.meeting import in_threads
+from tests.support.queue import claimed, report
 
 submit = importlib.import_module("judging.queue.submit")
 

@@ -12,7 +12,7 @@ from judging.models import Job
 from judging.queue import ClaimedJob, Nothing, Report
 from runners.authentication import Bearer, seen
 from runners.models import Runner
-from tests.queue.conftest import BROKEN, claimed, release, report
+from tests.support.queue import BROKEN, claimed, release, report
 
 
 @pytest.fixture

@@ -10,7 +10,7 @@ from config import settings as configured
 from judging import queue
 from judging.errors import LeaseStale, StorageBusy
 from judging.queue import Report
-from tests.queue.conftest import claimed, report
+from tests.support.queue import claimed, report
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -5,7 +5,7 @@ import pytest
 from judging import queue
 from judging.errors import JobStateWrong
 from judging.rules.states import Priority
-from tests.queue.conftest import OPERATOR, claimed, report
+from tests.support.queue import OPERATOR, claimed, report
 
 
 def test_a_job_moved_to_another_class_goes_by_it_at_once(hall, box_1):

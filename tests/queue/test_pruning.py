@@ -4,7 +4,7 @@ from datetime import timedelta
 
 from judging import queue
 from judging.models import Delivery, Job, LedgerRecord, Result, Submission, Ticket
-from tests.queue.conftest import claimed, release, report
+from tests.support.queue import claimed, release, report
 
 
 def prune(hall, clock) -> int:

@@ -15,9 +15,9 @@ from judging.queue import ClaimedJob, Nothing, Receipt, reap
 from judging.queue.claim import CLAIM
 from runners.keys import new_id
 from tests.factories import ActivityFactory, RoundFactory
-from tests.locks import until_waiting
-from tests.meeting import in_threads, one_after_the_other, thread_locked
-from tests.queue.conftest import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
+from tests.support.locks import until_waiting
+from tests.support.meeting import in_threads, one_after_the_other, thread_locked
+from tests.support.queue import ACCEPTED, OPERATOR, WRONG, claimed, release, renew, report, stored
 
 claim_verb = importlib.import_module("judging.queue.claim")  # the package says claim() by this name
 

@@ -8,7 +8,7 @@ from judging.errors import KeyReused, NotFound, SubmissionBusy
 from judging.models import Job, Submission, SubmissionFile, Thread
 from judging.queue import SourceFile
 from runners.keys import new_id
-from tests.queue.conftest import claimed, report
+from tests.support.queue import claimed, report
 
 
 def test_a_retry_under_the_same_key_gets_the_first_receipt(hall):

@@ -10,8 +10,8 @@ import pytest
 from contests.access import Role, access_to, has_ended
 from contests.scoreboard import board
 from runners.database import database_now
-from tests.ledger.conftest import damage
-from tests.site.conftest import PHASES, judged_with
+from tests.support.ledger import damage
+from tests.support.site import PHASES, judged_with
 
 PROBLEM_DOORS = [
     "",

@@ -16,9 +16,9 @@ from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
 from judging.ledger.audit import audit
 from runners.database import database_now
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.site.conftest import HOUR
+from tests.support.reading import words
+from tests.support.site import HOUR
 
 
 @pytest.mark.parametrize(("role", "own"), [(Role.PUBLIC, False), (Role.TEAM, True)])

@@ -17,7 +17,7 @@ from contests.access import Role
 from runners.agent.judging.language_table import languages
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
+from tests.support.reading import words
 
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]

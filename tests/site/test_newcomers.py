@@ -18,7 +18,7 @@ from contests import clarifications
 from contests.access import Role
 from contests.models import Clarification
 from contests.site.newcomers import NAME
-from tests.site.conftest import PHASES, pdf
+from tests.support.site import PHASES, pdf
 
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css", "/clarifications/new"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')

@@ -13,7 +13,7 @@ from contests.schedule.prepare import set_times
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound
 from judging.models import Submission
-from tests.site.test_team import key_in
+from tests.support.site import key_in
 
 TRY = "/contests/cup/practice"
 PROGRAM = "a, b = map(int, input().split())\nprint(a + b)\n"

@@ -8,8 +8,8 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from contests.access import Role
 from contests.models import Printout
 from contests.onsite import printing
-from tests.admin.reading import words
 from tests.factories import StaffFactory, logged_in
+from tests.support.reading import words
 
 PAGE, LIST = "/contests/cup/printing", "/admin/contest/cup/balloons/"
 

@@ -14,9 +14,9 @@ from judging import queue
 from judging.queue import Report
 from runners.database import database_now
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
-from tests.ledger.conftest import damage
+from tests.support.ledger import damage
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

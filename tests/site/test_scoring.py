@@ -13,8 +13,8 @@ from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
 from judging.queue import exclude
 from runners.database import database_now
-from tests.admin.reading import words
-from tests.ledger.conftest import damage
+from tests.support.ledger import damage
+from tests.support.reading import words
 
 
 @pytest.mark.parametrize(("scoring", "score"), [(Scoring.SUBTASKS, 100), (Scoring.BEST, 60), (Scoring.LAST, 60)])

@@ -11,7 +11,7 @@ from contests.models import Assignment, Round
 from contests.pools.routing import assign
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
-from tests.site.conftest import Cup, pdf, with_statements
+from tests.support.site import Cup, pdf, with_statements
 
 
 @pytest.fixture

@@ -26,8 +26,9 @@ from judging.models import Problem, Submission
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ProblemFactory, ProblemVersionFactory
+from tests.support.reading import words
+from tests.support.site import key_in
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
 PROGRAM = "print(sum(map(int, input().split())))\n"
@@ -37,12 +38,6 @@ PROGRAM = "print(sum(map(int, input().split())))\n"
 def team(cup):
     cup.at("running")
     return cup.browser(Role.TEAM)
-
-
-def key_in(page: str) -> str:
-    found = re.search(r'name="key" value="([^"]+)"', page)
-    assert found
-    return found[1]
 
 
 def test_older_submissions_follow_one_that_the_jury_deleted_meanwhile(cup, team, monkeypatch):

@@ -18,9 +18,12 @@ from judging import queue
 from judging.ledger.audit import audit
 from judging.queue import Report
 from tests import factories
-from tests.contests.conftest import contest, program  # noqa: F401 - a fixture
-from tests.contests.conftest import participant as client_of
 from tests.factories import UserFactory
+from tests.support.contests import (
+    contest,  # noqa: F401 - a fixture
+    program,
+)
+from tests.support.contests import participant as client_of
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
 

@@ -11,7 +11,7 @@ from django.db import connections, transaction
 
 from judging.errors import Refusal
 from judging.models import Thread
-from tests.locks import until_waiting
+from tests.support.locks import until_waiting
 
 PATIENCE_SECONDS = 60
 

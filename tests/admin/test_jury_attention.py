@@ -12,8 +12,8 @@ from judging.models import Job
 from judging.queue import Report
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ParticipantFactory
+from tests.support.reading import words
 
 OVERVIEW = "/admin/contest/cup/"
 

@@ -9,7 +9,7 @@ from contests.models import Assignment
 from judging import queue
 from judging.models import ProblemVersion
 from judging.queue.exclude import exclude
-from tests.admin.reading import told, words
+from tests.support.reading import told, words
 
 PAGE = "/admin/contest/cup/problems/A/"
 

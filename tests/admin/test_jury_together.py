@@ -12,9 +12,9 @@ from contests import clarifications
 from contests.access import Role
 from contests.models import Activity, Clarification, Participant, TakenMatter
 from runners.database import database_now
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.site.conftest import HOUR
+from tests.support.reading import words
+from tests.support.site import HOUR
 
 PAGE = "/admin/contest/cup/clarifications/"
 

@@ -20,9 +20,9 @@ from judging.models import Rejudging, RejudgingItem
 from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
-from tests.admin.reading import words
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.site.conftest import judged_with
+from tests.support.reading import words
+from tests.support.site import judged_with
 
 LIST = "/admin/contest/cup/submissions/"
 
