@@ -1,9 +1,13 @@
-"""The one rule of who sees what of a contest, and when. Every page, document and feed asks it."""
+"""The one rule of who sees what of a contest and when a team may work. Every page, document and feed asks it."""
 
 from dataclasses import dataclass, replace
 from datetime import datetime
-from enum import StrEnum
+from enum import IntEnum, StrEnum
 from typing import Protocol, Self
+
+from django.db.models import Q
+
+from runners.database import Clock
 
 
 class Role(StrEnum):
@@ -19,19 +23,50 @@ class Role(StrEnum):
     """An operator with the right to see this contest's submissions, who looks at the teams' and the public's pages."""
 
 
-class Start(Protocol):
+class Phase(IntEnum):
+    """Where a window is at one moment. When several problems have the same name, teams mean the one with the greatest phase."""
+
+    COMING, OVER, OPEN = range(3)
+
+
+class Scheduled(Protocol):
     """A contest or one of its rounds."""
 
     opens_at: datetime | None
+    closes_at: datetime | None
 
 
-class Times(Protocol):
+@dataclass(frozen=True, slots=True)
+class Window:
+    """The time in which a team may work. Without a start it has always been open; without an end it stays open."""
+
+    start: datetime | None
+    end: datetime | None
+
+    def phase(self, at: datetime) -> Phase:
+        """Return where the window is at this moment. The end itself is too late."""
+        if self.start is not None and at < self.start:
+            return Phase.COMING
+        return Phase.OVER if self.has_ended(at) else Phase.OPEN
+
+    def has_ended(self, at: datetime) -> bool:
+        """Return True from the end on."""
+        return self.end is not None and self.end <= at
+
+
+def window_of(*parts: Scheduled) -> Window:
+    """Return when a team may work in a contest, or in a contest and one of its rounds: the time that all of them share."""
+    starts = [part.opens_at for part in parts if part.opens_at]
+    ends = [part.closes_at for part in parts if part.closes_at]
+    return Window(max(starts, default=None), min(ends, default=None))
+
+
+class Times(Scheduled, Protocol):
     """The facts of a contest that the rule needs; `contests.models.Activity` has it."""
 
     public: bool
     scoreboard_hidden: bool
-    opens_at: datetime | None
-    closes_at: datetime | None
+    created_at: datetime
     freeze_at: datetime | None
     thaw_at: datetime | None
 
@@ -61,7 +96,7 @@ class Access:
         """Return True when no result is hidden: only then published results may be read."""
         return self.scoreboard and self.frozen_since is None
 
-    def shows(self, round_: Start, *, at: datetime) -> bool:
+    def shows(self, round_: Scheduled, *, at: datetime) -> bool:
         """Return True when the problems of this round may be read."""
         return self.early or (self.problems and has_started(round_, at=at))
 
@@ -97,14 +132,29 @@ def who_sees_the_scoreboard(contest: Times, *, at: datetime) -> str:
     return "Only teams and jury see" if access_to(contest, Role.TEAM, at=at).scoreboard else "Only the jury sees"
 
 
-def has_started(contest: Start, *, at: datetime) -> bool:
+def has_started(contest: Scheduled, *, at: datetime) -> bool:
     """Return True from the start on. What has no start time has always been open."""
-    return contest.opens_at is None or contest.opens_at <= at
+    return window_of(contest).phase(at) is not Phase.COMING
 
 
-def has_ended(contest: Times, *, at: datetime) -> bool:
+def has_ended(contest: Scheduled, *, at: datetime) -> bool:
     """Return True from the end on. The end itself is too late."""
-    return contest.closes_at is not None and contest.closes_at <= at
+    return window_of(contest).has_ended(at)
+
+
+def started_now(path: str = "") -> Q:
+    """Return `has_started` as a query's condition. `path` leads to the contest or round, as in "round__"."""
+    return Q(**{f"{path}opens_at": None}) | Q(**{f"{path}opens_at__lte": Clock()})
+
+
+def ended_now(path: str = "") -> Q:
+    """Return `has_ended` as a query's condition."""
+    return Q(**{f"{path}closes_at__isnull": False, f"{path}closes_at__lte": Clock()})
+
+
+def clock_start(contest: Times) -> datetime:
+    """Return the moment from which contest time counts."""
+    return window_of(contest).start or contest.created_at
 
 
 def is_frozen(contest: Times, *, at: datetime) -> bool:

@@ -13,7 +13,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.db.models import Prefetch, Q, QuerySet
 
-from contests.access import Role, access_to
+from contests.access import Role, access_to, has_ended
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Operator, Participant
 from judging.errors import NotFound
@@ -175,8 +175,7 @@ def enrol(user: User, slug: str, *, everything: bool, only: UUID | None = None) 
     there = Participant.objects.select_related("activity").filter(activity=activity, user=user).first()
     if there is not None:
         return there, False
-    over = activity.closes_at is not None and activity.closes_at <= database_now()
-    if over or not activity.enrolment_open:
+    if has_ended(activity, at=database_now()) or not activity.enrolment_open:
         raise EnrolmentClosed
     name = user.get_full_name() or user.get_username()
     return Participant.objects.get_or_create(activity=activity, user=user, defaults={"name": name})

@@ -6,6 +6,7 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
+from contests.access import ended_now
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
@@ -37,7 +38,7 @@ def other_contests(teams: Iterable[Participant], *, only: UUID | None) -> QueryS
     """Return the other contests, not over yet, that these teams' accounts take part in. For `only` see `renew`."""
     rows = list(teams)
     found = Activity.objects.filter(participants__user__in=[team.user_id for team in rows], practice_for=None)
-    found = found.exclude(id__in={team.activity_id for team in rows}).exclude(closes_at__lte=database_now())
+    found = found.exclude(id__in={team.activity_id for team in rows}).exclude(ended_now())
     return (found if only is None else found.filter(organization=only)).distinct().order_by("title")
 
 

@@ -16,6 +16,7 @@ from django.http import HttpRequest
 from django.urls import Resolver404, ResolverMatch, resolve, reverse
 from django.utils import timezone
 
+from contests.access import ended_now, started_now
 from contests.onsite import balloons, printing
 
 if TYPE_CHECKING:
@@ -173,14 +174,13 @@ def _found(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
     from runners.database import Clock  # noqa: PLC0415
 
     slug = _named(request.resolver_match) or _named(_page_around(request)) or request.session.get(LAST)
-    unfinished, begun = Q(closes_at=None) | Q(closes_at__gt=Clock()), Q(opens_at=None) | Q(opens_at__lte=Clock())
     # Not a join: the clock moves on between its rows, and each would be a contest of its own.
     asked = Clarification.objects.filter(activity=OuterRef("pk"), answered_at=None).order_by().values("activity")
     found = contests_of(request).annotate(
         questions=Coalesce(Subquery(asked.annotate(number=Count("*")).values("number")), 0),
         is_here=Q(slug=slug or ""),
-        is_over=~unfinished,
-        is_running=unfinished & begun,
+        is_over=ended_now(),
+        is_running=started_now() & ~ended_now(),
         is_near=Q(closes_at__gt=Clock(), opens_at__lt=Clock() + SOON),
     )
     in_order = found.order_by("-is_here", "is_over", F("opens_at").asc(nulls_last=True), "-created_at")

@@ -12,13 +12,13 @@ from django.db.models.functions import Coalesce
 from django.http import HttpResponse, HttpResponseBase
 from rest_framework.request import Request
 
+from contests.access import ended_now, started_now
 from contests.models import Assignment
 from judging.api.base import RunnerView, caller, document, path_id
 from judging.api.files import sent
 from judging.api.openapi import AUTHENTICATED, BYTES, NOT_MODIFIED, described
 from judging.api.responses import Document, Sha256
 from judging.models import ProblemVersion, StoredFile
-from runners.database import Clock
 from runners.models import Runner
 
 MOST = 50
@@ -68,14 +68,8 @@ def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:
         lane__problem_type__in=runner.problem_types, lane__pools__overlap=list(runner.pools), lane__external=False, lane__paused_at=None
     )
     newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).order_by("-number").values("id")[:1]
-    assignments = Assignment.objects.filter(_is_on("round__"), _is_on("round__activity__"), mine)
+    assignments = Assignment.objects.filter(mine, *(started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__")))
     latest = assignments.order_by("-round__activity__created_at", "round__position", "position")
     used = latest.values_list(Coalesce("version", Subquery(newest)), flat=True)[:MOST]
     versions = ProblemVersion.objects.filter(package__isnull=False).select_related("package", "problem").in_bulk(used)
     return [(found.problem.problem_type, found.package) for found in versions.values() if found.package]
-
-
-def _is_on(window: str) -> Q:
-    """Return the condition that a window has begun and is not over."""
-    begun = Q(**{f"{window}opens_at": None}) | Q(**{f"{window}opens_at__lte": Clock()})
-    return begun & (Q(**{f"{window}closes_at": None}) | Q(**{f"{window}closes_at__gt": Clock()}))

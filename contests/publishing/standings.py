@@ -5,6 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 from uuid import UUID
 
+from contests.access import clock_start
 from contests.models import Activity, Participant
 from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
@@ -35,7 +36,7 @@ def digest(basis: Mapping[str, Any]) -> str:
 def _rules(activity: Activity) -> dict[str, object]:
     return {
         "scoring": str(activity.scoring),
-        "startsAt": instant(activity.opens_at or activity.created_at),
+        "startsAt": instant(clock_start(activity)),
         "endsAt": instant(activity.closes_at) if activity.closes_at else None,
         "penaltyMinutes": activity.penalty_minutes,
         "compileErrorsCost": activity.compile_errors_cost,

@@ -81,7 +81,7 @@ def _end_later(row: Activity, *, by: timedelta) -> None:
     Parts with an end of their own move too. What is over stays over. Raises EndsTooSoon when `by` is negative and too much.
     """
     now = database_now()
-    if row.closes_at and row.closes_at <= now:
+    if has_ended(row, at=now):
         return
     if row.closes_at:
         row.closes_at += by
@@ -99,7 +99,7 @@ def _end_later(row: Activity, *, by: timedelta) -> None:
 
 def _must_last(row: Activity | Round, now: datetime) -> None:
     """Raise EndsTooSoon for a contest or a part that would be over already, or before its start."""
-    if row.closes_at and row.closes_at <= now:
+    if has_ended(row, at=now):
         raise EndsTooSoon(f"{row.title} would have ended already.")
     if row.closes_at and row.opens_at and row.closes_at <= row.opens_at:
         raise EndsTooSoon(f"{row.title} would end before it starts.")

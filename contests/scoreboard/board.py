@@ -14,7 +14,7 @@ from django.db import connection
 from django.db.models import Max, QuerySet
 from django.utils.safestring import SafeString
 
-from contests.access import Access
+from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.submissions import submissions_of
 from contests.standings.compute import FREE, MINUTE, Problem, Row, Rules, Scoring, Standings, Team, standings
@@ -181,7 +181,7 @@ def _facts(activity: Activity, tasks: list[Assignment]) -> str:
 
 
 def _computed(activity: Activity, tasks: list[Assignment], access: Access, *, now: datetime, group: str | None, version: str) -> Board:
-    start = activity.opens_at or activity.created_at
+    start = clock_start(activity)
     rules = rules_of(activity, start)
     parts = _parts(activity, tasks, rules, start)
     if not access.scoreboard:
@@ -228,7 +228,7 @@ def _with_solved(row: Row, balloons: tuple[Balloon, ...]) -> Row:
 
 def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Standings:
     """Return the jury's ranking as if other attempts counted: `instead` holds an attempt's job for each such submission."""
-    start = activity.opens_at or activity.created_at
+    start = clock_start(activity)
     rules = rules_of(activity, start)
     return standings(rules, **_parts(activity, list(assignments_of(activity)), rules, start, instead))
 

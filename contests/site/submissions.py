@@ -12,6 +12,7 @@ from django.utils.timesince import timesince
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
+from contests.access import window_of
 from contests.models import Activity
 from contests.scoreboard.board import Balloon, Board
 from contests.site.languages import name_of
@@ -153,10 +154,11 @@ def _excluded(contest: Activity, submission: Submission, start: dict[str, Any]) 
 
 def _lateness(contest: Activity, at: datetime) -> str:
     """Return how late a submission arrived. A round may have ended before its contest: then only that it was late."""
-    if contest.closes_at is None or at < contest.closes_at:
+    end = window_of(contest).end
+    if end is None or at < end:
         return _("Arrived after the end. Kept, not counted.")
-    seconds = int((at - contest.closes_at).total_seconds())
-    length = ngettext("%d second", "%d seconds", seconds) % seconds if seconds < 60 else timesince(contest.closes_at, at, depth=1)
+    seconds = int((at - end).total_seconds())
+    length = ngettext("%d second", "%d seconds", seconds) % seconds if seconds < 60 else timesince(end, at, depth=1)
     return _("Arrived %(length)s after the end. Kept, not counted.") % {"length": length}
 
 

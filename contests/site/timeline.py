@@ -50,16 +50,16 @@ class Timeline:
 
 def timeline_of(viewer: Viewer, board: Board | None = None) -> Timeline | None:
     """Return the line of a contest that has a start and an end; None for any other."""
-    contest = viewer.contest
-    if contest.opens_at is None or contest.closes_at is None:
+    contest, window = viewer.contest, viewer.window
+    if window.start is None or window.end is None:
         return None
-    start, length = contest.opens_at, contest.closes_at - contest.opens_at
+    start, length = window.start, window.end - window.start
 
     def place(at: datetime) -> float:
         return round(min(max((at - start) / length, 0), 1) * 100, 2)
 
     frozen = None if contest.freeze_at is None else place(contest.freeze_at)
-    return Timeline(place(viewer.now), frozen, _marks(start, contest.closes_at, contest.freeze_at, place), _solves(board, length))
+    return Timeline(place(viewer.now), frozen, _marks(start, window.end, contest.freeze_at, place), _solves(board, length))
 
 
 def _marks(start: datetime, end: datetime, freeze: datetime | None, place: Callable[[datetime], float]) -> tuple[Mark, ...]:

@@ -8,7 +8,7 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.http import Http404, HttpRequest
 
-from contests.access import Access, Role, access_to, has_ended, has_started
+from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.models import Activity, Interruption, Participant
 from contests.schedule.interruptions import open_one
 from contests.scoreboard.board import Board, board_of
@@ -30,16 +30,19 @@ class Viewer:
     stopped: Interruption | None = None
 
     @property
+    def window(self) -> Window:
+        """Return when this reader may work. Every clock on a page asks this."""
+        return window_of(self.contest)
+
+    @property
     def phase(self) -> str:
         """Return before, running or ended."""
-        if not has_started(self.contest, at=self.now):
-            return "before"
-        return "ended" if has_ended(self.contest, at=self.now) else "running"
+        return {Phase.COMING: "before", Phase.OPEN: "running", Phase.OVER: "ended"}[self.window.phase(self.now)]
 
     @property
     def seconds_left(self) -> int | None:
         """Return the seconds until the start or, once it runs, that teams still have; None when there is neither."""
-        goal = self.contest.opens_at if self.phase == "before" else self.contest.closes_at
+        goal = self.window.start if self.phase == "before" else self.window.end
         return None if goal is None or self.phase == "ended" else max(0, int((goal - self.now).total_seconds()) - self.still)
 
     @property

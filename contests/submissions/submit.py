@@ -7,12 +7,12 @@ it is judged after everybody else's, and the jury can let it count.
 import time
 from collections.abc import Mapping
 from datetime import datetime, timedelta
-from enum import IntEnum
 from typing import Any
 from uuid import UUID
 
 from django.db import connection
 
+from contests.access import Phase, window_of
 from contests.errors import ActivityClosed, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant
 from contests.problems.languages import refused_language
@@ -34,12 +34,6 @@ and decide after it what to send."""
 _PLACE = """
 SELECT 1 FROM contests_participant p JOIN contests_activity a ON a.id = p.activity_id WHERE p.id = %s FOR KEY SHARE
 """
-
-
-class Phase(IntEnum):
-    """The phase of an assignment at one moment. When several have the same name, participants mean the one with the greatest phase."""
-
-    COMING, OVER, OPEN = range(3)
 
 
 def arrival(environ: Mapping[str, Any]) -> datetime:
@@ -165,20 +159,14 @@ def assignment_of(activity: Activity, slug: str, *, at: datetime) -> Assignment:
 
 def phase_of(assignment: Assignment, at: datetime) -> Phase:
     """Return where an assignment is at a moment, by its round's window and its activity's. The end itself is too late."""
-    windows = (assignment.round, assignment.round.activity)
-    if any(window.opens_at is not None and at < window.opens_at for window in windows):
-        return Phase.COMING
-    return Phase.OVER if any(window.closes_at is not None and window.closes_at <= at for window in windows) else Phase.OPEN
+    return window_of(assignment.round.activity, assignment.round).phase(at)
 
 
 def takes_submissions(activity: Activity) -> bool:
     """Return True while anything of an activity is open, or will be, or an upload that began in time can still come in."""
     now = database_now() - LONGEST_UPLOAD
-    ends = [
-        min((moment for moment in (activity.closes_at, closes) if moment is not None), default=None)
-        for closes in activity.rounds.values_list("closes_at", flat=True)
-    ]
-    return any(end is None or now < end for end in ends or [activity.closes_at])
+    windows = [window_of(activity, part) for part in activity.rounds.all()] or [window_of(activity)]
+    return not all(window.has_ended(now) for window in windows)
 
 
 def _version(assignment: Assignment) -> UUID:

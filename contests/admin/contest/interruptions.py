@@ -9,6 +9,7 @@ from django.utils import timezone
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
+from contests.access import has_ended, has_started
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.base import MomentField
@@ -32,7 +33,7 @@ class Interrupting(Reason):
         super().__init__(*given, **about)
         self.initial["starts_at"] = self.initial["ends_at"] = timezone.localtime().replace(second=0, microsecond=0)
         self.fields["ends_at"].help_text = f"{html.zone_name()}. If it is not over yet, enter when it may end. You can change that later."
-        if not self.row.closes_at or self.row.closes_at <= database_now():
+        if not self.row.closes_at or has_ended(self.row, at=database_now()):
             del self.fields["ends_later"]  # or a contest that is over would begin again
 
     def clean(self) -> dict[str, Any]:
@@ -41,9 +42,9 @@ class Interrupting(Reason):
         start, end = said.get("starts_at"), said.get("ends_at")
         if start and end and end <= start:
             self.add_error("ends_at", "This must be later than the first time.")
-        if start and self.row.opens_at and start < self.row.opens_at:
+        if start and not has_started(self.row, at=start):
             self.add_error("starts_at", "The contest had not started then.")
-        if start and self.row.closes_at and start >= self.row.closes_at:
+        if start and has_ended(self.row, at=start):
             self.add_error("starts_at", "The contest has ended by then.")
         return said
 
@@ -84,7 +85,7 @@ class TakingBack(Reason):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         self.fields["interruption"].queryset = self.row.interruptions.all()  # type: ignore[attr-defined]
-        if not self.row.closes_at or self.row.closes_at <= database_now():
+        if not self.row.closes_at or has_ended(self.row, at=database_now()):
             del self.fields["ends_sooner"]
 
     def effects(self) -> Iterator[object]:

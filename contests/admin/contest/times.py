@@ -12,7 +12,7 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
-from contests.access import has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog, Reason
 from contests.admin.shared.base import MomentField
@@ -106,7 +106,7 @@ class Times(Reason):
             yield format_html("The scoreboard froze at {} and stays frozen.", html.minute(self.row.freeze_at))
 
     def _said_by(self, row: Activity) -> dict[str, Any]:
-        start = row.opens_at or row.created_at
+        start = clock_start(row)
         length = row.closes_at - start if row.closes_at else None
         freeze = max((row.closes_at - row.freeze_at) // MINUTE, 1) if row.closes_at and row.freeze_at else None
         reveal = max((row.thaw_at - row.closes_at) // MINUTE, 0) if row.closes_at and row.thaw_at else None

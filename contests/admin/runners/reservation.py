@@ -7,6 +7,7 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
+from contests.access import ended_now
 from contests.admin.runners.runner_dialogs import alone
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.pool_choice import pool_name
@@ -14,7 +15,6 @@ from contests.models import Activity, Reservation, ReservedRunner
 from judging.health import queries
 from judging.health.why_waiting import Need, stranded, strength, without
 from judging.models import Lane
-from runners.database import Clock
 from runners.models import Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500
@@ -77,7 +77,7 @@ class Room(Reason):
         fleet = queries.squads()
         after = without(fleet, [alone(each) for each in machines])
         lanes = Lane.objects.filter(assignment__isnull=False).exclude(assignment__round__activity=self.row)
-        open_ = lanes.exclude(assignment__round__activity__closes_at__lte=Clock()).select_related("assignment__round__activity")
+        open_ = lanes.exclude(ended_now("assignment__round__activity__")).select_related("assignment__round__activity")
         needs = {(each.assignment.round.activity.title, queries.need_of(each)) for each in open_}
         return sorted({title for title, need in needs if strength(need, fleet).approved and stranded([need], after)})
 

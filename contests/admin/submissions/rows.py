@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from contests.access import clock_start
 from contests.admin.submissions.verdicts import Shown, state_of
 from contests.models import Activity, Participant
 from contests.scoreboard.board import Balloon, rules_of
@@ -32,7 +33,7 @@ def rows_of(contest: Activity, submissions: Iterable[Submission], balloons: Iter
     sent = list(submissions)
     names = {team.id: team.called for team in Participant.objects.filter(id__in={one.author for one in sent})}
     by_lane = {balloon.id: balloon for balloon in balloons}
-    start = contest.opens_at or contest.created_at
+    start = clock_start(contest)
     rules = rules_of(contest, start)
     return [
         Row(
