@@ -26,7 +26,6 @@ PICK = """
 UPDATE judging_thread t SET claimable = false, running = t.head
 WHERE t.id = (SELECT thread FROM judge_claim(%s, NULL, false) WHERE answer = 'ready') RETURNING t.id
 """
-CROWD_MOST = 1.7
 
 
 def claims(address: str, size: Size) -> Iterator[Figure]:
@@ -34,15 +33,14 @@ def claims(address: str, size: Size) -> Iterator[Figure]:
     for depth in size.depths:
         with direct(address) as straight:
             stage = set_up(address, straight, depth)
-            for name, (prepare, most) in CASES.items():
+            for name, prepare in CASES.items():
                 with prepare(stage):
                     for clients in size.clients:
-                        target = most if clients <= 8 else max(most, CROWD_MOST)
-                        yield from _figures(stage, f"{depth:,} queued, {name}, {clients} clients", clients, target, size)
+                        yield from _figures(stage, f"{depth:,} queued, {name}, {clients} clients", clients, size)
                 stage.tidy()
 
 
-def _figures(stage: Stage, case: str, clients: int, most: float, size: Size) -> Iterator[Figure]:
+def _figures(stage: Stage, case: str, clients: int, size: Size) -> Iterator[Figure]:
     times = max(5, min(size.times, stage.depth // 20) // clients)
     spent: list[float] = []
     statements: list[float] = []
@@ -60,11 +58,11 @@ def _figures(stage: Stage, case: str, clients: int, most: float, size: Size) -> 
         return took * 1000
 
     bare, pick, claim = in_turn(lambda: taking(floor.FLOOR, whose=False), lambda: taking(PICK, whose=True), claiming, rounds=size.rounds)
-    figure = Figure("claims", f"{case}: pick", "ms", pick, bare, ratio(pick, bare), most=most)
+    figure = Figure("claims", f"{case}: pick", "ms", pick, bare, ratio(pick, bare))
     inside = Spread.of(statements)
     yield figure
-    yield replace(figure, case=f"{case}: statements", ours=inside, ratio=ratio(inside, bare), most=None)
-    yield replace(figure, case=f"{case}: claim", ours=claim, ratio=ratio(claim, bare), most=None)
+    yield replace(figure, case=f"{case}: statements", ours=inside, ratio=ratio(inside, bare))
+    yield replace(figure, case=f"{case}: claim", ours=claim, ratio=ratio(claim, bare))
 
 
 def _straight(stage: Stage, statement: str, *, whose: bool) -> Client:

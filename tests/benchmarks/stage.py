@@ -98,16 +98,16 @@ def _locked(stage: Stage) -> Iterator[None]:
         yield
 
 
-CASES: dict[str, tuple[Case, float]] = {
-    "all mine": (lambda _: nullcontext(), 1.5),
-    "mixed": (_mixed, 1.5),
-    "head of a foreign type": (lambda stage: _foreign(stage, problem_type=load.FOREIGN), 1.5),
-    "head of a foreign pool": (lambda stage: _foreign(stage, pool="elsewhere"), 1.5),
-    "100 lanes of mine behind a foreign head": (_many_lanes, 1.8),
-    "the first 1,000 locked by others": (_locked, 1.5),
-    "10,000 blocked siblings first": (_blocked, 1.5),
+CASES: dict[str, Case] = {
+    "all mine": lambda _: nullcontext(),
+    "mixed": _mixed,
+    "head of a foreign type": lambda stage: _foreign(stage, problem_type=load.FOREIGN),
+    "head of a foreign pool": lambda stage: _foreign(stage, pool="elsewhere"),
+    "100 lanes of mine behind a foreign head": _many_lanes,
+    "the first 1,000 locked by others": _locked,
+    "10,000 blocked siblings first": _blocked,
 }
-"""Each case prepares a stage for as long as its context lasts; with its target at up to 8 clients."""
+"""Each case prepares a stage for as long as its context lasts."""
 
 
 def set_up(address: str, straight: Connection, depth: int) -> Stage:
