@@ -1,4 +1,4 @@
-"""The rules of a run queue, as tests for any store: docs/contract.md says how to run them on yours.
+"""The rules of a run queue, as tests for any store: docs/develop/queue-contract.md says how to run them on yours.
 
 interface  the verbs that a store offers
 channel    those of the second part, for a store with a runner channel

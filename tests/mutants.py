@@ -4,7 +4,6 @@
     python tests/mutants.py sweep lock         those whose rule has one of these words
     python tests/mutants.py --resume           those an earlier run has not reached, or that nothing noticed
     python tests/mutants.py --known            none: tell what the runs so far found
-    python tests/mutants.py --write docs/contract.md    and put the table there
 
 Each lies in tests/mutants/*.toml as a rule and a text in place of another. It is planted in a copy of the tree, never
 here. A mutant that no test notices, or whose text is not there any more, makes the exit code 1. Not part of the suite.
@@ -35,7 +34,6 @@ from tests.mutant_suite import FEWER, SECONDS, SUITE, Suite  # noqa: E402
 from tests.mutant_texts import KILLERS, Mutant, content_of, copied_tree, mutants  # noqa: E402
 
 SURVIVES = "survives"
-BEGIN, END = "<!-- mutants -->", "<!-- end of mutants -->"
 
 
 @dataclass(frozen=True)
@@ -113,16 +111,10 @@ def judged(mutant: Mutant, tree: Path, suite: Suite, tests: list[str]) -> Verdic
 
 
 def table(verdicts: list[Verdict]) -> str:
-    """Return the text for the documentation."""
+    """Return each rule with the test that noticed its violation."""
     rows = [f"| {verdict.mutant.rule} | {verdict.told} |" for verdict in verdicts]
     killed = sum(not verdict.fault for verdict in verdicts)
     return "\n".join([f"{killed} of {len(verdicts)} violations are noticed.", "", "| Rule | Noticed by |", "|---|---|", *rows])
-
-
-def write_into(page: Path, text: str) -> None:
-    """Put the table between its marks."""
-    before, _, rest = page.read_text().partition(BEGIN)
-    page.write_text(f"{before}{BEGIN}\n{text}\n{END}{rest.partition(END)[2]}")
 
 
 def all_judged(planted: list[Mutant], memory: Memory) -> list[Verdict]:
@@ -155,7 +147,6 @@ def options() -> argparse.Namespace:
     parser.add_argument("words", nargs="*", help="only rules with one of these words")
     parser.add_argument("--resume", action="store_true", help="take what an earlier run noticed as it is")
     parser.add_argument("--known", action="store_true", help="run nothing: tell what was found so far")
-    parser.add_argument("--write", metavar="PAGE", type=Path, help="put the table into this page")
     return parser.parse_args()
 
 
@@ -178,8 +169,6 @@ def main() -> int:
     known |= {verdict.mutant: verdict for verdict in (all_judged(left, memory) if left else [])}
     verdicts = [known[mutant] for mutant in planted]
     print(f"\n{table(verdicts)}")  # noqa: T201
-    if asked.write:
-        write_into(asked.write, table(verdicts))
     return int(any(verdict.fault for verdict in verdicts))
 
 

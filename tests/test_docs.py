@@ -57,3 +57,7 @@ def test_tests_that_pages_name_exist():
     tests = "\n".join(path.read_text() for folder in ("tests", "queue_contract") for path in (ROOT / folder).rglob("*.py"))
 
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
+
+
+def test_the_manual_stays_short():
+    assert sum(len(page.read_text().split()) for page in PAGES) <= 20_000

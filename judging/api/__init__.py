@@ -1,1 +1,1 @@
-"""The REST API of runners under /api/v1. docs/design/runner-protocol.md describes it."""
+"""The REST API of runners under /api/v1. docs/reference/runner-protocol.md describes it."""

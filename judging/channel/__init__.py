@@ -1,1 +1,1 @@
-"""The runner channel: one WebSocket instead of polling, over the same queue. docs/channel.md describes it."""
+"""The runner channel: one WebSocket instead of polling, over the same queue. docs/reference/channel.md describes it."""

@@ -13,7 +13,7 @@ from judging.text import many
 SWEEP_LATE = timedelta(minutes=2)
 """Cron sweeps every minute: two without one mean that neither it nor a server's ticker lives."""
 AUDIT_LATE = timedelta(hours=2)
-"""Cron audits every hour (README): two without one."""
+"""Cron audits every hour (docs/operate/maintain.md): two without one."""
 LONGEST_REASON = 200
 LONG_WAIT = timedelta(minutes=10)
 

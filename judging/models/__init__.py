@@ -1,4 +1,4 @@
-"""The tables of judging. Constraints hold the rules of docs/design/queue.md in the database, too."""
+"""The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
 
 from judging.models.images import ImageBlob, JudgeImage
 from judging.models.installation import Installation, Maintenance

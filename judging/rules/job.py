@@ -70,7 +70,7 @@ class JobRow(NamedTuple):
 ADDED: dict[int, tuple[str, ...]] = {}
 """The columns that came later, by the version of the ledger's records that covers them first. Records of version 1 cover all others.
 
-docs/adding-a-column.md says how to add one.
+docs/develop/contributing.md says how to add one.
 """
 
 _PLACES = {name: place for place, name in enumerate(JobRow._fields)}

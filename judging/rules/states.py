@@ -1,6 +1,6 @@
 """PURE: the states a job may be in, the moves between them, and the records that make the moves.
 
-The page to read first. docs/design/queue.md explains it.
+The page to read first. docs/develop/queue.md explains it.
 """
 
 from enum import IntEnum, StrEnum

@@ -34,7 +34,7 @@ class QueueContract(
     Lasting,
     Reclaiming,
 ):
-    """Everything a run queue must do. Subclass it and give it a `store` fixture: docs/contract.md says how."""
+    """Everything a run queue must do. Subclass it and give it a `store` fixture: docs/develop/queue-contract.md says how."""
 
 
 class ChannelContract(Beating, Resuming, Limited, Silent, Ending, Processing, Overriding):

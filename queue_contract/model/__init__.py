@@ -1,6 +1,8 @@
 """The queue in memory, written from the documents alone: the second opinion that every other store is compared with.
 
-docs/design/ holds these documents. This package shares no line with what it judges, keeps mutable things where the store keeps
+See docs/develop/queue.md, docs/reference/runner-protocol.md and docs/reference/channel.md.
+
+This package shares no line with what it judges, keeps mutable things where the store keeps
 rows, and has one lock where the store has one a thread. A whole number is its clock.
 
 things      jobs, leases, threads, and how a job leaves a runner's hands

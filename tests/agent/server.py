@@ -34,7 +34,7 @@ class Problem(Exception):
 
 
 class FakeServer:
-    """Holds jobs, leases and results as docs/design/runner-protocol.md says; `faults` are taken one a request, oldest first."""
+    """Holds jobs, leases and results as docs/reference/runner-protocol.md says; `faults` are taken one a request, oldest first."""
 
     def __init__(self):
         self.lock = threading.Condition()
