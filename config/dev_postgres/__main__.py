@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 from config import launch
-from config.dev_postgres import Impossible, binaries, ensure, lifetime, running
+from config.dev_postgres import Impossible, ensure, lifetime, running, server
 from config.dev_postgres.paths import NAME, reach
 
 
@@ -44,7 +44,7 @@ def psql(home: Path) -> None:
     """Open a prompt on it; it runs as long as the prompt is open."""
     ensure(home)
     place = reach(home)
-    program = binaries.find(place.account).folder / "psql"
+    program = server.programs_for(place).folder / "psql"
     os.spawnv(os.P_WAIT, program, ["psql", "-h", str(place.socket_folder), "-U", NAME, NAME])
 
 

@@ -45,7 +45,7 @@ def ensure(home: Path, *, durable: bool = True) -> str:
     if home in _holds:
         return _holds[home].place.url
     with _alone(home):
-        place = settle(home)
+        place = settle(home, durable=durable)
         server.start(place, durable=durable)
         lock = (place.folder / "held").open("ab")
         fcntl.flock(lock, fcntl.LOCK_SH)

@@ -4,6 +4,7 @@ import hashlib
 import os
 import re
 import shutil
+import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 from urllib.parse import quote
@@ -38,17 +39,19 @@ def named(home: Path) -> Path:
     return home.parent.resolve() / home.name
 
 
-def settle(home: Path) -> Place:
+def settle(home: Path, *, durable: bool) -> Place:
     """Make the home, in another place with a link to it when root's account cannot reach this one. Lock first."""
     home.parent.mkdir(parents=True, exist_ok=True)
     account = account_for(home)
     folder = home.resolve()
     fresh = not folder.exists()
+    if fresh and durable and home.is_symlink():
+        raise Impossible(f"{home} leads to {folder}, which is missing. Bring that back, or delete the link to start without its data.")
     _make(folder, account)
     if os.geteuid() == 0 and not account.reaches(folder):
         if not fresh and any(folder.iterdir()):
             raise Impossible(f"{folder} holds a database, but user '{account.name}' can no longer reach it.")
-        folder = _elsewhere(home, account)
+        folder = _elsewhere(home, account, durable=durable)
     return Place(folder, account, _socket_folder(folder, account))
 
 
@@ -79,14 +82,17 @@ def _make(folder: Path, account: Account) -> None:
         raise Impossible(f"{folder} belongs to user id {owner}, not to '{account.name}'. Remove it or set ASSIZE_DATA.")
 
 
-def _elsewhere(home: Path, account: Account) -> Path:
+def _elsewhere(home: Path, account: Account, *, durable: bool) -> Path:
     """A private folder every user can get to, with a link at `home`.
 
-    The link is the claim: a folder of this name without one belongs to a home that was deleted, and is started anew.
+    Lasting data gets a new name each time, since a home that was moved away still leads to the old one. Tests start theirs anew.
     """
-    folder = Path("/var/tmp") / f"assize-{_digest(home)}"
-    shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir(mode=0o700)
+    if durable:
+        folder = Path(tempfile.mkdtemp(prefix="assize-postgres-", dir="/var/lib"))
+    else:
+        folder = Path("/var/tmp") / f"assize-{_digest(home)}"
+        shutil.rmtree(folder, ignore_errors=True)
+        folder.mkdir(mode=0o700)
     os.chown(folder, account.uid, account.gid)
     if not account.reaches(folder):
         raise Impossible(f"User '{account.name}' can reach neither {home} nor {folder}.")

@@ -1,6 +1,7 @@
 """Starting and stopping the server itself. The caller holds the home's lock."""
 
 import os
+import re
 import shutil
 import signal
 import socket
@@ -18,6 +19,7 @@ START_SECONDS = 120.0  # a recovery after a crash is part of the start
 STOP_SECONDS = 30.0
 POLL_SECONDS = 0.02
 RETRY_SECONDS = (0.5, 2.0, 5.0)
+FIRST_USER_OID = 16384  # PostgreSQL numbers its own tables below this, and names a table's file by its number
 
 SETTINGS = {
     "listen_addresses": "",
@@ -39,7 +41,7 @@ def start(place: Place, *, durable: bool) -> None:
     """Bring the server up, unless it is; make its cluster first when there is none. Raises Impossible."""
     if accepts(place):
         return
-    binaries = find(place.account)
+    binaries = programs_for(place, durable=durable)
     cluster = place.folder / f"pg{binaries.major}"
     if not cluster.is_dir():
         _make_cluster(place, binaries, cluster, durable=durable)
@@ -53,6 +55,27 @@ def start(place: Place, *, durable: bool) -> None:
         time.sleep(pause)
     tail = (place.folder / "log").read_text(errors="replace").splitlines()[-12:]
     raise Impossible("The embedded PostgreSQL did not start. Its last words:\n" + "\n".join(tail))
+
+
+def programs_for(place: Place, *, durable: bool = True) -> Binaries:
+    """Return the PostgreSQL of the version that the data has, or any if there is no data. Raises Impossible.
+
+    Earlier releases made a second cluster when the machine's version changed. One without tables is passed over.
+    """
+    clusters = {int(path.name[2:]): path for path in place.folder.iterdir() if re.fullmatch("pg[0-9]+", path.name)}
+    filled = sorted(major for major, path in clusters.items() if _has_tables(path))
+    if len(filled) <= 1:
+        return find(place.account, max(filled or clusters, default=None))
+    if (os.environ.get("ASSIZE_PG_BIN") or not durable) and (chosen := find(place.account)).major in filled:
+        return chosen
+    raise Impossible(
+        f"{place.folder} holds data of several versions of PostgreSQL: {', '.join(f'pg{major}' for major in filled)}.\n"
+        "Keep the one that you want there, and move the others out of that folder."
+    )
+
+
+def _has_tables(cluster: Path) -> bool:
+    return any(path.name.isdecimal() and int(path.name) >= FIRST_USER_OID for path in cluster.glob("base/*/*"))
 
 
 def stop(place: Place) -> None:
