@@ -5,17 +5,19 @@ Standard library only, so that `manage.py` and tests can use it early.
 
 import argparse
 import os
-import shutil
 import sys
 from collections.abc import Sequence
 from pathlib import Path
 
-from config import dev_postgres
+from config import dev_postgres, folders
+from config.folders import NotForThis
 
 PROJECT = Path(__file__).resolve().parent.parent
 
 # Commands that never open the database; everything else gets it started.
 WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings"}
+# Commands that begin a real installation, and so never fall back to the demo's folder.
+INSTALLING = {"start", "migrate", "restore"}
 HELP = {"--help", "-h", "--version"}
 
 
@@ -27,17 +29,18 @@ def data_folder() -> Path:
 def prepare(argv: Sequence[str]) -> None:
     """Get this process's environment ready for a management command; ends the program when that is impossible."""
     command = argv[0] if argv else "help"
+    if command in WITHOUT_DATABASE or HELP & set(argv):
+        return
     try:
         if command == "demo":
             _prepare_demo(argv[1:])
-        if command not in WITHOUT_DATABASE and not HELP & set(argv):
-            start_database()
+        elif command not in INSTALLING:
+            _fall_back_to_demo()
+        start_database()
     except (dev_postgres.Impossible, NotForThis) as reason:
         sys.exit(str(reason))
-
-
-class NotForThis(Exception):
-    """The command would harm what it is pointed at."""
+    except OSError as error:
+        sys.exit(f"Cannot use {error.filename or data_folder()} ({error.strerror}). Set ASSIZE_DATA to another folder.")
 
 
 def start_database() -> None:
@@ -71,14 +74,32 @@ def _prepare_demo(arguments: Sequence[str]) -> None:
     parser.add_argument("--data")
     parser.add_argument("--reset", action="store_true")
     asked, _ = parser.parse_known_args(arguments)
-    if os.environ.get("DATABASE_URL") and os.environ.get("ASSIZE_EMBEDDED") != "1" and not HELP & set(arguments):
+    if os.environ.get("DATABASE_URL") and os.environ.get("ASSIZE_EMBEDDED") != "1":
         raise NotForThis(
             "The demo runs on a database of its own: it makes accounts whose passwords are published, and an installation would"
             " have them from then on. DATABASE_URL names another; leave it out, as in `env -u DATABASE_URL python3 manage.py demo`."
         )
-    os.environ["ASSIZE_DEMO"] = "1"
-    if asked.data:
-        os.environ["ASSIZE_DATA"] = str(Path(asked.data).absolute())
+    folder = Path(asked.data or os.environ.get("ASSIZE_DATA") or _usual_demo_folder()).absolute()
+    folders.take_for_demo(folder)
+    os.environ.update(ASSIZE_DEMO="1", ASSIZE_DATA=str(folder))
     if asked.reset:
-        dev_postgres.destroy(data_folder() / "postgres")
-        shutil.rmtree(data_folder() / "files", ignore_errors=True)
+        folders.reset_demo(folder)
+
+
+def _beside_data_folder() -> Path:
+    return Path(f"{data_folder()}-demo")
+
+
+def _usual_demo_folder() -> Path:
+    """Return a folder beside the real one, unless the demo of an earlier release has that one to itself."""
+    beside = _beside_data_folder()
+    return data_folder() if not beside.exists() and folders.is_demo(data_folder()) else beside
+
+
+def _fall_back_to_demo() -> None:
+    """Let commands such as `audit` find the demo's data, as long as there is no other."""
+    if os.environ.get("ASSIZE_DATA") or os.environ.get("DATABASE_URL") or folders.has_database(data_folder()):
+        return
+    if folders.has_database(_beside_data_folder()):
+        os.environ["ASSIZE_DATA"] = str(_beside_data_folder())
+        sys.stderr.write(f"Using the demo's data in {data_folder()}.\n")

@@ -6,15 +6,17 @@ from typing import Any
 from django.conf import settings
 from django.contrib.auth.backends import ModelBackend
 from django.contrib.auth.hashers import make_password
-from django.contrib.auth.models import User
+from django.contrib.auth.models import AnonymousUser, User
 from django.core.exceptions import ValidationError
 from django.http import HttpRequest, HttpResponse
+from django.utils.functional import SimpleLazyObject
 from django.utils.translation import gettext
 from django_otp import devices_for_user
 from django_otp.models import Device
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from contests.accounts import demo_passwords
 from contests.accounts.guessing import Guesser, remember_browser
 from contests.accounts.passwords import is_generated
 
@@ -29,6 +31,8 @@ class NameAndPassword(ModelBackend):
     ) -> User | None:
         """Return the account that this password opens, if any. Raises ValidationError, which forms show, after too many wrong ones."""
         if username is None or password is None:
+            return None
+        if password in demo_passwords.PUBLISHED.values() and request is not None and not demo_passwords.is_local(request):
             return None
         request = request or HttpRequest()
         account: Any = User.objects.filter(username=username).first()
@@ -46,6 +50,8 @@ class LoginPolicy:
 
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Pass the request on. Apply the policy if any view logged a person in."""
+        user = request.user
+        request.user = SimpleLazyObject(lambda: _unless_published(user, request))  # type: ignore[assignment]
         response = self._get_response(request)
         account = getattr(request, "opened", None)
         if account is not None and request.session.modified and request.user == account:
@@ -53,6 +59,13 @@ class LoginPolicy:
                 request.session.set_expiry(settings.OPERATOR_SESSION)
             remember_browser(response, account)
         return response
+
+
+def _unless_published(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:
+    """Return the session's account, or nobody if another machine shows a session that the demo's password opened."""
+    if user.is_authenticated and not demo_passwords.is_local(request) and demo_passwords.has_published_password(user):
+        return AnonymousUser()
+    return user
 
 
 def device_for(account: User, otp_token: str) -> Device | None:

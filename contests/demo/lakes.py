@@ -12,6 +12,7 @@ from django.contrib.auth.models import User
 from django.db import connections
 
 from contests import clarifications
+from contests.accounts import demo_passwords
 from contests.demo.api_client import Caller, Unexpected
 from contests.demo.seed import TEAM, Part, make_problem
 from contests.demo.solutions import Solution
@@ -20,7 +21,7 @@ from contests.pools.routing import assign
 from runners.database import database_now
 
 TITLE = "Northern Lakes Collegiate"
-PASSWORD = "team-development-only"
+PASSWORD = demo_passwords.TEAM
 DURATION, FREEZE, AWARDS = timedelta(minutes=30), timedelta(minutes=24), timedelta(minutes=33)
 PAUSE_SECONDS = 4.0
 """At least, between two programs: the machine has other things to do."""

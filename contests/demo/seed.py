@@ -8,6 +8,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
 
+from contests.accounts import demo_passwords
 from contests.demo.packages import package
 from contests.demo.solutions import SOLUTIONS
 from contests.models import Activity, Assignment, Organization, Participant, Round
@@ -20,10 +21,10 @@ from judging.models import Job, Problem, Submission
 from judging.rules.states import OPEN
 
 ACTIVITY = "DEV-2026"
-OPERATOR = ("admin", "admin-development-only")
+OPERATOR = ("admin", demo_passwords.OPERATOR)
 TEAM = "demo-team"
 """How the accounts of the twenty teams begin."""
-STUDENTS = (("student", "student-development-only"), ("student2", "student-development-only"))
+STUDENTS = (("student", demo_passwords.STUDENT), ("student2", demo_passwords.STUDENT))
 
 
 class NotHere(Exception):

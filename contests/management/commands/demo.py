@@ -35,7 +35,7 @@ class Command(BaseCommand):
         parser.add_argument("--no-runners", action="store_true", help="only make the contest and serve it")
         parser.add_argument("--transport", choices=("rest", "channel"), default="rest", help="how the runners talk to the server")
         parser.add_argument("--port", type=int, help=f"port on 127.0.0.1 ({USUAL_PORT}, or the next free one)")
-        parser.add_argument("--data", metavar="DIR", help="where everything is kept (.data)")
+        parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA, else a folder for the demo alone)")
         parser.add_argument("--reset", action="store_true", help="forget everything from earlier runs first")
 
     def handle(self, **options: Any) -> None:
