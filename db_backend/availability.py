@@ -7,7 +7,7 @@ would keep everybody else waiting, and each session they leave behind would hold
 import threading
 from contextlib import closing
 from time import monotonic, sleep
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 import psycopg
 import structlog
@@ -52,6 +52,7 @@ class _Known:
     unconfirmed = False
     answered = 0.0
     returns = 0
+    backends: frozenset[int] = frozenset()
 
 
 def note_answer(moment: float) -> None:
@@ -70,6 +71,11 @@ def trouble() -> Trouble | None:
 def returns() -> int:
     """Return how often the database was away and came back, perhaps as another server."""
     return _Known.returns
+
+
+def survived(backend_pid: int) -> bool:
+    """Return True if the server had this session when it last came back, as it has after a mere pause."""
+    return backend_pid in _Known.backends
 
 
 def suspect() -> None:
@@ -123,14 +129,15 @@ def _prove() -> None:
     _Known.connecting = _Known.connecting or monotonic()
     with closing(connections["default"].connect_beside_pool()) as connection, call.limited(CONFIRMATION_SECONDS):  # type: ignore[attr-defined]
         if trouble() is SILENT:
-            _forget_connections()
+            _note_return(connection)
         _Known.connecting = None
         connection.harmless = True
         connection.execute("SELECT pg_logical_emit_message(true, 'assize', 'available')")
 
 
-def _forget_connections() -> None:
-    """Drop all connections, and wait for none: their server may have gone silent."""
+def _note_return(connection: psycopg.Connection[Any]) -> None:
+    """Note which sessions the server has, and drop the pool's connections: their server may have gone silent."""
+    _Known.backends = frozenset(pid for (pid,) in connection.execute("SELECT pid FROM pg_stat_activity"))
     pool = connections["default"].pool  # type: ignore[attr-defined] # the stubs do not know it
     if pool is not None and not pool.closed:
         pool.drain()

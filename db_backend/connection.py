@@ -4,21 +4,20 @@ Nobody can wait without limit for a server that went silent, for a lock, or for 
 certain when the time is up differs, and the error says it: see NotInTime and Unanswered.
 """
 
+from collections.abc import Generator, Iterator
 from contextlib import suppress
 from time import monotonic
 from typing import Any, ClassVar, Self
 
 import psycopg
-from psycopg.errors import ReadOnlySqlTransaction, _WaitTimeout
+from psycopg.errors import ReadOnlySqlTransaction
+from psycopg.pq import TransactionStatus
 
 from db_backend import availability, call
 from db_backend.call import NotInTime, Unanswered
 
 SUSPICIOUS_SECONDS = 1.0
 """An answer that takes longer is reason to ask, beside it, whether the database answers at all."""
-
-LOOK_SECONDS = 0.25
-"""A long wait checks this often if its call still has time."""
 
 CLOSING_SECONDS = 0.5
 """When the call's time is used up, a ROLLBACK or the request to cancel a statement may still take this long."""
@@ -31,6 +30,7 @@ class Connection(psycopg.Connection[Any]):
     """True when a statement of this connection may be cancelled even while it is committed."""
 
     _committing = False
+    _setting_autocommit = False
     _answered_last: ClassVar[tuple[str, int] | None] = None
 
     @classmethod
@@ -42,8 +42,11 @@ class Connection(psycopg.Connection[Any]):
 
     def set_autocommit(self, value: bool) -> None:  # noqa: FBT001 - psycopg's own
         """As psycopg's. It asks the server nothing, so there is nothing to wait for."""
-        with self.lock:
-            super().wait(self._set_autocommit_gen(value))
+        self._setting_autocommit = True
+        try:
+            super().set_autocommit(value)
+        finally:
+            self._setting_autocommit = False
 
     def commit(self) -> None:
         """As psycopg's. Raises NotInTime when there was no time left to say it, Unanswered when no answer came."""
@@ -62,16 +65,14 @@ class Connection(psycopg.Connection[Any]):
 
     def wait(self, gen: Any, interval: float = 0.1, timeout: float | None = None) -> Any:
         """As psycopg's, no longer than the call may wait. Raises QueryCanceled, NotInTime, Unanswered."""
-        if timeout is not None:
+        if timeout is not None or self._setting_autocommit:
             return super().wait(gen, interval, timeout)
         now = call.current()
-        if now.left <= 0 and self.autocommit:
+        if now.left <= 0 and self.autocommit and self.pgconn.transaction_status != TransactionStatus.ACTIVE:
             raise NotInTime
         began = monotonic()
         try:
-            answer = self._wait(gen, interval, now.left)
-        except _WaitTimeout:
-            return self._overdue(gen, interval)
+            answer = super().wait(_with_checks(gen, self._deadline_checks(began, now.left)), interval)
         except ReadOnlySqlTransaction as error:
             raise self._demoted(error) from error
         finally:
@@ -80,36 +81,33 @@ class Connection(psycopg.Connection[Any]):
         availability.note_answer(ended)
         return answer
 
-    def _wait(self, gen: Any, interval: float, seconds: float) -> Any:
-        try:
-            return super().wait(gen, interval, min(seconds, SUSPICIOUS_SECONDS))
-        except _WaitTimeout:
-            if seconds <= SUSPICIOUS_SECONDS:
-                raise
-        availability.suspect()
-        returns, until = availability.returns(), monotonic() + seconds - SUSPICIOUS_SECONDS
-        while True:
-            try:
-                return super().wait(gen, interval, min(until - monotonic(), LOOK_SECONDS))
-            except _WaitTimeout:
-                if availability.returns() != returns:
-                    # The database was away and answers others again: what this server has not said by now it never will.
-                    raise self._given_up() from None
-                if monotonic() >= until:
-                    raise
+    def _deadline_checks(self, began: float, seconds: float) -> Iterator[None]:
+        """Yield for as long as the wait can go on. Raises NotInTime, Unanswered."""
+        while monotonic() - began < min(seconds, SUSPICIOUS_SECONDS):
+            yield
+        returns = availability.returns()
+        if seconds > SUSPICIOUS_SECONDS:
+            availability.suspect()
+        while monotonic() - began < seconds:
+            yield
+            if availability.returns() != returns and not availability.survived(self.info.backend_pid):
+                # The server that answers now does not know this session, so no answer will come.
+                raise self._given_up()
+        yield from self._overdue()
 
-    def _overdue(self, gen: Any, interval: float) -> Any:
-        """End what takes too long, or return the answer that came at the last moment. Raises NotInTime, Unanswered.
+    def _overdue(self) -> Iterator[None]:
+        """Cancel what takes too long, and yield while its last answer can still come. Raises NotInTime, Unanswered.
 
         A COMMIT that waits for a standby is never cancelled: PostgreSQL would keep it and show it to everybody, though it could
         still be lost. Its session stays behind, and nobody sees what it did until the standby has it too.
         """
         if availability.trouble() is not availability.SILENT:
             if self.harmless or not self._may_commit:
-                self._try_cancel(timeout=CLOSING_SECONDS)
-            if not self._may_commit:
-                with suppress(_WaitTimeout):
-                    return super().wait(gen, interval, CLOSING_SECONDS)
+                with suppress(psycopg.OperationalError):
+                    self.cancel_safe(timeout=CLOSING_SECONDS)
+            until = monotonic() + CLOSING_SECONDS
+            while not self._may_commit and monotonic() < until:
+                yield
         raise self._given_up()
 
     @property
@@ -128,6 +126,23 @@ class Connection(psycopg.Connection[Any]):
             return error
         self.close()
         return psycopg.OperationalError(f"this server is a standby now: {error}")
+
+
+def _with_checks(operation: Generator[Any, int, Any], checks: Iterator[None]) -> Generator[Any, int | None, Any]:
+    """Pass psycopg's operation through, and run the next check each time it must wait for the socket.
+
+    psycopg wakes an operation at every interval, also while the socket is silent. So one wait is enough for all deadlines.
+    A second wait would start by sending None, which an operation that is under way cannot take.
+    """
+    try:
+        wanted = next(operation)
+        while True:
+            next(checks)
+            ready = yield wanted
+            # psycopg itself waits a second time after Ctrl-C.
+            wanted = operation.send(ready or 0)
+    except StopIteration as finished:
+        return finished.value
 
 
 def in_order(parameters: dict[str, Any], *, first: tuple[str, int] | None) -> dict[str, Any]:
