@@ -108,11 +108,17 @@ class AuditResult(models.IntegerChoices):
 
 
 class Audit(models.Model):
-    """One audit that ran to its end. `at` and `snapshot` are the moment it saw; `server` is the database cluster and its timeline."""
+    """One audit that ran to its end. `at` and `snapshot` are the moment it saw; `server` is the database cluster and its timeline.
+
+    Records up to the id `restored_through` came from a dump: the audit saw them, whatever their transaction numbers say.
+    `xid` is the transaction that wrote this row, None for an earlier release. A restored row was written by another one.
+    """
 
     at = models.DateTimeField()
     server = models.CharField(max_length=64)
     snapshot = models.TextField()
+    restored_through = models.BigIntegerField(default=0, db_default=0)
+    xid = models.BigIntegerField(null=True)
     scope = models.CharField(max_length=8, choices=AuditScope.choices)
     lanes = ArrayField(models.UUIDField(), default=list)
     result = models.SmallIntegerField(choices=AuditResult.choices)

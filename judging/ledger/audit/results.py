@@ -11,15 +11,22 @@ from judging.ledger.covered import TABLES
 from judging.models import Audit, AuditResult, AuditScope, LedgerRecord
 from judging.rules.states import OF_SUBMISSIONS, RecordType
 
+# An audit's snapshot says nothing after a restore or a failover. The server's name does not always tell: it is empty where the
+# role cannot read it, and a dump can return to its first cluster. But a restored row has the `xmin` of the restoring transaction.
+_MADE_HERE = """
+SELECT EXISTS (
+    SELECT FROM judging_audit a
+    WHERE a.id = %(audit)s AND a.server = judge_server() AND coalesce(a.xmin = a.xid::text::xid8::xid, a.server <> ''))
+"""
 # Something that the audit did not see; on another server it saw none. Which transactions it saw is exact: times would
 # lie about one that was under way. Nothing below the snapshot's own floor can be unseen, so the index on transactions bounds
 # the look. Submissions that arrived after the end and do not count are left out.
-_UNSEEN = """
-SELECT judge_server() <> %(server)s OR EXISTS (
+_UNSEEN = f"""
+SELECT NOT ({_MADE_HERE}) OR EXISTS (
     SELECT 1 FROM judging_ledgerrecord r LEFT JOIN judging_thread t ON t.id = r.thread
     WHERE (%(lanes)s::uuid[] IS NULL OR t.lane_id = ANY (%(lanes)s) OR r.thread = ANY (%(lanes)s)) AND r.type = ANY (%(types)s)
         AND (r.type <> 'changed' OR r.data->>'table' <> ALL (%(aside)s))
-        AND r.xid >= pg_snapshot_xmin(%(seen)s::pg_snapshot)
+        AND r.id > %(restored)s AND r.xid >= pg_snapshot_xmin(%(seen)s::pg_snapshot)
         AND NOT pg_visible_in_snapshot(r.xid, %(seen)s::pg_snapshot)
         AND NOT EXISTS (
             SELECT FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id
@@ -54,7 +61,7 @@ def newest_mark() -> Audit | None:
     None when there was none on this server, or when the newest one diverged.
     """
     newest = Audit.objects.filter(scope__in=[AuditScope.ALL, AuditScope.RECENT]).first()
-    if newest is None or newest.result == AuditResult.DIVERGED or newest.server != _server():
+    if newest is None or newest.result == AuditResult.DIVERGED or not _made_here(newest):
         return None
     return newest
 
@@ -111,16 +118,16 @@ def proof_of(lanes: Iterable[UUID]) -> Audit | None:
 
 
 def _unseen(audit: Audit, types: Iterable[RecordType], lanes: list[UUID] | None = None) -> bool:
-    asked = {"lanes": lanes, "types": [str(kind) for kind in types], "seen": audit.snapshot, "server": audit.server}
+    asked = {"lanes": lanes, "types": [str(kind) for kind in types], "seen": audit.snapshot, "audit": audit.id}
     aside = [table.name for table in TABLES if not table.decides]
     with connection.cursor() as cursor:
-        cursor.execute(_UNSEEN, asked | {"aside": aside})
+        cursor.execute(_UNSEEN, asked | {"aside": aside, "restored": audit.restored_through})
         unseen: bool = cursor.fetchone()[0]
     return unseen
 
 
-def _server() -> str:
+def _made_here(audit: Audit) -> bool:
     with connection.cursor() as cursor:
-        cursor.execute("SELECT judge_server()")
-        name: str = cursor.fetchone()[0]
-    return name
+        cursor.execute(_MADE_HERE, {"audit": audit.id})
+        here: bool = cursor.fetchone()[0]
+    return here

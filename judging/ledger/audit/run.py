@@ -5,11 +5,12 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from uuid import UUID
 
+from django.db.models.expressions import RawSQL
 from psycopg import DataError
 
 from db_backend.call import unlimited
 from judging.ledger.audit.about import about
-from judging.ledger.audit.snapshot import Moment, Scope, ThreadView, snapshot, threads
+from judging.ledger.audit.snapshot import Moment, Scope, ThreadView, restored_through, snapshot, threads
 from judging.ledger.audit.unique_ids import breaches, guards, impossible_moments
 from judging.ledger.records import Record
 from judging.ledger.replay import Divergence, State, compare, replay
@@ -43,6 +44,7 @@ class Outcome:
     cut_short: bool = False
     divergences: list[Divergence] = field(default_factory=list)
     tails: dict[UUID, Anchor] = field(default_factory=dict)
+    restored_through: int = 0
 
     @property
     def result(self) -> AuditResult:
@@ -83,7 +85,7 @@ def audit(
     scope = scope or Scope()
     moored = Moored(anchors or {})
     with snapshot() as moment, closing(threads(scope)) as views:
-        outcome = Outcome(scope, moment)
+        outcome = Outcome(scope, moment, restored_through=restored_through())
         see = watch(moment)
         try:
             for view in views:
@@ -183,6 +185,8 @@ def _remember(outcome: Outcome) -> None:
             at=moment.at,
             server=moment.server,
             snapshot=moment.snapshot,
+            restored_through=outcome.restored_through,
+            xid=RawSQL("pg_current_xact_id()::text::bigint", []),
             scope=outcome.scope.kind,
             lanes=list(outcome.scope.lanes),
             result=outcome.result,

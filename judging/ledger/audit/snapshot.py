@@ -29,6 +29,14 @@ _OF_LANES = """IN (
     UNION SELECT thread_id FROM judging_submission WHERE lane_id = ANY (%s)
     UNION SELECT thread FROM judging_ledgerrecord WHERE n = 1 AND data->>'lane' = ANY (%s::uuid[]::text[])
     UNION SELECT unnest(%s::uuid[]))"""
+# A record that can be read although its transaction has not ended here has its number from another cluster. It came with a dump,
+# and so did every record before it. MATERIALIZED keeps the planner from reading the whole ledger backwards for the highest id.
+_RESTORED_THROUGH = """
+WITH restored AS MATERIALIZED (
+    SELECT id FROM judging_ledgerrecord
+    WHERE xid >= pg_snapshot_xmin(pg_current_snapshot()) AND NOT pg_visible_in_snapshot(xid, pg_current_snapshot()))
+SELECT coalesce(max(id), 0) FROM restored
+"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,8 +60,8 @@ class Scope:
         if self.since is not None:
             return (
                 "IN (SELECT n.thread FROM judging_ledgerrecord n WHERE n.xid >= pg_snapshot_xmin(%s::pg_snapshot)"
-                " AND NOT pg_visible_in_snapshot(n.xid, %s::pg_snapshot))"
-            ), [self.since.snapshot, self.since.snapshot]
+                " AND NOT pg_visible_in_snapshot(n.xid, %s::pg_snapshot) AND n.id > %s)"
+            ), [self.since.snapshot, self.since.snapshot, self.since.restored_through]
         return "IS NOT NULL", []
 
 
@@ -111,6 +119,14 @@ def snapshot() -> Iterator[Moment]:
         cursor.execute("SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0")
         cursor.execute("SELECT judge_now(), judge_server(), pg_current_snapshot()::text")
         yield Moment(*cursor.fetchone())
+
+
+def restored_through() -> int:
+    """Return the id of the last restored record that looks newer than the snapshot, or 0. Only inside `snapshot()`."""
+    with connection.cursor() as cursor:
+        cursor.execute(_RESTORED_THROUGH)
+        last: int = cursor.fetchone()[0]
+    return last
 
 
 def count_records(scope: Scope) -> int:
