@@ -85,6 +85,7 @@ class Runner(models.Model):
     against it again.
     `os`, `arch`, `release_channel` and `checksum` are what it says of itself there. `connected_since` is true only while
     it is seen: a server that was killed leaves it behind.
+    `generation` is None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -116,6 +117,9 @@ class Runner(models.Model):
     arch = models.CharField(max_length=32, blank=True, default="", editable=False)
     release_channel = models.CharField(max_length=64, blank=True, default="", editable=False)
     checksum = models.CharField(max_length=128, blank=True, default="", editable=False)
+    generation = models.SmallIntegerField(null=True, editable=False)
+    languages = ArrayField(models.TextField(), null=True, editable=False)
+    missing_languages = ArrayField(models.TextField(), null=True, editable=False)
 
     class Meta:
         verbose_name = "judging machine"

@@ -10,6 +10,7 @@ from django.conf import settings
 from django.db import IntegrityError, transaction
 
 from runners import keys
+from runners.abilities import abilities
 from runners.authentication import spend
 from runners.database import Clock
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
@@ -75,6 +76,7 @@ class Introduction:
             "last_seen_at": Clock(),
             "transport": Transport.REST,
             "connected_since": Clock(),
+            **abilities(self.product, self.version, self.machine),
         }
 
 
@@ -95,6 +97,14 @@ def register(said: Introduction) -> Runner:
         if created is not None:
             return created
     return _refresh(said, raw, identity)
+
+
+def note_second_generation(runner: Runner) -> bool:
+    """Note that a runner made a call which the first generation of ours does not know. Return whether that is news."""
+    if runner.generation != 1:
+        return False
+    same = Runner.objects.filter(id=runner.id, generation=1, machine=runner.machine)
+    return bool(same.update(**abilities(runner.product, "0.2.0", runner.machine)))
 
 
 def approve(runner: UUID) -> bool:

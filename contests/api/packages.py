@@ -19,7 +19,9 @@ from judging.api.files import sent
 from judging.api.openapi import AUTHENTICATED, BYTES, NOT_MODIFIED, described
 from judging.api.responses import Document, Sha256
 from judging.models import ProblemVersion, StoredFile
+from judging.notify import Concerns, announce
 from runners.models import Runner
+from runners.registration import note_second_generation
 
 MOST = 50
 """A runner is told of so many packages, those of the latest contests: practice contests may have thousands."""
@@ -46,7 +48,10 @@ class Packages(RunnerView):
     @described("listPackages", answers={200: PackageList}, problems=AUTHENTICATED)
     def browse(self, request: Request) -> HttpResponse:
         """List the packages that this runner may fetch without a job."""
-        found = packages_for(caller(request).runner)
+        runner = caller(request).runner
+        if note_second_generation(runner):
+            announce(Concerns(runner.id))
+        found = packages_for(runner)
         return document(PackageList(packages=[_described(problem_type, file) for problem_type, file in found]))
 
     @described("downloadPackage", answers={**BYTES, **NOT_MODIFIED}, problems=(401, 403, 404, 405, 416, 500, 503), path_ids=["file"])

@@ -15,8 +15,10 @@ from runners.database import prepared_cursor
 from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 
-STANDING = "SELECT level, reason, runner, problem_types, external, tags, state, remaining, unseen FROM judge_authenticate(%s)"
-_RUNNER = ("id", "problem_types", "external", "tags", "state")
+STANDING = """
+SELECT level, reason, runner, problem_types, external, tags, state, generation, languages, remaining, unseen FROM judge_authenticate(%s)
+"""
+_RUNNER = ("id", "problem_types", "external", "tags", "state", "generation", "languages")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
 
 

@@ -13,6 +13,7 @@ from django.db.models import OuterRef, QuerySet, Subquery
 from judging.health.alerts import PausedRunner
 from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence
 from judging.models import Delivery, Installation, Job, Lane
+from judging.queue.unfit import unfit_jobs
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
 from runners.database import Clock
@@ -201,7 +202,7 @@ def place_of(job: Job, switches: Installation) -> Place:
 
 
 def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
-    """For each queued one of these jobs, why it waits. Two queries, none when nothing is queued.
+    """For each queued one of these jobs, why it waits. Three queries, none when nothing is queued.
 
     The jobs come with their lane and thread.
     """
@@ -209,12 +210,16 @@ def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
     if not queued:
         return {}
     fleet, switches = squads(), Installation.read()
-    return {job.id: _why(job, fleet, switches) for job in queued}
+    unfit = unfit_jobs(job.id for job in queued)
+    return {job.id: _why(job, fleet, switches, unfit.get(job.id, "")) for job in queued}
 
 
-def _why(job: Job, fleet: tuple[Squad, ...], switches: Installation) -> list[Why]:
+def _why(job: Job, fleet: tuple[Squad, ...], switches: Installation, unfit: str) -> list[Why]:
     need = need_of(job.lane)
-    return [Why(what, sentence(what, need, fleet)) for what in obstacles(need, place_of(job, switches), fleet)]
+    found = [Why(what, sentence(what, need, fleet)) for what in obstacles(need, place_of(job, switches), fleet)]
+    if not unfit:
+        return found
+    return [Why(Obstacle.UNFIT, unfit), *(each for each in found if each.obstacle not in {Obstacle.IN_LINE, Obstacle.ALL_BUSY})]
 
 
 def silent_machines(now: datetime) -> int:

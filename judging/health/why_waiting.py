@@ -28,6 +28,8 @@ class Obstacle(StrEnum):
     """Runners declare the type, but none with the same external flag."""
     NO_POOL = "no machine in these groups"
     """Runners could judge it, but none of them serves one of its pools. An operator retags."""
+    UNFIT = "no machine for its language or package"
+    """Runners serve its lane, but they lack its language or are too old for its package."""
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
     ALL_PAUSED = "all paused"
@@ -43,6 +45,7 @@ URGENT = frozenset(
         Obstacle.NO_TYPE,
         Obstacle.NO_FLAG,
         Obstacle.NO_POOL,
+        Obstacle.UNFIT,
         Obstacle.NONE_CONNECTED,
         Obstacle.ALL_PAUSED,
         Obstacle.PAUSED,
@@ -200,6 +203,7 @@ _WORDS = {
     Obstacle.NO_TYPE: "No approved machine can judge {kind}.",
     Obstacle.NO_FLAG: "Machines can judge this type, but all of them are {other}.",
     Obstacle.NO_POOL: "No approved machine for {kind} serves the group {pools}.",
+    Obstacle.UNFIT: "No machine has both its language and a runner that is new enough.",
     Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other machine that may judge it answers.",
     Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",

@@ -119,3 +119,21 @@ class ProblemVersion(models.Model):
 
     def __str__(self) -> str:
         return f"{self.problem.slug} v{self.number}"
+
+
+class PackageGeneration(models.Model):
+    """The oldest generation of our runner that reads a version's package rightly, under one configuration.
+
+    A cache: a claim of an older runner fills in a row that is missing.
+    """
+
+    version = models.UUIDField()
+    config_sha256 = models.CharField(max_length=64)
+    generation = models.SmallIntegerField()
+
+    class Meta:
+        default_permissions = ()
+        constraints = [models.UniqueConstraint(name="package_generation_once", fields=["version", "config_sha256"])]
+
+    def __str__(self) -> str:
+        return f"{self.version} needs generation {self.generation}"

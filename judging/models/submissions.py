@@ -49,7 +49,7 @@ class Thread(models.Model):
 
     `n`, `tail` and `last_at` are the ledger's: the last record's number, hash and time. The head columns
     follow from the open jobs and are kept by the one writer; a claim reads nothing else to choose. What a row must be is
-    the table's constraint `thread_holds`.
+    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/needs.sql).
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -63,6 +63,7 @@ class Thread(models.Model):
     head_priority = models.SmallIntegerField(null=True, editable=False)
     head_created_at = models.DateTimeField(null=True, editable=False)
     head_place = models.BigIntegerField(null=True, editable=False)
+    head_needs = models.TextField(default="", db_default="", db_collation="C", editable=False)
     running = models.UUIDField(null=True, editable=False)
     claimable = models.BooleanField(default=False, editable=False)
 
@@ -74,6 +75,11 @@ class Thread(models.Model):
             models.Index(
                 name="thread_claim_order",
                 fields=["head_priority", "head_place", "head"],
+                condition=Q(claimable=True),
+            ),
+            models.Index(
+                name="thread_needs_order",
+                fields=["lane", "head_needs", "head_priority", "head_place", "head"],
                 condition=Q(claimable=True),
             ),
             models.Index(

@@ -33,6 +33,8 @@ class Work:
     external: bool
     pools: frozenset[str]
     failed: frozenset[UUID] = frozenset()
+    tried: frozenset[int] = frozenset()
+    """The abilities of the runners of this process that it woke in vain."""
 
     def topics(self) -> Iterator[Topic]:
         """One topic for each pool, in no order."""
@@ -68,6 +70,8 @@ class Fits:
     problem_types: frozenset[str]
     external: bool
     pools: frozenset[str]
+    abilities: int = 0
+    """Equal for runners of the same generation with the same languages."""
 
 
 @lru_cache(maxsize=4096)

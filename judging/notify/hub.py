@@ -12,6 +12,7 @@ import math
 import random
 from collections.abc import Iterable
 from concurrent.futures import Future
+from dataclasses import replace
 from enum import Enum
 from random import uniform
 from typing import Any, Protocol
@@ -166,6 +167,9 @@ class Waiter:
 
         `runner` is who waits, if one does.
         """
+        if self._wake is not None and isinstance(wanted, Fits):
+            # The job may still be there, for a newer runner or one with other languages.
+            self._hub.pass_on(replace(self._wake, tried=self._wake.tried | {wanted.abilities}))
         self._wake = None
         if self.gone or self._hub.stopping:
             return Ended.GONE if self.gone else Ended.STOPPED

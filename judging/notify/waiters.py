@@ -2,8 +2,9 @@
 
 No wake is lost because every wait is at each moment in one of two places. Either it stands here, and an
 announcement finds it; or it polls, and `add` refuses it when something it wants was announced since its poll
-began. One announcement of work takes out one waiter. That waiter polls. If it finds nothing, the announcement is used up. If it
-takes a job (there may be more: announcements are merged) or leaves without polling, `take` wakes the next.
+began. One announcement of work takes out one waiter. That waiter polls. If it finds nothing, the announcement is used up for
+all runners with its abilities, and goes on to one with others. If it takes a job (there may be more: announcements are merged)
+or leaves without polling, `take` wakes the next.
 """
 
 from collections import OrderedDict
@@ -20,7 +21,7 @@ W = TypeVar("W", bound=Hashable)
 
 
 class Index(Generic[W]):
-    """Waiters by topic, in the order in which they were added. Used from one thread; `heard` may be read from any."""
+    """Waiters by topic and abilities, in the order in which they were added. Used from one thread; `heard` may be read from any."""
 
     def __init__(self) -> None:
         self.heard = 0
@@ -28,8 +29,9 @@ class Index(Generic[W]):
         self._latest_of_all = 0
         self._added = 0
         self._topics: dict[W, tuple[Topic, ...]] = {}
+        self._abilities: dict[W, int] = {}
         # Ordered dictionaries because the oldest is asked for and removed: a plain one searches through the entries that were removed.
-        self._queues: dict[Topic, OrderedDict[W, int]] = {}
+        self._queues: dict[Topic, dict[int, OrderedDict[W, int]]] = {}
 
     def __len__(self) -> int:
         return len(self._topics)
@@ -46,16 +48,20 @@ class Index(Generic[W]):
             return False
         self._added += 1
         self._topics[waiter] = topics
+        abilities = self._abilities[waiter] = 0 if isinstance(wanted, UUID) else wanted.abilities
         for topic in topics:
-            self._queues.setdefault(topic, OrderedDict())[waiter] = self._added
+            self._queues.setdefault(topic, {}).setdefault(abilities, OrderedDict())[waiter] = self._added
         return True
 
     def leave(self, waiter: W) -> None:
         """Take a waiter out, if it is here."""
+        abilities = self._abilities.pop(waiter, 0)
         for topic in self._topics.pop(waiter, ()):
-            queue = self._queues[topic]
-            del queue[waiter]
-            if not queue:
+            queues = self._queues[topic]
+            del queues[abilities][waiter]
+            if not queues[abilities]:
+                del queues[abilities]
+            if not queues:
                 del self._queues[topic]
 
     def work(self, work: Work) -> W | None:
@@ -68,7 +74,8 @@ class Index(Generic[W]):
 
         A runner that failed at this work is woken only when no other fits: the claim may refuse it, and the wake would be lost.
         """
-        heads = [self._head(queue, work.failed) for topic in work.topics() if (queue := self._queues.get(topic))]
+        queues = (each for topic in work.topics() for each in self._queues.get(topic, {}).items())
+        heads = [self._head(queue, work.failed) for abilities, queue in queues if abilities not in work.tried]
         if not heads:
             return None
         first, *_ = min(heads, key=lambda head: head[1:])
@@ -87,7 +94,7 @@ class Index(Generic[W]):
     def about(self, subject: UUID) -> list[W]:
         """Note the announcement and take out everybody who awaits this submission, or is this runner."""
         self._note((subject,))
-        awaiting = list(self._queues.get(subject, ()))
+        awaiting = [waiter for queue in self._queues.get(subject, {}).values() for waiter in queue]
         for waiter in awaiting:
             self.leave(waiter)
         return awaiting

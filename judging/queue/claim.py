@@ -11,6 +11,7 @@ from uuid import UUID
 from django.conf import settings
 
 from judging.errors import NotFound, RunnerNotApproved
+from judging.files.generations import read_generation
 from judging.notify import Fits
 from judging.queue.lock import COLUMNS, LockedThread, lock_job, read
 from judging.queue.reap import expire_running
@@ -28,7 +29,7 @@ TIDY = f"""
 SELECT {COLUMNS}, p.answer FROM judge_claim(%s, NULL, false, %s) p LEFT JOIN LATERAL judge_lock(p.thread, NULL, false) h ON true
 """
 _LOOKS = 16
-"""Maximum attempts per claim. Each failed attempt first expires an overdue lease, or fails a job that has no deliveries left."""
+"""Maximum attempts per claim. Each failed attempt first expires an overdue lease, fails a job without deliveries, or reads a package."""
 
 
 class Nothing(Enum):
@@ -46,7 +47,8 @@ _NOTHING = {"nothing": Nothing.WANT_OF_WORK, "passed": Nothing.PASSED_BY, "pause
 def waits_for(runner: Runner, answer: Nothing) -> Fits:
     """Return the work whose announcement wakes a runner that was answered this; a paused one hears only of itself."""
     types = frozenset() if answer is Nothing.PAUSED else frozenset(runner.problem_types)
-    return Fits(types, runner.external, runner.pools)
+    languages = None if runner.languages is None else tuple(runner.languages)
+    return Fits(types, runner.external, runner.pools, abilities=hash((runner.generation, languages)))
 
 
 @dataclass(frozen=True, slots=True)
@@ -113,9 +115,11 @@ def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
     """One look at the queue; None when something stands in the way that must be tidied first."""
     with one_statement(), prepared_cursor() as cursor:
         cursor.execute(CLAIM, [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)])
-        answer, _, *columns = cursor.fetchone()
+        answer, thread, *columns = cursor.fetchone()
     if answer == "unapproved":
         raise RunnerNotApproved
+    if answer == "unread" and not read_generation(thread):
+        return Nothing.PASSED_BY
     return _handed(columns) if answer == "held" else _NOTHING.get(answer)
 
 

@@ -13,6 +13,7 @@ from judging.json_documents import compact
 from judging.models import Attachment, Job, PromiseState, Result, Verification, VerificationItem, VerificationState
 from judging.queue.batches import each_safely, ended, some_of
 from judging.queue.submit import NewSubmission, SourceFile, submit_within
+from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
 from judging.verification.expected import not_kept
@@ -55,7 +56,7 @@ def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
 
 
 def send_in(item: int) -> bool:
-    """Submit what an item wants judged; whether this call did it."""
+    """Submit what an item wants judged, or skip it if no machine has its language; whether this call did it."""
     with one_transaction():
         # The item's row before the thread's: no other transaction can know of a thread that begins here.
         waiting = VerificationItem.objects.select_for_update(of=("self",)).select_related(
@@ -64,6 +65,9 @@ def send_in(item: int) -> bool:
         row = waiting.filter(id=item, state=PromiseState.WAITING, verification__state=VerificationState.WORKING).first()
         if row is None:
             return False
+        if all_lack(row.language, lane=row.verification.lane_id, version=row.verification.version_id):
+            VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=f"no machine has {row.language}")
+            return True
         receipt = submit_within(_submission(row), actor=row.verification.by)
         VerificationItem.objects.filter(id=item).update(state=PromiseState.SENT, submission=receipt.submission, job=receipt.job)
     return True

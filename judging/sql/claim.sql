@@ -6,6 +6,7 @@
 --   shut        maintenance is not open, or the runner is external and external judging is off
 --   held        a job was leased; the other columns describe it
 --   ready       `thread` is locked, but all deliveries of its next job are used: the caller must fail that job first
+--   unread      the runner is an older one of ours: the caller must first read the package of the next job of `thread` (needs.sql)
 --   expired     no work was ready, but `thread` is locked and its running job is past its deadline: the caller must end that lease first
 --   passed      there was work, but other transactions had locked it: ask again soon
 --   nothing     no work is waiting for this runner
@@ -37,6 +38,7 @@ BEGIN
     -- FOR KEY SHARE orders this claim against a revocation, which takes FOR UPDATE. It is a statement of its own because it
     -- may have to wait: each later statement then sees everything that was committed meanwhile.
     SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
+            u.generation, u.languages, u.missing_languages,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
         FROM runners_runner u WHERE u.id = p_runner FOR KEY SHARE;
@@ -54,7 +56,7 @@ BEGIN
 
     -- Try the 16 oldest waiting threads in strict order, which is almost always enough. The lane is checked before the
     -- thread is locked, so work of other runners is never locked. OFFSET 0 keeps the planner from joining all lanes.
-    SELECT t.id, t.n, t.tail, t.last_at, t.head, l.problem_type, l.config INTO held
+    SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_needs, l.problem_type, l.config INTO held
         FROM (SELECT o.id, o.lane_id FROM judging_thread o
                 WHERE o.claimable AND coalesce((SELECT i.level = 'open' AND (i.external_judging OR NOT who.external)
                     FROM judging_installation i WHERE i.id = 1), NOT who.external)
@@ -62,12 +64,13 @@ BEGIN
             LATERAL (SELECT n.id, n.problem_type, n.config FROM judging_lane n
                 WHERE n.id = c.lane_id AND n.problem_type = ANY (who.problem_types) AND n.external = who.external
                     AND n.pools && who.tags AND n.paused_at IS NULL OFFSET 0) l,
-            LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head FROM judging_thread f
-                WHERE f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
+            LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_needs FROM judging_thread f
+                WHERE judge_fits(f.head_needs, l.config, who.generation, who.languages, who.missing_languages) IN ('yes', 'unread')
+                    AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         LIMIT 1;
 
-    -- Otherwise look at the first thread of each active lane that this runner may judge. The cost grows with the work it
-    -- may take and never with the work it may not take.
+    -- Otherwise look at the first thread of each version and language, in each active lane that this runner may judge. The cost
+    -- grows with the number of those, and never with the number of jobs that it may not take.
     IF held.id IS NULL THEN
         SELECT i.level, i.external_judging INTO switches FROM judging_installation i WHERE i.id = 1;
         IF coalesce(switches.level, 'open') <> 'open' OR who.external AND NOT coalesce(switches.external_judging, false) THEN
@@ -76,18 +79,27 @@ BEGIN
             RETURN;
         END IF;
         FOR candidate IN
-            SELECT l.id FROM judging_lane l, LATERAL (
-                SELECT o.head_priority, o.head_place, o.head FROM judging_thread o
-                WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (others_first)
-                ORDER BY o.head_priority, o.head_place, o.head LIMIT 1) h
+            SELECT l.id, h.head_needs FROM judging_lane l, LATERAL (
+                WITH RECURSIVE firsts AS (
+                    (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                        WHERE o.lane_id = l.id AND o.claimable AND o.head <> ALL (others_first)
+                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1)
+                    UNION ALL
+                    SELECT following.* FROM firsts, LATERAL (SELECT o.head_needs, o.head_priority, o.head_place, o.head FROM judging_thread o
+                        WHERE o.lane_id = l.id AND o.head_needs > firsts.head_needs AND o.claimable AND o.head <> ALL (others_first)
+                        ORDER BY o.head_needs, o.head_priority, o.head_place, o.head LIMIT 1) following)
+                SELECT * FROM firsts) h
             WHERE l.active AND l.problem_type = ANY (who.problem_types) AND l.external = who.external
               AND l.pools && who.tags AND l.paused_at IS NULL
+              AND judge_fits(h.head_needs, l.config, who.generation, who.languages, who.missing_languages) IN ('yes', 'unread')
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
-            SELECT t.id, t.n, t.tail, t.last_at, t.head, l.problem_type, l.config INTO held
+            -- BETWEEN, because with = the planner may walk the lane's other index, past all the jobs with other needs.
+            SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_needs, l.problem_type, l.config INTO held
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
                 WHERE t.lane_id = candidate.id AND t.claimable AND t.head <> ALL (others_first)
-                ORDER BY t.head_priority, t.head_place, t.head LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
+                    AND t.head_needs BETWEEN candidate.head_needs AND candidate.head_needs
+                ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT 1 FOR NO KEY UPDATE OF t SKIP LOCKED;
             EXIT WHEN held.id IS NOT NULL;
             passed := true;
         END LOOP;
@@ -105,8 +117,13 @@ BEGIN
         RETURN;
     END IF;
 
-    answer := 'ready';
     thread := held.id;
+    IF judge_fits(held.head_needs, held.config, who.generation, who.languages, who.missing_languages) = 'unread' THEN
+        answer := 'unread';
+        RETURN NEXT;
+        RETURN;
+    END IF;
+    answer := 'ready';
     moment := greatest(judge_now(), held.last_at);
     SELECT j.id, j.attempt, j.priority, j.urgent, j.cap, j.created_at, j.place, j.fence + 1 AS fence, j.deliveries + 1 AS deliveries, j.releases,
             j.refunds, j.admitted, j.outside_id, j.marked, j.closed_at_seq, j.lane_id, j.version_id, j.submission_id, j.timeout,

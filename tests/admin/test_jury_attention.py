@@ -151,3 +151,13 @@ def test_a_printout_that_was_forgotten_is_named(cup, jury, clock):
     clock.forward(minutes=11)
 
     assert "2 printouts were not brought yet, the first for 11 min." in words(jury.get(OVERVIEW))
+
+
+def test_a_submission_in_a_language_that_the_machines_lack_says_where_to_install_it(cup, jury):
+    cup.sent(cup.ravens)
+    factories.box(name="judge-04")
+    Runner.objects.update(languages=["java"], missing_languages=["python3"])
+    job, admin = Job.objects.get(), factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+
+    for page in (OVERVIEW, f"{OVERVIEW}submissions/{job.submission_id}/", f"/admin/judging/job/{job.id}/change/"):
+        assert "No machine has Python 3. Install it on judge-04" in words(admin.get(page, follow=True)), page

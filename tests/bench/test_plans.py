@@ -46,13 +46,16 @@ def test_what_a_claim_writes_has_at_most_one_check_a_table():
     assert found == {"judging_job": 1, "judging_thread": 1, "judging_delivery": 0, "judging_ledgerrecord": 1}
 
 
-def queued(count, *, foreign, pool="default", blocked=False):
+def queued(count, *, foreign, pool="default", blocked=False, lacking=False):
     """A queue of `count` in 200 lanes, all of them foreign but the last, whose job is the youngest; the runner of that one."""
     truncate_tables()
     into, runner = library(lanes=LANES), machines(1)[0].id
     run("UPDATE judging_lane SET problem_type = %s, pools = %s WHERE id = ANY(%s)", foreign, [pool], into.lanes[:-1])
-    fill(connection.connection, into, count, lanes=into.lanes[:-1], start="2020-01-01", blocked=blocked)
+    fill(connection.connection, into, count, lanes=into.lanes[-1:] if lacking else into.lanes[:-1], start="2020-01-01", blocked=blocked)
     fill(connection.connection, into, 20, lanes=into.lanes[-1:], start="2021-01-01")
+    if lacking:
+        run("UPDATE judging_thread SET head_needs = %s WHERE head_created_at < '2021-01-01'", f"{into.version} java")
+        run("UPDATE runners_runner SET languages = '{python3}', missing_languages = '{java}'")
     grow_old()
     run(f"VACUUM ANALYZE judging_installation, runners_runner, judging_lane, {', '.join(LARGE)}")
     return runner
@@ -130,3 +133,8 @@ def test_what_a_claim_reads_is_bounded_and_does_not_grow_with_the_queue(case):
 
     assert many <= MOST_BUFFERS
     assert many <= few + MOST_GROWTH
+
+
+@pytest.mark.slow
+def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
+    assert buffers(queued(10_000, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS

@@ -2,6 +2,7 @@
 
 import asyncio
 import selectors
+from dataclasses import replace
 from uuid import uuid4
 
 import pytest
@@ -273,3 +274,16 @@ def test_few_are_woken_sooner_than_many(count):
         assert room.loop.time() - began <= 0.005
 
     scenario()
+
+
+@in_a_hub
+async def test_a_wake_in_vain_goes_on_once_to_each_kind_of_runner(room):
+    java = replace(A, abilities=1)
+    (first, woken), (_, alike), (other, able) = await waiting(room), await waiting(room), await waiting(room, java)
+
+    room.hear([WORK])
+    assert await woken is Ended.WOKEN
+    again = asyncio.create_task(first.wait(A, since=room.index.heard, until=FAR))
+
+    assert await able is Ended.WOKEN
+    assert [await other.wait(java, since=room.index.heard, until=FAR), await alike, await again] == [Ended.DUE] * 3

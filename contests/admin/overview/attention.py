@@ -26,6 +26,7 @@ from judging.health.why_waiting import URGENT, Obstacle, strength
 from judging.json_documents import read_object
 from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Submission, Thread
 from judging.models.counting import Counting
+from judging.queue.unfit import unfit_lanes
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
 from judging.text import many
@@ -61,7 +62,7 @@ class Line:
 
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
-    stuck = list(_unjudgeable(contest))
+    stuck = [*_unjudgeable(contest), *_unfit(contest)]
     found = [*_silent(contest, now), *stuck, *_errors(contest), *_unsolved(contest, board)]
     found += [*_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
@@ -160,6 +161,16 @@ def _unjudgeable(contest: Activity) -> Iterator[Line]:
         waits = f"{count} {'submission waits' if count == 1 else 'submissions wait'}.{more}"
         cause = cause_of(obstacle, *(task.slug for task in tasks), paused=paused)
         yield Line(f"waiting {tasks[0].id}", cause, waits, cure.words, cure.address)
+
+
+def _unfit(contest: Activity) -> Iterator[Line]:
+    """Yield a line for each language and each upgrade that submissions wait for."""
+    found = unfit_lanes()
+    tasks = Assignment.objects.filter(round__activity=contest, lane__in=[lane for lane, _ in found]).order_by("slug")
+    for remedy in dict.fromkeys(words for _, words in found):
+        if letters := ", ".join(task.slug for task in tasks if (task.lane_id, remedy) in found):
+            address = reverse("admin:runners_runner_changelist")
+            yield Line(f"unfit {remedy[:40]}", f"Submissions to {letters} wait.", remedy, "Open judging machines", address)
 
 
 def _languages(contest: Activity) -> Iterator[Line]:

@@ -19,6 +19,7 @@ from judging.health.queries import Counts, Kind
 from judging.health.why_waiting import Obstacle, Place, Squad, Strength, obstacles, sentence, strength
 from judging.ledger.audit import Shown, shown
 from judging.models import Installation, Job
+from judging.queue.unfit import unfit_lanes
 
 SEE = "judging.view_job"
 ROUTES = {
@@ -127,13 +128,14 @@ def _waits(kind: Kind, switches: Installation, fleet: tuple[Squad, ...]) -> Wait
 
 
 def _facts(counts: Counts, switches: Installation, waits: list[Waits], *, overdue: int, audited: AuditFacts) -> Facts:
+    unfit = [f"Submissions wait. {words}" for _, words in unfit_lanes()]
     return Facts(
         now=counts.now,
         level=switches.level,
         last_sweep_at=switches.last_sweep_at,
         pending=counts.pending,
         paused_lanes=counts.paused_lanes,
-        stuck=tuple(dict.fromkeys(wait.words for wait in waits if wait.obstacle in STUCK)),
+        stuck=tuple(dict.fromkeys([wait.words for wait in waits if wait.obstacle in STUCK] + unfit)),
         oldest=min((wait.kind.oldest for wait in waits), default=None),
         overdue=overdue,
         failed=counts.failed,

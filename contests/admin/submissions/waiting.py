@@ -17,6 +17,7 @@ from judging.health.queries import need_of
 from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
 from judging.models import Delivery, Installation, Job, Lane, Submission
 from judging.queue.place_in_queue import waiting
+from judging.queue.unfit import unfit_jobs
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, RecordType
 from judging.text import many
@@ -118,6 +119,8 @@ def _spoken(place: int) -> str:
 
 
 def _why_queued(job: Job) -> Why:
+    if remedy := unfit_jobs([job.id]).get(job.id):
+        return Why("No machine can judge it now.", remedy, (Cure("Open judging machines", reverse(RUNNERS), "runners.view_runner"),))
     fleet, switches = queries.squads(), Installation.read()
     obstacle = obstacle_of(job.lane, fleet, switches, place=queries.place_of(job, switches))
     able = strength(need_of(job.lane), fleet)

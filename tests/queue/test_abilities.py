@@ -1,0 +1,164 @@
+"""A job goes only to a runner that has its language and reads its package rightly."""
+
+import io
+import json
+import zipfile
+
+import pytest
+from django.test import Client
+
+from judging import queue, verification
+from judging.models import Lane, Verification
+from judging.queue.claim import claim_on_channel
+from judging.queue.run_verifications import verify
+from judging.queue.unfit import unfit_jobs, unfit_lanes
+from runners import authentication
+from runners.agent import GENERATION, PRODUCT, VERSION
+from runners.agent.packages.generations import generation_needed
+from runners.models import Runner
+from tests import factories
+
+pytestmark = pytest.mark.django_db(transaction=True)
+CONFIG = "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 100}]\n"
+PLAIN = {"config.yml": CONFIG, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
+NOTHING = queue.Nothing.WANT_OF_WORK
+
+
+def with_program(role, source):
+    return PLAIN | {"config.yml": f"{CONFIG}{role}: {{source: a.py, language: python3}}\n", f"{role}/a.py": source}
+
+
+SAYS_WRONG = with_program("checker", "print('WRONG')")
+
+
+def zipped(files):
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for name, text in files.items():
+            archive.writestr(name, text)
+    return content
+
+
+def problem(files, **more):
+    return factories.work(package=factories.package(zipped(files).getvalue()), **more)
+
+
+def send(into, language="python3", **more):
+    return factories.submission(into, props=json.dumps({"language": language}), **more).job
+
+
+def runner(version=VERSION, languages=("python3",), *, product=PRODUCT, box=None):
+    box = box or factories.box()
+    nonce = authentication.challenge(box.fingerprint).text
+    body = {"publicKey": box.public_key, "nonce": nonce, "signature": box.sign(nonce), "problemTypes": [factories.STANDARD_IO]}
+    body |= {"name": "judge-1", "product": product, "version": version, "machine": {"languages": languages}}
+    assert Client().post("/api/v1/runner/register", body, content_type="application/json").status_code == 200
+    return box
+
+
+def test_each_package_needs_the_first_generation_that_reads_it_rightly():
+    cases = [
+        (PLAIN, 1),
+        (with_program("checker", "WRONG = 1\nexit(WRONG)"), 1),
+        (with_program("interactor", "exit(len(argv[1]))"), 1),
+        (SAYS_WRONG, 2),
+        (with_program("checker", "print('wrong'.upper()) if argv else exit(3)"), 2),
+        (with_program("interactor", "exit(len(argv[3]))"), 2),
+        (PLAIN | {"config.yml": CONFIG + "languages: [c++]"}, 2),
+        (PLAIN | {"config.yml": "[1]"}, GENERATION),
+        ({"problem.yaml": "name: Sum"}, 1),
+        ({"problem.yaml": "name: Sum", "data/testdata.yaml": "grader_flags: accept_if_any_accepted"}, 2),
+    ]
+    for files, needed in cases:
+        assert generation_needed(zipped(files), "icpc@1" if "problem.yaml" in files else factories.STANDARD_IO, {}) == needed, files
+
+
+@pytest.mark.parametrize("claim", [queue.claim, claim_on_channel])
+def test_an_old_runner_gets_a_newer_package_only_after_its_upgrade(claim):
+    hard, easy, old = send(problem(SAYS_WRONG)), send(problem(PLAIN)), runner("0.1.0")
+
+    assert (claim(old.id).row.id, claim(old.id)) == (easy, NOTHING)
+    assert unfit_jobs([hard]) == {hard: "The problem's package needs a newer runner. Upgrade Assize on judge-1."}
+
+    runner(box=old)
+    assert Runner.objects.get().generation == GENERATION
+    assert unfit_lanes() == []
+    assert claim(old.id).row.id == hard
+
+
+def test_the_second_release_is_known_by_a_language_or_by_asking_for_packages(client):
+    into = problem(SAYS_WRONG)
+    first, second, without_compilers = send(into), send(into), runner("0.1.0")
+
+    assert factories.claimed(runner("0.1.0", ["python3", "cpp23"])).row.id == first
+    assert queue.claim(without_compilers.id) is NOTHING
+    client.get("/api/v1/runner/packages", headers=without_compilers.bearer)
+    assert factories.claimed(without_compilers).row.id == second
+
+
+def test_a_changed_configuration_is_read_again_and_never_stops_other_makers():
+    into, old = problem(PLAIN), runner("0.1.0", ["python3", "cpp23"])
+    first, second = send(into), send(into)
+    assert factories.claimed(old).row.id == first
+
+    Lane.objects.update(config='{"somethingNew":1}')
+
+    assert queue.claim(old.id) is NOTHING
+    assert factories.claimed(runner("0.1.0", product="another-judge")).row.id == second
+
+
+def test_jobs_in_a_missing_language_keep_their_place_and_hold_nobody_up():
+    into, small = factories.work(), runner(languages=["python3", "c"])
+    java = [send(into, "Java") for _ in range(17)]
+    others = [send(into, name) for name in ("py", "c", "python3", "no-such-language", "\0")]
+
+    assert [factories.claimed(small).row.id for _ in others] == others
+    assert queue.claim(small.id) is NOTHING
+    assert unfit_lanes() == [(into.lane.id, "No machine has Java. Install it on judge-1, and restart the runner.")]
+    assert factories.claimed(runner(languages=["java"])).row.id == java[0]
+
+
+def test_the_next_job_of_a_thread_has_its_own_language():
+    into, small = factories.work(), runner()
+    send(into, thread_key="team")
+    send(into, "java", thread_key="team")
+    held = factories.claimed(small).row
+
+    queue.report(held.id, queue.Report(verdict="Accepted"), token=held.token, runner=small.id)
+
+    assert queue.claim(small.id) is NOTHING
+
+
+def test_runners_of_other_makers_may_name_languages_their_own_way():
+    into = factories.work()
+    for declared in (None, [], "all", ["cpp"], ["C++"], ["C++20 (GCC 13)"]):
+        job = send(into, "cpp20")
+        assert factories.claimed(runner("1", declared, product="another-judge")).row.id == job
+
+
+def test_a_language_that_only_one_runner_knows_goes_to_that_one():
+    job, own = send(factories.work(), "cobol"), runner(languages=["cobol"])
+
+    assert queue.claim(runner().id) is NOTHING
+    assert factories.claimed(own).row.id == job
+
+
+def test_a_failed_job_does_not_wait_for_a_runner_that_cannot_take_it():
+    job, only = send(factories.work()), runner()
+    runner(languages=["java"])
+    failure = queue.Report(infrastructure_failure=True, failure_reason="no disk")
+
+    queue.report(job, failure, token=factories.claimed(only).row.token, runner=only.id)
+
+    assert factories.claimed(only).row.id == job
+
+
+def test_a_verification_does_not_wait_for_a_language_that_no_machine_has():
+    into = problem(PLAIN | {"submissions/accepted/a.rb": "puts 1"})
+    runner()
+    verification.begin(into.version.id, by="user:1", wanted=verification.Wanted("before the contest"))
+
+    verify()
+    verify()
+
+    assert list(Verification.objects.values_list("state", "items__note")) == [("done", "no machine has ruby")]
