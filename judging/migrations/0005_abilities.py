@@ -15,7 +15,7 @@ def fill_in(apps, schema_editor):
 class Migration(migrations.Migration):
 
     dependencies = [
-        ('judging', '0003_record_configurations'),
+        ('judging', '0004_audit_after_restore'),
     ]
 
     operations = [
