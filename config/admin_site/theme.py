@@ -1,13 +1,17 @@
 """How the operators' site looks, in the terms of django-unfold. Its side bar is in contests.admin.menu."""
 
+from functools import partial
 from typing import Any
 
 from django.http import HttpRequest
 from django.templatetags.static import static
 
+STYLE_SHEETS = ("base", "sidebar", "queue", "dialogs", "controls", "overview", "scoreboard", "submissions", "setup", "print")
+"""In the order of the cascade."""
 
-def style(request: HttpRequest) -> str:
-    return static("judging/operators.css")
+
+def style(name: str, request: HttpRequest) -> str:
+    return static(f"judging/css/{name}.css")
 
 
 def script(request: HttpRequest) -> str:
@@ -46,7 +50,7 @@ UNFOLD: dict[str, Any] = {
     "SITE_URL": None,
     "SHOW_VIEW_ON_SITE": False,
     "COLORS": {"primary": PRIMARY},
-    "STYLES": [style],
+    "STYLES": [partial(style, name) for name in STYLE_SHEETS],
     "SCRIPTS": [clock, script],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",

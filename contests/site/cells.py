@@ -1,5 +1,6 @@
 """The rows of a scoreboard as people see and hear them."""
 
+import re
 from dataclasses import dataclass
 from functools import lru_cache
 from uuid import UUID
@@ -29,6 +30,19 @@ class Shown:
     own: bool = False
     spoken: str = ""
     tenths: int = 0
+
+    @property
+    def classes(self) -> str:
+        """Return the cell's CSS classes."""
+        optional = {"first": self.first, "mine": self.own, f"t{self.tenths}": self.kind == "points"}
+        return " ".join([self.kind, f"p-{self.balloon.letter}", *(name for name, applies in optional.items() if applies)])
+
+    @property
+    def tone(self) -> str:
+        """Return the cell's colour on the jury's scoreboard."""
+        if self.tenths:
+            return "good" if self.tenths == 10 else "warn"
+        return {"solved": "good", "waiting": "info"}.get(self.kind, "bad")
 
 
 @dataclass(frozen=True)
@@ -60,6 +74,11 @@ class Line:
         return self.scoring in POINTS
 
     @property
+    def shows_total(self) -> bool:
+        """Return False while the reader knows of no result at all."""
+        return not self.is_blank or bool(self.known.solved or self.known.score)
+
+    @property
     def cells(self) -> tuple[Shown, ...]:
         """Return a cell for each problem."""
         return tuple(_shown(self, balloon) for balloon in self.balloons)
@@ -72,7 +91,8 @@ class Line:
 
 @lru_cache(maxsize=KEPT)
 def _rendered(line: Line, _language: str | None) -> SafeString:
-    return render_to_string("site/line.html", {"line": line})
+    # Indentation would be sent for every team to every reader.
+    return SafeString(re.sub(r"\n[ \n]*", "\n", render_to_string("site/line.html", {"line": line})))
 
 
 def lines_of(board: Board) -> list[Line]:

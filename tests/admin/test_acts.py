@@ -13,6 +13,7 @@ from django.urls import reverse
 
 from judging.models import Job
 from tests import factories
+from tests.support.reading import elements, words
 
 pytestmark = pytest.mark.django_db
 
@@ -119,12 +120,12 @@ def test_every_act_on_many_rows_has_a_dialog_and_a_permission(admin):
 
 def test_no_act_is_offered_without_its_dialog_on_any_page(client, scene):
     """Unfold's buttons run on GET unless they open a dialog: the page must say hx-get for each."""
-    page = client.get(reverse("admin:judging_job_change", args=[scene["job"]])).content.decode()
+    page = client.get(reverse("admin:judging_job_change", args=[scene["job"]]))
 
-    links = re.findall(r"<a\b[^>]*?/(?:cancel|void|rejudge|give-back|prioritise)/[^>]*>", page)
+    buttons = [one for one in elements(page, "a") if re.search("/(cancel|void|rejudge|give-back|prioritise)/", str(one.attrs))]
 
-    assert links
-    assert all("hx-get=" in link for link in links)
+    assert buttons
+    assert all(button.has_attr("hx-get") for button in buttons)
 
 
 def test_an_act_without_its_permission_is_refused_and_changes_nothing(staff, scene):
@@ -156,7 +157,7 @@ def test_an_act_without_a_reason_asks_again_and_does_nothing(client, scene):
 
     answer, changed = writes_of(client, "post", f"/admin/judging/job/{job.id}/cancel/")
 
-    assert "This field is required" in answer.content.decode()
+    assert "This field is required" in words(answer)
     assert changed == []
 
 

@@ -7,7 +7,7 @@ from judging import queue
 from judging.ledger.audit import Scope, audit, shown
 from judging.models import Audit, AuditResult, AuditScope, Lane, Result
 from tests import factories
-from tests.support.reading import words
+from tests.support.reading import attributes, links, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 NEVER = "The audit log was never checked: manage.py audit ."
@@ -76,12 +76,12 @@ def test_a_divergence_is_red_and_leads_to_the_records_of_its_thread(client, judg
     outcome = audit()
     thread = outcome.divergences[0].place.thread
 
-    page = client.get("/admin/live/").content.decode()
-    alarm = next(part for part in page.split("<a ") if "The audit log diverges" in part)
+    page = client.get("/admin/live/")
+    (address,) = links(page, "The audit log diverges")
 
     assert "result.verdict: logged Accepted, found Wrong answer" in words(client.get("/admin/live/"))
-    assert "az-red" in alarm
-    assert f"/admin/judging/ledgerrecord/?q={thread}" in alarm
+    assert address in attributes(page, "a.az-red", "href")
+    assert f"/admin/judging/ledgerrecord/?q={thread}" in address
 
 
 def test_a_divergence_stays_red_until_an_audit_of_as_much_finds_it_mended(client, judged):

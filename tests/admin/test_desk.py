@@ -20,7 +20,7 @@ from judging.models import Problem, PromiseState, Submission, VerificationItem
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, StaffFactory, Work, logged_in
 from tests.support.ledger import damage
-from tests.support.reading import words
+from tests.support.reading import elements, links, words
 from tests.support.site import with_statements
 
 pytestmark = pytest.mark.django_db
@@ -179,10 +179,9 @@ def test_new_passwords_can_be_saved_as_a_table_with_the_public_address_on_the_sl
 
     answer = client.post(f"/admin/contests/activity/{contest.id}/print-passwords/", {"reason": "lost"})
 
-    address = re.search(r'href="(data:[^"]*)" download="([^"]*)"', answer.content.decode())
-    assert address
-    heading, line = csv.reader(io.StringIO(unquote(address[1]).partition("\ufeff")[2]))
-    assert address[2] == f"{contest.slug}-passwords.csv"
+    (download,) = elements(answer, "a[download]")
+    heading, line = csv.reader(io.StringIO(unquote(download["href"]).partition("\ufeff")[2]))
+    assert download["download"] == f"{contest.slug}-passwords.csv"
     assert heading == ["team", "login", "password"]
     assert line[:2] == ['\'=Blue, the "first"', "blue"]
     assert Client().login(username="blue", password=line[2])
@@ -342,7 +341,7 @@ def test_the_package_in_use_can_be_downloaded_to_mend_a_test(client, contest):
     sent.seek(0)
     address = f"{DESK}problems/A/versions/1"
 
-    assert address in client.get(f"{DESK}problems/A/").content.decode()
+    assert address in links(client.get(f"{DESK}problems/A/"))
     assert b"".join(client.get(address).streaming_content) == sent.read()
     assert client.get(f"{DESK}problems/A/versions/2").status_code == 404
     assert hired("observer").get(address).status_code == 403

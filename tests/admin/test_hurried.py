@@ -19,7 +19,7 @@ from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
 from tests.factories import ActivityFactory
-from tests.support.reading import told, words
+from tests.support.reading import links, told, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 JOBS = "/admin/judging/job/"
@@ -97,8 +97,8 @@ def test_the_link_to_a_rejudging_that_began_is_a_link(client):
 
     tick(client, [Job.objects.get().id], "rejudge_many", confirmed="1", **AGAIN)
 
-    page = client.get("/admin/password_change/").content.decode()
-    assert f'href="{reverse("admin:judging_rejudging_change", args=[Rejudging.objects.get().id])}"' in page
+    page = client.get("/admin/password_change/")
+    assert reverse("admin:judging_rejudging_change", args=[Rejudging.objects.get().id]) in links(page)
 
 
 def test_as_many_others_are_not_what_was_seen(client):

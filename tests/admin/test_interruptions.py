@@ -12,7 +12,7 @@ from judging.errors import NotFound
 from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.reading import told, words
+from tests.support.reading import links, told, words
 
 pytestmark = pytest.mark.django_db
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
@@ -166,7 +166,7 @@ def test_no_time_is_taken_out_twice(client, contest):
 def test_who_looks_for_other_times_finds_how_to_stop_the_clock(client, contest):
     address = f"/admin/contests/activity/{contest.id}"
 
-    assert f'hx-get="{address}/interrupt/"' in client.get(f"{address}/change-times/").content.decode()
+    assert f"{address}/interrupt/" in links(client.get(f"{address}/change-times/"))
 
 
 def test_the_overview_says_until_when_the_clock_is_stopped_and_then_for_how_long_it_was(client, contest, clock):

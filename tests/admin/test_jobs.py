@@ -11,7 +11,7 @@ from django.utils import timezone
 from judging import queue
 from judging.models import Job, LedgerRecord
 from tests import factories
-from tests.support.reading import told, words
+from tests.support.reading import elements, links, told, words
 
 pytestmark = pytest.mark.django_db
 JOBS = "/admin/judging/job/"
@@ -130,7 +130,7 @@ def test_changing_the_priority(client):
 def test_only_acts_that_fit_the_state_are_offered(client, judged):
     waiting = factories.submission().job
 
-    offered = {job: client.get(reverse("admin:judging_job_change", args=[job])).content.decode() for job in (waiting, judged[1].row.id)}
+    offered = {job: " ".join(links(client.get(reverse("admin:judging_job_change", args=[job])))) for job in (waiting, judged[1].row.id)}
 
     assert f"{waiting}/cancel/" in offered[waiting]
     assert f"{waiting}/void/" not in offered[waiting]
@@ -217,10 +217,10 @@ def test_a_held_job_shows_its_holder_and_what_is_left_of_its_lease(client, held)
     box, claimed = held
     queue.renew(claimed.row.id, token=claimed.row.token, runner=box.id)
 
-    page = client.get(reverse("admin:judging_job_change", args=[claimed.row.id])).content.decode()
+    page = client.get(reverse("admin:judging_job_change", args=[claimed.row.id]))
 
-    assert box.runner.name in page
-    assert 'data-left="59' in page
+    assert box.runner.name in words(page)
+    assert elements(page, '[data-left^="59"]')
 
 
 def test_the_story_tells_who_held_it_until_when_and_why_it_came_back(client, clock):

@@ -13,7 +13,7 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ParticipantFactory
-from tests.support.reading import words
+from tests.support.reading import elements, words
 
 OVERVIEW = "/admin/contest/cup/"
 
@@ -26,9 +26,10 @@ def jury(cup):
 
 def follow(client, button):
     """Return the page to which the button of this name leads."""
-    address = re.search(rf'<a class="az-button" href="([^"]+)">{button}</a>', client.get(OVERVIEW).content.decode())
-    assert address, words(client.get(OVERVIEW))
-    return words(client.get(address[1]))
+    page = client.get(OVERVIEW)
+    buttons = [one for one in elements(page, "a.az-button") if one.text.strip() == button]
+    assert buttons, words(page)
+    return words(client.get(buttons[0]["href"]))
 
 
 def test_a_new_machine_that_could_judge_what_waits_is_allowed_from_there(cup, jury):

@@ -4,7 +4,6 @@ import json
 import re
 from dataclasses import replace
 from datetime import timedelta
-from html import unescape
 
 import pytest
 from django.db import connection
@@ -21,7 +20,7 @@ from judging.models.counting import counting_attempt
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.support.reading import words
+from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import judged_with
 
 LIST = "/admin/contest/cup/submissions/"
@@ -35,13 +34,6 @@ def jury(cup):
 
 def page_of(submission):
     return f"{LIST}{submission.id}/"
-
-
-def found_in(page, address):
-    """Return the address that a link on the page has."""
-    found = re.search(address, page)
-    assert found
-    return unescape(found[1])
 
 
 def counting(submission):
@@ -74,12 +66,13 @@ DETAILS = {"tests": [{"no": 1, "status": "Accepted", "timeMs": 3}, {"no": 2, "st
 def test_a_failed_test_shows_its_data_with_the_difference_marked(cup, jury):
     sent = judged_with(cup, {"jury": json.dumps(EVIDENCE).encode(), "details": json.dumps(DETAILS).encode()})
 
-    page = jury.get(page_of(sent)).content.decode()
+    page = jury.get(page_of(sent))
 
-    assert "line 1: expected &lt;b&gt;4&lt;/b&gt;" in page
-    assert '<li data-line="1">same</li><li data-line="2" class="az-good">4</li>' in page
-    assert '<li data-line="2" class="az-bad">&lt;script&gt;5&lt;/script&gt;</li>' in page
-    assert "RIGHT-TO-LEFT OVERRIDE" in page
+    assert "line 1: expected <b>4</b>" in words(page)
+    assert [line.text for line in elements(page, '.az-parts [data-line="1"]')][:3] == ["1 3", "same", "same"]
+    assert texts(page, '.az-good[data-line="2"]') == ["4"]
+    assert texts(page, '.az-bad[data-line="2"]') == ["<script>5</script>"]
+    assert elements(page, 'mark[title*="RIGHT-TO-LEFT OVERRIDE"]')
     saved = jury.get(f"{page_of(sent)}tests/2/output")
     assert saved.content == b"same\n<script>5</script>\n"
     assert saved.headers["Content-Disposition"].startswith("attachment")
@@ -115,7 +108,7 @@ def test_a_submission_is_found_by_its_number_and_by_its_team(cup, jury):
     mine, other = cup.judged(cup.ravens, "Accepted"), cup.judged(cup.otters, "Wrong answer")
 
     def found(query):
-        return set(re.findall(r">(s\d+)</a>", jury.get(f"{LIST}?{query}").content.decode()))
+        return set(texts(jury.get(f"{LIST}?{query}"), "#live td:first-child a"))
 
     assert found(f"q=s{mine.number}") == found(f"q={mine.number}") == found("q=rave") == found("kind=accepted") == {f"s{mine.number}"}
     assert found("kind=rejected") == {f"s{other.number}"}
@@ -126,9 +119,9 @@ def test_one_submission_is_rejudged_without_those_of_a_team_whose_name_has_its_n
     sent = cup.judged(cup.ravens, "Wrong answer")
     Participant.objects.filter(id=cup.otters.id).update(name=f"Rookies{sent.number}")
     cup.judged(cup.otters, "Wrong answer")
-    page = jury.get(page_of(sent)).content.decode()
+    page = jury.get(page_of(sent))
 
-    jury.post(found_in(page, r'hx-get="([^"]*/rejudge/[^"]*)"'), {"reason": "the machine was too hot"})
+    jury.post(links(page, "Rejudge")[0], {"reason": "the machine was too hot"})
 
     assert [item.submission_id for item in RejudgingItem.objects.all()] == [sent.id]
 
@@ -137,7 +130,7 @@ def test_older_submissions_follow_one_that_was_judged_or_deleted_meanwhile(cup, 
     monkeypatch.setattr("contests.visibility.PAGE", 1)
     monkeypatch.setattr("contests.admin.submissions.list_view.PAGE", 1)
     older, newer = cup.sent(cup.ravens), cup.sent(cup.otters)
-    address = found_in(jury.get(f"{LIST}?kind=open").content.decode(), r'href="(\?[^"]*before=[^"]*)">Older')
+    (address,) = links(jury.get(f"{LIST}?kind=open"), "Older")
     queue.cancel(newer.jobs.get().id, by="system", reason="judged by hand")
 
     assert f"s{older.number}" in words(jury.get(f"{LIST}{address}"))
@@ -148,17 +141,17 @@ def test_older_submissions_follow_one_that_was_judged_or_deleted_meanwhile(cup, 
 def test_next_and_previous_stay_in_the_list_that_the_reader_came_from(cup, jury):
     first, _, last = cup.judged(cup.ravens, "Accepted"), cup.judged(cup.otters, "Accepted"), cup.judged(cup.ravens, "Accepted")
 
-    page = jury.get(f"{page_of(last)}?q=ravens").content.decode()
+    page = jury.get(f"{page_of(last)}?q=ravens")
 
-    assert f'data-key="j" title="Key j" href="{page_of(first)}?q=ravens"' in page
-    assert 'data-key="k"' not in page
+    assert attributes(page, "[data-key=j]", "href") == [f"{page_of(first)}?q=ravens"]
+    assert not elements(page, "[data-key=k]")
 
 
 def test_only_a_program_of_usual_length_has_colours(cup, jury):
-    pages = [jury.get(page_of(cup.sent(cup.ravens, b"print(1)\n" * lines))).content.decode() for lines in (10, 10_000)]
+    pages = [jury.get(page_of(cup.sent(cup.ravens, b"print(1)\n" * lines))) for lines in (10, 10_000)]
 
-    assert ["hl-nb" in page for page in pages] == [True, False]
-    assert pages[1].count("print(1)") == 10_000
+    assert [bool(elements(page, ".hl-nb")) for page in pages] == [True, False]
+    assert words(pages[1]).count("print(1)") == 10_000
 
 
 def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_whole(cup, jury):
@@ -166,16 +159,17 @@ def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_w
     page = jury.get(page_of(cup.sent(cup.ravens, long)))
 
     assert "Only the beginning is shown." in words(page)
-    assert b"".join(jury.get(found_in(page.content.decode(), r'href="([^"]+)" download'))) == long
+    assert b"".join(jury.get(links(page, "Download the whole program")[0])) == long
     assert "Only the beginning" not in words(jury.get(page_of(cup.sent(cup.otters))))
 
 
 def test_two_submissions_are_compared_line_by_line(cup, jury):
     first, second = cup.sent(cup.ravens, b"a = 1\nprint(a)\n"), cup.sent(cup.otters, b"a = 2\nprint(a)\n")
 
-    page = jury.get(f"{page_of(second)}?with=s{first.number}").content.decode()
+    page = jury.get(f"{page_of(second)}?with=s{first.number}")
 
-    assert re.search(r'<li class="az-gone">.*1</span></li><li data-line="1" class="az-new">.*2</span></li><li data-line="2">', page)
+    shown = [(line.get("class"), line.get("data-line"), line.text) for line in elements(page, ".az-program li")]
+    assert shown == [(["az-gone"], None, "a = 1"), (["az-new"], "1", "a = 2"), (None, "2", "print(a)")]
     assert "This contest has no other submission s999" in words(jury.get(f"{page_of(second)}?with=s999"))
 
 
@@ -297,7 +291,7 @@ def test_a_rejudging_is_on_hold_shows_its_effect_and_can_be_undone(cup, jury):
     batch = Rejudging.objects.get()
     assert batch.aside
     apply = reverse("admin:judging_rejudging_apply", args=[batch.id])
-    assert (apply in before.content.decode(), apply in page.content.decode()) == (False, True), "Apply comes with the last verdict"
+    assert (apply in links(before), apply in links(page)) == (False, True), "Apply comes with the last verdict"
     assert "On hold. No team sees any of this until you apply it." in words(page)
     assert "Wrong answer → check Accepted 1" in words(page)
     assert "1 new balloon for A" in words(page)
@@ -375,7 +369,7 @@ def test_a_contest_is_deleted_from_its_settings(cup, jury):
     address = reverse("admin:contests_activity_remove", args=[cup.activity.id])
     opened = {"HX-Request": "true", "HX-Current-URL": f"http://testserver{settings}"}
 
-    assert address in jury.get(settings).content.decode()
+    assert address in links(jury.get(settings))
     answer = jury.post(address, {"reason": "made by mistake"}, headers=opened)
 
     assert answer.headers["HX-Redirect"] == "/admin/contests/activity/"
@@ -388,13 +382,13 @@ def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
     found = looks.get(reverse(page.route, args=["cup"]))
 
     assert found.status_code == 200
-    for address in re.findall(r'href="(/admin/contest/[^"]*\.css[^"]*)"', found.content.decode()):
+    for address in attributes(found, 'link[href^="/admin/contest/"]', "href"):
         assert ".p-A{" in looks.get(address).content.decode()
 
 
 def test_an_announcement_is_for_the_contest_whose_page_it_was_begun_on(cup, jury):
     ActivityFactory(slug="warm-up")
-    announce = found_in(jury.get("/admin/contest/cup/").content.decode(), r'hx-get="([^"]*/announce/[^"]*)"')
+    (announce,) = links(jury.get("/admin/contest/cup/"), "Announce")
     jury.get("/admin/contest/warm-up/")
 
     dialog = jury.get(announce, headers={"HX-Request": "true", "HX-Current-URL": "http://testserver/admin/contest/cup/"})

@@ -9,7 +9,7 @@ from contests.models import Assignment
 from judging import queue
 from judging.models import ProblemVersion
 from judging.queue.exclude import exclude
-from tests.support.reading import told, words
+from tests.support.reading import links, told, words
 
 PAGE = "/admin/contest/cup/problems/A/"
 
@@ -35,7 +35,7 @@ def test_a_problem_says_how_teams_fare_and_where_they_fail(cup, jury):
 
     assert "1 of 2 teams that tried" in words(page)
     assert "Test 2 2 of 3 tries" in words(page)
-    assert f'/admin/contest/cup/submissions/{last.id}/?test=2"' in page.content.decode()
+    assert f"/admin/contest/cup/submissions/{last.id}/?test=2" in links(page)
 
 
 def test_each_try_is_counted_once_by_the_judging_that_counts(cup, jury):

@@ -13,7 +13,7 @@ from contests.access import Role
 from contests.models import Activity, Clarification, Participant, TakenMatter
 from runners.database import database_now
 from tests.factories import ActivityFactory, StaffFactory, logged_in
-from tests.support.reading import words
+from tests.support.reading import attributes, links, texts, words
 from tests.support.site import HOUR
 
 PAGE = "/admin/contest/cup/clarifications/"
@@ -54,14 +54,14 @@ def test_who_answers_or_brings_balloons_reads_the_statement_and_changes_between_
     ActivityFactory(slug="other", title="Autumn cup", opens_at=now - HOUR, closes_at=now + HOUR)
     clarifications.ask(cup.ravens, "Which animal?", about=task)
 
-    page = answers.get(PAGE).content.decode()
+    page = answers.get(PAGE)
     statement = answers.get("/contests/cup/problems/A")
 
-    assert 'href="/contests/cup/problems/A">Statement</a>' in page
+    assert "/contests/cup/problems/A" in links(page, "Statement")
     assert "Zebra crossing" in words(statement)
-    assert 'href="/admin/contest/other/clarifications/"' in page
+    assert "/admin/contest/other/clarifications/" in links(page)
     User.objects.get(username="anna").groups.set([Group.objects.get(name="balloons")])
-    assert 'href="/admin/contest/other/balloons/"' in answers.get("/admin/contest/cup/balloons/").content.decode()
+    assert "/admin/contest/other/balloons/" in links(answers.get("/admin/contest/cup/balloons/"))
     assert answers.get("/contests/cup/problems/A").status_code == 200
 
 
@@ -119,14 +119,14 @@ def test_a_director_changes_a_team_and_everybody_reads_why_it_got_more_minutes(c
     page, dialog = f"/admin/contest/cup/teams/{cup.ravens.id}/", f"/admin/contests/participant/{cup.ravens.id}/adjust/"
     said = {"name": "Ravens II", "affiliation": "Tower", "seat": "B 4", "ranked": "on", "penalty_minutes": "15"}
 
-    assert 'value="Ravens"' in jury.get(dialog).content.decode()
+    assert attributes(jury.get(dialog), "[name=name]", "value") == ["Ravens"]
     assert "Say why: the teams will ask." in words(jury.post(dialog, said))
     answer = jury.post(dialog, said | {"penalty_reason": "<b>A second computer</b>"}, HTTP_HX_CURRENT_URL=page, HTTP_HX_REQUEST="true")
 
     assert answer.headers["HX-Redirect"] == page
-    shown, board = words(jury.get(page)), jury.get("/contests/cup/scoreboard").content.decode()
+    shown, board = words(jury.get(page)), jury.get("/contests/cup/scoreboard")
     assert "Added by the jury 15 min: <b>A second computer</b>" in unescape(shown)
-    assert "Ravens II</bdi>: the jury added 15 min (<bdi>&lt;b&gt;A second computer&lt;/b&gt;</bdi>)" in board
+    assert texts(board, ".penalty") == ["Ravens II: the jury added 15 min (<b>A second computer</b>)"]
     assert "1 Ravens II 1 75" in shown
 
 

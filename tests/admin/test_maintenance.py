@@ -8,7 +8,7 @@ from judging import queue
 from judging.models import Installation, Job, Lane, Maintenance
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import told, words
+from tests.support.reading import links, told, words
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/judging/installation/"
@@ -47,7 +47,7 @@ def test_the_reason_is_shown_and_noted_with_who_gave_it(client, admin):
 
 
 def test_only_switches_that_change_something_are_offered(client):
-    page = client.get(PAGE).content.decode()
+    page = links(client.get(PAGE))
 
     assert f"{PAGE}drain/" in page
     assert f"{PAGE}reopen/" not in page
@@ -104,10 +104,7 @@ def test_what_needs_a_person_leads_to_the_page_that_mends_it(client, connected, 
     prepare()
 
     page = client.get("/admin/live/")
-    alarm = next(part for part in page.content.decode().split("<a ") if words_ in part)
-
-    assert words_ in dashboard(client)
-    assert mends in alarm.split(">")[0]
+    assert mends in links(page, words_)[0]
 
 
 def test_an_installation_that_nobody_sweeps_says_so(client, clock):

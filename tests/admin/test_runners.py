@@ -13,7 +13,7 @@ from runners.errors import RunnerNotApproved
 from runners.models import Pool, Runner, RunnerState
 from tests import factories
 from tests.factories import PoolFactory
-from tests.support.reading import told, words
+from tests.support.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
 RUNNERS = "/admin/runners/runner/"
@@ -187,12 +187,12 @@ def test_a_runner_is_connected_while_it_was_seen_lately_by_the_database_s_clock(
 
 def is_connected(client, box):
     """Return what the list, its filter and the machine's own page say; they must agree."""
-    row = client.get(RUNNERS).content.decode().partition(f"<strong>{box.runner.name}<")[2].partition("</tr>")[0]
+    badges = texts(client.get(RUNNERS), f'tr:has(a[href*="{box.id}"]) .az-badge')
     said = {
-        ">connected<" in row,
+        "connected" in badges,
         box.runner.name in words(client.get(f"{RUNNERS}?connected=yes")),
         box.runner.name not in words(client.get(f"{RUNNERS}?connected=no")),
-        ">connected<" in client.get(reverse("admin:runners_runner_change", args=[box.id])).content.decode(),
+        "connected" in texts(client.get(reverse("admin:runners_runner_change", args=[box.id])), ".az-badge"),
     }
     assert len(said) == 1
     return said.pop()

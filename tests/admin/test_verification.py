@@ -20,7 +20,7 @@ from judging.queue import Report
 from judging.rules.states import Priority
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
-from tests.support.reading import words
+from tests.support.reading import elements, words
 
 pytestmark = pytest.mark.django_db
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
@@ -151,12 +151,12 @@ def test_the_page_is_live_until_all_are_compared(client):
     queue.sweep()
     second = words(page_of(client, batch))
     judge(box, {"good.py": "Accepted", "bad.py": "Accepted", "slow.cpp": "Accepted"})
-    last = page_of(client, batch).content.decode()
+    last = page_of(client, batch)
 
-    assert ("being judged" in words(first), "hx-trigger" in first.content.decode()) == (True, True)
+    assert ("being judged" in words(first), bool(elements(first, "#verification[hx-get]"))) == (True, True)
     assert "1 of 3 compared so far" in second
-    assert ("<progress" in first.content.decode(), "<progress" in last) == (True, False)
-    assert 'id="verification" hx-get' not in last
+    assert [len(elements(page, "progress")) for page in (first, last)] == [1, 0]
+    assert not elements(last, "#verification[hx-get]")
 
 
 def test_a_job_that_is_given_up_breaks_the_promise_with_its_reason(client):
@@ -353,8 +353,8 @@ def test_an_operator_of_one_organization_uses_the_pools_it_was_given(staff):
     client = staff("judging.view_problemversion", "judging.verify_problemversion", "judging.view_verification")
     OperatorFactory(user=User.objects.get(username="ann"), organization=house)
 
-    asked = client.get(address(row)).content.decode()
+    asked = client.get(address(row))
     ask(client, row, pools=["theirs"], more="mine")
 
-    assert 'name="pools"' not in asked
+    assert not elements(asked, "[name=pools]")
     assert Verification.objects.get().lane.pools == ["hall"]

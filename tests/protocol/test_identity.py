@@ -13,6 +13,7 @@ from judging import queue
 from runners.models import Runner
 from tests import factories
 from tests.support.protocol import Api, refused
+from tests.support.reading import texts, words
 
 REGISTER = "runner/register"
 CHALLENGE = "runner/auth/challenge"
@@ -209,10 +210,10 @@ def test_a_machine_that_starts_again_is_connected_since_then(nobody, clock):
 def test_a_new_machine_is_connected_since_no_time_while_it_registers_again_and_again(nobody, admin_client):
     nobody.post(REGISTER, introduction())
 
-    page = admin_client.get("/admin/runners/runner/").content.decode()
+    page = admin_client.get("/admin/runners/runner/")
 
-    assert ">connected<" in page
-    assert "by REST since" not in page
+    assert "connected" in texts(page, ".az-badge")
+    assert "by REST since" not in words(page)
 
 
 def test_only_a_key_that_signs_is_seen_while_it_waits_for_approval(nobody):

@@ -1,6 +1,5 @@
 """The list of contests: where to go now, and who won before."""
 
-import re
 from concurrent.futures import ThreadPoolExecutor
 from threading import Event
 
@@ -17,7 +16,7 @@ from contests.standings.compute import NO_TIME
 from judging.ledger.audit import audit
 from runners.database import database_now
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.reading import words
+from tests.support.reading import attributes, links, words
 from tests.support.site import HOUR
 
 
@@ -25,10 +24,10 @@ from tests.support.site import HOUR
 def test_a_running_contest_leads_to_its_scoreboard_and_a_team_to_its_own_page(cup, role, own):
     cup.at("running")
 
-    page = cup.browser(role).get("/").content.decode()
+    page = cup.browser(role).get("/")
 
-    assert 'href="/contests/cup/scoreboard"' in page
-    assert ("My contest" in page) is own
+    assert "/contests/cup/scoreboard" in links(page)
+    assert ("My contest" in words(page)) is own
 
 
 @pytest.mark.parametrize(
@@ -42,10 +41,10 @@ def test_a_past_contest_names_its_winner_once_results_are_shown(cup, verdict, th
     audit()
     made = publishing.publish(cup.activity.id, by="user:1", reason="over", despite=[Override.OPEN])
 
-    assert ("Won by Ravens" in cup.browser(Role.PUBLIC).get("/").content.decode()) is named
+    assert ("Won by Ravens" in words(cup.browser(Role.PUBLIC).get("/"))) is named
 
     board = "/contests/cup/scoreboard"
-    assert ("Confirmed by the jury" in cup.browser(Role.PUBLIC).get(board).content.decode()) is (thaw == NO_TIME)
+    assert ("Confirmed by the jury" in words(cup.browser(Role.PUBLIC).get(board))) is (thaw == NO_TIME)
 
     publishing.withdraw(made.id, by="user:1", reason="a mistake")
     assert "Confirmed by the jury" not in cup.browser(Role.PUBLIC).get(board).content.decode()
@@ -149,7 +148,7 @@ def test_after_a_wrong_password_the_cursor_stands_in_its_field(cup):
     client = cup.browser(Role.PUBLIC)
 
     def focused(answer):
-        return re.findall(r'<input[^>]*name="(\w+)"[^>]*autofocus', answer.content.decode())
+        return attributes(answer, "input[autofocus]", "name")
 
     assert focused(client.get("/login")) == ["username"]
     assert focused(client.post("/login", {"username": "ravens", "password": "wrong"})) == ["password"]

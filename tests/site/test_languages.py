@@ -17,7 +17,7 @@ from contests.access import Role
 from runners.agent.judging.language_table import languages
 from runners.models import Runner
 from tests import factories
-from tests.support.reading import words
+from tests.support.reading import attributes, elements, texts, words
 
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]
@@ -31,7 +31,7 @@ def words_of(path: Path) -> Iterator[str]:
 
 
 def test_a_team_reads_how_its_programs_are_compiled_and_run(cup):
-    page = cup.browser(Role.PUBLIC).get("/contests/cup/languages").content.decode()
+    page = words(cup.browser(Role.PUBLIC).get("/contests/cup/languages"))
 
     assert "g++ -std=gnu++20 -O2" in page
     assert "java -XmxMEMORY_LIMIT" in page
@@ -51,10 +51,10 @@ def test_teams_choose_among_the_languages_that_a_machine_of_the_contest_can_judg
     machine_with("java")
     machine_with("typescript", tags=("elsewhere",))
 
-    form = cup.browser(Role.TEAM).get("/contests/cup").content.decode()
-    commands = cup.browser(Role.PUBLIC).get("/contests/cup/languages").content.decode()
+    form = cup.browser(Role.TEAM).get("/contests/cup")
+    commands = words(cup.browser(Role.PUBLIC).get("/contests/cup/languages"))
 
-    assert re.findall(r'<option value="(python3|java|typescript|cpp)"', form) == ["python3", "java"]
+    assert attributes(form, '[name=language] option:not([value=""])', "value") == ["python3", "java"]
     assert "python3 main.py" in commands
     assert "TypeScript" not in commands
 
@@ -67,7 +67,7 @@ def test_a_machine_that_does_not_tell_its_languages_counts_as_able_to_judge_all(
     machine_with("python3")
     Runner.objects.filter(id=factories.box().id).update(**others)
 
-    assert '<option value="typescript"' in cup.browser(Role.TEAM).get("/contests/cup").content.decode()
+    assert elements(cup.browser(Role.TEAM).get("/contests/cup"), "option[value=typescript]")
 
 
 def test_the_list_before_the_start_names_languages_that_no_machine_can_judge(cup):
@@ -103,10 +103,10 @@ def test_a_reader_gets_the_language_of_the_browser_and_may_change_it(cup):
     cup.at("running")
     client = Client(headers={"Accept-Language": "es"})
 
-    before = client.get("/contests/cup/scoreboard").content.decode()
+    before = client.get("/contests/cup/scoreboard")
     client.post("/language", {"language": "de", "next": "/"})
-    after = client.get("/contests/cup/scoreboard").content.decode()
+    after = words(client.get("/contests/cup/scoreboard"))
 
-    assert "Clasificación" in before
-    assert [name for name in ("English", "Español", "Português", "Deutsch") if f">{name}</button>" not in before] == []
+    assert "Clasificación" in words(before)
+    assert texts(before, "header button[name=language]") == ["English", "Español", "Português", "Deutsch"]
     assert "Rangliste" in after

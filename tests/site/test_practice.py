@@ -13,6 +13,7 @@ from contests.schedule.prepare import set_times
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound
 from judging.models import Submission
+from tests.support.reading import words
 from tests.support.site import key_in
 
 TRY = "/contests/cup/practice"
@@ -28,12 +29,12 @@ def team(cup):
 def test_a_team_tries_out_a_submission_before_the_start(cup, team):
     page = team.post(TRY, follow=True)
     address = page.redirect_chain[-1][0]
-    said = {"key": key_in(page.content.decode()), "code": PROGRAM, "language": "python3", "problem": "A"}
+    said = {"key": key_in(page), "code": PROGRAM, "language": "python3", "problem": "A"}
 
-    assert "Nothing here counts" in page.content.decode()
+    assert "Nothing here counts" in words(page)
     assert team.post(f"{address}/submit", said).status_code == 302
     cup.judge("Accepted")
-    assert "Accepted" in team.get(address).content.decode()
+    assert "Accepted" in words(team.get(address))
     assert not Submission.objects.filter(lane__assignment__round__activity=cup.activity).exists()
 
 

@@ -9,7 +9,7 @@ from contests.access import Role
 from contests.models import Printout
 from contests.onsite import printing
 from tests.factories import StaffFactory, logged_in
-from tests.support.reading import words
+from tests.support.reading import elements, words
 
 PAGE, LIST = "/contests/cup/printing", "/admin/contest/cup/balloons/"
 
@@ -38,7 +38,7 @@ def test_a_file_is_printed_and_brought_to_its_team_by_two_clicks(team, helper):
     assert "B 12 #7 Ravens a.py" in words(helper.get(LIST))
     paper = helper.post(address, {"print": "1"}, follow=True)
     assert "Seat B 12 #7 Ravens a.py Spring cup" in words(paper)
-    assert "<li>print(&#x27;&lt;b&gt;&#x27;)</li><li>\tx = 1</li>" in paper.content.decode()
+    assert [line.text for line in elements(paper, "li")] == ["print('<b>')", "\tx = 1"]
     assert "Printed, on its way to you" in words(team.get(PAGE))
 
     helper.post(address)

@@ -16,7 +16,7 @@ from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
 from tests.support.ledger import damage
-from tests.support.reading import words
+from tests.support.reading import elements, links, texts, words
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -57,22 +57,22 @@ def board(contest, client=None, **headers):
 def test_everybody_sees_the_scoreboard_of_a_public_contest(contest, problem, team):
     solved(problem, team)
 
-    page = board(contest).content.decode()
+    page = words(board(contest))
 
     assert "Segfault Sailors" in page
     assert "A, solved at minute 90, first to solve" in page
 
 
 def test_before_the_first_solve_there_are_teams_and_no_places(contest, problem, team):
-    before = board(contest).content.decode()
+    before = board(contest)
     solved(problem, team)
-    after = board(contest).content.decode()
+    after = board(contest)
 
-    assert "No problem solved yet" in before
-    assert "Segfault Sailors" in before
-    assert 'class="rank"></td>' in before
-    assert "No problem solved yet" not in after
-    assert 'class="rank">1</td>' in after
+    assert "No problem solved yet" in words(before)
+    assert "Segfault Sailors" in words(before)
+    assert texts(before, "td.rank") == [""]
+    assert "No problem solved yet" not in words(after)
+    assert texts(after, "td.rank") == ["1"]
 
 
 @pytest.mark.parametrize(("problems", "columns", "said"), [(11, 2, "1 to 60 of 61"), (12, 1, "1 to 30 of 61")])
@@ -81,10 +81,10 @@ def test_a_hall_shows_two_columns_of_thirty_teams_or_one_where_names_need_the_ro
         assign(problem.round, problem.problem, slug=letter)
     ParticipantFactory.create_batch(61, activity=contest)
 
-    page = Client().get(f"/contests/{contest.slug}/hall").content.decode()
+    page = Client().get(f"/contests/{contest.slug}/hall")
 
-    assert page.count("<table") == columns
-    assert said in page
+    assert len(elements(page, "table")) == columns
+    assert said in words(page)
 
 
 def test_a_contest_that_is_not_public_is_unknown_to_other_accounts_and_known_to_its_teams(contest, team):
@@ -145,8 +145,8 @@ def test_a_team_that_gets_another_name_has_it_on_the_scoreboard(contest, problem
 
     Participant.objects.update(name="Stack Sailors")
 
-    after = board(contest, **{"If-None-Match": before["ETag"]}).content.decode()
-    assert "Segfault Sailors" in before.content.decode()
+    after = words(board(contest, **{"If-None-Match": before["ETag"]}))
+    assert "Segfault Sailors" in words(before)
     assert "Stack Sailors" in after
 
 
@@ -156,8 +156,8 @@ def test_from_the_freeze_on_the_public_sees_a_try_and_the_team_its_result(contes
     client = Client()
     client.force_login(team.user)
 
-    assert "A, 1 try waiting" in board(contest).content.decode()
-    own = board(contest, client).content.decode()
+    assert "A, 1 try waiting" in words(board(contest))
+    own = words(board(contest, client))
     assert "A, solved at minute 90" in own
     assert "minute 90, first to solve" not in own
 
@@ -169,9 +169,9 @@ def test_in_the_freeze_earlier_wrong_tries_stay_beside_the_new_one(cup):
     damage("UPDATE judging_submission SET created_at = created_at - interval '2 hours'")
     cup.sent(cup.ravens, b"print(2)")
 
-    page = Client().get(SCOREBOARD).content.decode()
+    page = words(Client().get(SCOREBOARD))
 
-    assert "?1<small>−2</small>" in page  # noqa: RUF001
+    assert "?1 −2" in page  # noqa: RUF001
     assert "A, 1 try waiting, after 2 wrong tries" in page
 
 
@@ -203,7 +203,7 @@ def test_a_corrected_reason_for_added_minutes_is_seen_at_once(new_minute, cup):
     Participant.objects.filter(id=cup.otters.id).update(penalty_reason="Noise")
 
     page = Client().get(SCOREBOARD, headers={"If-None-Match": tag})
-    assert "the jury added 15 min (<bdi>Noise</bdi>)" in page.content.decode()
+    assert "the jury added 15 min (Noise)" in texts(page, ".penalty")[0]
 
 
 def test_in_the_freeze_a_team_gets_a_new_page_when_its_own_result_is_there(cup):
@@ -268,8 +268,8 @@ def test_final_results_can_be_read_by_everybody_and_their_file_by_teams(cup):
     cup.publish(winner="<b>Ravens</b>")
 
     assert before == 404
-    assert 'href="/contests/cup/results"' in public.get("/contests/cup/scoreboard").content.decode()
-    assert 'href="/contests/cup/results"' in team.get("/contests/cup").content.decode()
+    assert "/contests/cup/results" in links(public.get("/contests/cup/scoreboard"))
+    assert "/contests/cup/results" in links(team.get("/contests/cup"))
     shown, own = public.get("/contests/cup/results"), team.get("/contests/cup/results").content.decode()
     assert "Confirmed by the jury on" in words(shown)
     assert "1 <b>Ravens</b> 1 0" in words(shown)

@@ -14,7 +14,7 @@ from contests.standings.compute import Scoring
 from judging.queue import exclude
 from runners.database import database_now
 from tests.support.ledger import damage
-from tests.support.reading import words
+from tests.support.reading import elements, links, texts, words
 
 
 @pytest.mark.parametrize(("scoring", "score"), [(Scoring.SUBTASKS, 100), (Scoring.BEST, 60), (Scoring.LAST, 60)])
@@ -65,13 +65,13 @@ def test_where_points_decide_a_team_reads_its_points_and_a_full_solution_counts_
         cup.sent(team)
         cup.judge(verdict, score=score, most=30)
 
-    page = cup.browser(Role.TEAM).get("/contests/cup").content.decode()
-    board = cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard").content.decode()
+    page = words(cup.browser(Role.TEAM).get("/contests/cup"))
+    board = cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard")
 
     assert page.count("21 points") == 2, "of the problem, and of all"
     assert "21 of 30 points" in page
     assert "1 of 2 solved it" in page
-    assert re.findall(r"cell points p-A t(\d+)", board) == ["10", "7"]
+    assert [cell["class"][-1] for cell in elements(board, ".cell.points.p-A")] == ["t10", "t7"]
 
 
 ICPC_RULES = ["solved more problems", "then the earlier last solved problem"]
@@ -97,12 +97,12 @@ def test_the_scoreboard_tells_how_places_are_decided_and_the_teams_page_leads_th
     cup.at("running")
     Activity.objects.update(**chosen)
 
-    board = cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard").content.decode()
-    rules = board[board.index('id="rules"') :].partition("</section>")[0]
+    board = cup.browser(Role.PUBLIC).get("/contests/cup/scoreboard")
+    (rules,) = texts(board, "#rules")
 
     assert [text for text in said if text not in rules] == []
     assert [text for text in not_said if text in rules] == []
-    assert 'href="/contests/cup/scoreboard#rules"' in cup.browser(Role.TEAM).get("/contests/cup").content.decode()
+    assert "/contests/cup/scoreboard#rules" in links(cup.browser(Role.TEAM).get("/contests/cup"))
 
 
 def test_in_the_freeze_a_team_reads_its_own_results_everywhere_and_what_the_others_see(cup):
@@ -130,10 +130,10 @@ def test_what_a_runner_tells_in_another_form_gives_no_subtasks(told):
 def test_the_jury_adds_minutes_only_where_time_decides(cup, scoring):
     Activity.objects.update(scoring=scoring)
 
-    page = cup.browser(Role.JURY).get(f"/admin/contests/participant/{cup.ravens.id}/adjust/").content.decode()
+    page = cup.browser(Role.JURY).get(f"/admin/contests/participant/{cup.ravens.id}/adjust/")
 
-    assert 'name="name"' in page
-    assert ('name="penalty_minutes"' in page) == (scoring in {Scoring.ICPC, Scoring.POINTS_AND_TIME})
+    assert elements(page, "[name=name]")
+    assert bool(elements(page, "[name=penalty_minutes]")) == (scoring in {Scoring.ICPC, Scoring.POINTS_AND_TIME})
 
 
 def test_a_result_that_the_jury_excludes_leaves_the_board_at_once(cup):

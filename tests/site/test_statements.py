@@ -11,6 +11,7 @@ from contests.models import Assignment, Round
 from contests.pools.routing import assign
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
+from tests.support.reading import links, texts, words
 from tests.support.site import Cup, pdf, with_statements
 
 
@@ -32,12 +33,13 @@ def test_texts_come_on_one_page_with_limits_and_samples_and_a_pdf_as_a_link(cup,
     add({"statement.pdf": pdf("Harbour")}, title="Harbour <cranes>")
     add({}, title="On paper")
 
-    page = cup.browser(Role.TEAM).get("/contests/cup/statements").content.decode()
+    page = cup.browser(Role.TEAM).get("/contests/cup/statements")
 
-    assert page.index("Zebra crossing") < page.index("Harbour &lt;cranes&gt;") < page.index("On paper")
-    assert page.count("Memory <b>") == page.count("<h3>Input 1</h3>") == 3
-    assert 'href="/contests/cup/problems/B/statement.pdf">Open the PDF' in page
-    assert "The jury hands this problem out on paper." in page
+    assert texts(page, "h2.title") == ["A Zebra crossing", "B Harbour <cranes>", "C On paper"]
+    assert ["Memory" in facts for facts in texts(page, ".facts")] == [True] * 3
+    assert texts(page, "h3").count("Input 1") == 3
+    assert links(page, "Open the PDF") == ["/contests/cup/problems/B/statement.pdf"]
+    assert "The jury hands this problem out on paper." in words(page)
 
 
 def test_pdfs_come_as_one_with_a_bookmark_for_each_problem(cup, add):

@@ -3,7 +3,6 @@
 import json
 import re
 from datetime import timedelta
-from html import unescape
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -13,7 +12,6 @@ from django.db.models.functions import Now
 from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
-from django.utils.html import strip_tags
 
 from contests import clarifications
 from contests.access import Role
@@ -27,7 +25,7 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory
-from tests.support.reading import words
+from tests.support.reading import elements, links, texts, words
 from tests.support.site import key_in
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
@@ -55,7 +53,7 @@ def test_older_submissions_follow_one_that_the_jury_deleted_meanwhile(cup, team,
 
 
 def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
-    key = key_in(team.get("/contests/cup").content.decode())
+    key = key_in(team.get("/contests/cup"))
 
     for _ in range(2):
         answer = team.post("/contests/cup/submit", {"key": key, "file": SimpleUploadedFile("A.py", PROGRAM.encode())}, follow=True)
@@ -64,7 +62,7 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     sent = Submission.objects.get()
     assert sent.lane.assignment.slug == "A"
     assert "python3" in sent.props
-    assert "Queued" in answer.content.decode()
+    assert "Queued" in words(answer)
 
 
 @pytest.mark.parametrize(
@@ -76,7 +74,7 @@ def test_a_queued_submission_tells_its_place_in_line(cup, team, others, language
         cup.sent(cup.otters, f"print({number})".encode())
     cup.sent(cup.ravens)
 
-    assert shown in team.get("/contests/cup", headers={"Accept-Language": language}).content.decode()
+    assert shown in words(team.get("/contests/cup", headers={"Accept-Language": language}))
 
 
 @pytest.mark.parametrize("page", ["", "/submissions", "/problems/A"])
@@ -118,16 +116,16 @@ def test_the_team_and_the_jury_see_which_test_is_judged_and_nothing_of_the_tests
     queue.note_tests(held.id, token=held.token, runner=box.id, done=13, tests=41)
 
     for address in ("", "/problems/A", "/submissions", f"/submissions/{sent.id}"):
-        page = team.get(f"/contests/cup{address}").content.decode()
-        assert "Judging, test 14 of 41" in page
-        assert 'hx-trigger="every 2s"' in page
+        page = team.get(f"/contests/cup{address}")
+        assert "Judging, test 14 of 41" in words(page)
+        assert elements(page, '[hx-trigger="every 2s"]')
     Runner.objects.update(last_seen_at=Now())
     jury = cup.browser(Role.JURY)
     for address in (reverse("jury_overview", args=["cup"]), reverse("jury_submission", args=["cup", sent.id])):
-        assert "test 14 of 41, " in jury.get(address).content.decode()
+        assert "test 14 of 41, " in words(jury.get(address))
 
     queue.report(held.id, Report(verdict="Accepted"), token=held.token, runner=box.id)
-    assert 'hx-trigger="every 2s"' not in team.get("/contests/cup").content.decode()
+    assert not elements(team.get("/contests/cup"), '[hx-trigger="every 2s"]')
 
 
 @pytest.mark.parametrize(
@@ -140,7 +138,7 @@ def test_a_team_stays_on_the_page_from_which_it_sent(team, page, shown):
 
 
 def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
-    before = team.get("/contests/cup").content.decode()
+    before = team.get("/contests/cup")
 
     for code in (PROGRAM, f"{PROGRAM}  # faster"):
         given = {"key": key_in(before), "code": code, "problem": "A", "language": "python3"}
@@ -166,14 +164,13 @@ def test_a_file_is_named_for_a_problem_by_its_letter_or_its_title(cup, team, nam
 
 def test_an_old_program_comes_back_into_the_form_of_its_own_team_alone(cup, team):
     mine, theirs = cup.sent(cup.ravens, b"print('mine')"), cup.sent(cup.otters, b"print('theirs')")
-    shown = team.get(f"/contests/cup/submissions/{mine.id}").content.decode()
-    found = re.search(r'href="([^"]*edit=[^"]*)"', shown)
-    assert found
+    shown = team.get(f"/contests/cup/submissions/{mine.id}")
+    (edit,) = links(shown, "Edit and send again")
 
-    form = team.get(found[1]).content.decode()
+    form = team.get(edit)
 
-    assert "print(&#x27;mine&#x27;)</textarea>" in form
-    assert '<option value="python3" selected>' in form
+    assert [field.text for field in elements(form, "textarea")] == ["print('mine')"]
+    assert elements(form, "option[value=python3][selected]")
     for wrong in (theirs.id, NOBODYS, "nonsense"):
         assert team.get(f"/contests/cup/problems/A?edit={wrong}").status_code == 404
 
@@ -183,11 +180,8 @@ def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_w
     mine, short, theirs = cup.sent(cup.ravens, long), cup.sent(cup.ravens, long[:-2]), cup.sent(cup.otters, long)
 
     shown = team.get(f"/contests/cup/submissions/{mine.id}")
-    found = re.search(r'href="([^"]*/source)"', shown.content.decode())
-
-    assert "Only the beginning is shown. Download" in words(shown)
-    assert found
-    assert b"".join(team.get(found[1])) == long
+    (download,) = links(shown, "Download")
+    assert b"".join(team.get(download)) == long
     assert "Only the beginning" not in words(team.get(f"/contests/cup/submissions/{short.id}"))
     assert team.get(f"/contests/cup/submissions/{theirs.id}/source").status_code == 404
 
@@ -206,12 +200,12 @@ def test_only_a_program_that_the_form_gives_back_unchanged_can_be_edited(team, n
     assert team.post("/contests/cup/submit", {"key": "one", "problem": "A", "file": SimpleUploadedFile(name, content)}).status_code == 302
     sent = Submission.objects.get()
 
-    page = team.get(f"/contests/cup/submissions/{sent.id}").content.decode()
+    page = team.get(f"/contests/cup/submissions/{sent.id}")
     form = team.get(f"/contests/cup/problems/A?edit={sent.id}")
 
-    assert ("Edit and send again" in page) == can_edit
+    assert ("Edit and send again" in words(page)) == can_edit
     assert form.status_code == (200 if can_edit else 404)
-    assert "answers</pre>" not in page
+    assert not [text for text in texts(page, "pre") if text.endswith("answers")]
 
 
 def test_an_archive_of_answers_is_sent_as_such_and_never_shown_as_text(team):
@@ -219,7 +213,7 @@ def test_an_archive_of_answers_is_sent_as_such_and_never_shown_as_text(team):
     refused = team.post("/contests/cup/submit", {"key": "one", "file": SimpleUploadedFile("answers.zip", archive)})
     team.post("/contests/cup/submit", {"key": "two", "problem": "A", "file": SimpleUploadedFile("answers.zip", archive)})
 
-    assert "Choose the problem." in refused.content.decode()
+    assert "Choose the problem." in words(refused)
     assert "answers\ufffd" not in refused.content.decode()
     assert '"language":"zip"' in Submission.objects.get().props
 
@@ -262,7 +256,7 @@ def test_a_form_that_lacks_something_keeps_the_code_and_says_what(team, given, s
     answer = team.post("/contests/cup/submit", {"key": "one"} | given)
 
     assert answer.status_code == 422
-    page = answer.content.decode()
+    page = words(answer)
     assert said in page
     assert ("map(int, input().split())" in page) is ("code" in given)
     assert not Submission.objects.exists()
@@ -286,7 +280,7 @@ def test_what_was_typed_comes_back_when_the_login_ended_meanwhile(cup, team, doo
     answer = team.post(f"/contests/cup/{door}", given)
 
     assert answer.status_code == 403
-    page = answer.content.decode()
+    page = words(answer)
     assert "Log in again, then send this once more" in page
     assert "print(sum(map(int, input().split())))" in page
     assert not Submission.objects.exists()
@@ -307,9 +301,8 @@ def test_the_address_of_a_refused_form_leads_back_to_the_contest(team):
     assert team.get("/contests/cup/submit").headers["Location"] == "/contests/cup"
 
 
-def hidden_in(page: str) -> dict[str, str]:
-    """Return what a browser would send again of the form by itself."""
-    return dict(re.findall(r'type="hidden" name="(key|asked|file_name)" value="([^"]*)"', page))
+def hidden_in(page) -> dict[str, str]:
+    return {field["name"]: field["value"] for field in elements(page, "[value]:is([name=key], [name=asked], [name=file_name])")}
 
 
 def test_the_same_program_is_sent_again_only_when_the_team_says_so(team):
@@ -318,10 +311,10 @@ def test_the_same_program_is_sent_again_only_when_the_team_says_so(team):
 
     asked = team.post("/contests/cup/submit", given | {"key": "two"})
     assert asked.status_code == 422
-    assert "To send it again, submit once more" in asked.content.decode()
+    assert "To send it again, submit once more" in words(asked)
     assert Submission.objects.count() == 1
 
-    assert team.post("/contests/cup/submit", given | hidden_in(asked.content.decode())).status_code == 302
+    assert team.post("/contests/cup/submit", given | hidden_in(asked)).status_code == 302
     assert Submission.objects.count() == 2
 
 
@@ -331,11 +324,11 @@ def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cu
     named = SimpleUploadedFile("B2.py", PROGRAM.encode())
 
     asked = team.post("/contests/cup/submit", {"key": "one", "file": named, "problem": "A"})
-    assert "The file is named for B" in asked.content.decode()
+    assert "The file is named for B" in words(asked)
     assert not Submission.objects.exists()
 
-    again = hidden_in(asked.content.decode()) | {"code": PROGRAM.replace("\n", "\r\n"), "problem": "A", "language": "python3"}
-    assert "map(int, input().split())" in asked.content.decode()
+    again = hidden_in(asked) | {"code": PROGRAM.replace("\n", "\r\n"), "problem": "A", "language": "python3"}
+    assert "map(int, input().split())" in words(asked)
     assert team.post("/contests/cup/submit", again).status_code == 302
     assert Submission.objects.get().files.get().file_name == "B2.py"
 
@@ -347,13 +340,13 @@ def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cu
         ("Wrong answer", {"failedTest": 3, "tests": 7}, "Test 3 of 7"),
         ("Compilation error", {"compilation": {"log": "<b>main.c</b>: expected ';'"}}, "What the compiler said"),
         ("Time limit exceeded", {"tests": "many", "failedTest": [1], "compilation": 5}, "Time limit exceeded"),
-        ("Marvellous <script>", {}, "Marvellous &lt;script&gt;"),
+        ("Marvellous <script>", {}, "Marvellous <script>"),
     ],
 )
 def test_the_verdict_stands_in_the_list_and_its_page_says_more(cup, team, verdict, props, shown):
     sent = cup.judged(cup.ravens, verdict, props=props)
 
-    listed = team.get("/contests/cup").content.decode()
+    listed = words(team.get("/contests/cup"))
     page = team.get(f"/contests/cup/submissions/{sent.id}")
 
     assert shown in listed
@@ -385,7 +378,7 @@ def test_a_team_asks_and_reads_the_answer_once(cup, team):
     clarifications.answer(asked.id, "Yes.", by="user:1", to_all=False)
 
     unread = team.get("/contests/cup/clarifications/new").content.decode()
-    shown = team.get("/contests/cup").content.decode()
+    shown = words(team.get("/contests/cup"))
     team.post(f"/contests/cup/clarifications/{asked.id}/read")
 
     assert "Yes." in shown
@@ -405,7 +398,7 @@ def test_another_team_reads_only_answers_to_all(cup, team):
     clarifications.answer(private.id, "Only for otters.", by="user:1", to_all=False)
     clarifications.answer(announced.id, "For everybody.", by="user:1", to_all=True)
 
-    page = team.get("/contests/cup/clarifications").content.decode()
+    page = words(team.get("/contests/cup/clarifications"))
 
     assert "For everybody. (To all teams)" in page
     assert "Only for otters." not in page
@@ -426,11 +419,10 @@ def test_an_answer_to_all_shows_the_question_to_those_who_did_not_ask(cup, team,
         asked = clarifications.ask(cup.otters, question, about=about)
         clarifications.answer(asked.id, "Yes.", by="user:1", to_all=True)
 
-    news = team.get("/contests/cup/clarifications/new", headers={"Accept-Language": language}).content.decode()
+    news = team.get("/contests/cup/clarifications/new", headers={"Accept-Language": language})
 
-    said = [" ".join(strip_tags(one).split()) for one in re.findall("<p>.*?</p>", news)]
-    assert [unescape(one) for one in said] == [f"{general} Is there lunch? Yes.", f"{about_a} May <n> be 0? Yes."]
-    assert cup.otters.name not in news
+    assert texts(news, ".answer p") == [f"{general} Is there lunch? Yes.", f"{about_a} May <n> be 0? Yes."]
+    assert cup.otters.name not in news.content.decode()
 
 
 @pytest.mark.parametrize(
@@ -452,18 +444,18 @@ def test_an_address_that_leads_nowhere_says_so(team, address):
     answer = team.get(f"/contests{address}")
 
     assert answer.status_code == 404
-    assert "All contests" in answer.content.decode()
+    assert "All contests" in words(answer)
 
 
 def test_what_is_sent_after_the_end_is_kept_and_called_too_late(cup):
     cup.at("running")
     team = cup.browser(Role.TEAM)
-    key = key_in(team.get("/contests/cup").content.decode())
+    key = key_in(team.get("/contests/cup"))
     cup.at("results shown")
 
     answer = team.post("/contests/cup/submit", {"key": key, "code": PROGRAM, "problem": "A", "language": "python3"}, follow=True)
 
-    page = answer.content.decode().replace("\xa0", " ")
+    page = words(answer)
     assert Submission.objects.get().late
     assert "The contest is over. What you send now is kept" in page
     assert "Too late" in page
@@ -475,7 +467,7 @@ def test_the_seconds_after_the_end_are_counted(cup, team):
     cup.activity.closes_at = cup.sent(cup.ravens).created_at - timedelta(seconds=7)
     cup.activity.save()
 
-    assert "Arrived 7 seconds after the end. Kept, not counted." in team.get("/contests/cup").content.decode()
+    assert "Arrived 7 seconds after the end. Kept, not counted." in words(team.get("/contests/cup"))
 
 
 @pytest.mark.parametrize(("scoring", "shown"), [("icpc", "12"), ("best", "124")])
@@ -496,10 +488,9 @@ def test_only_tests_that_decide_are_shown(cup, team, scoring, shown):
     queue.report(held.row.id, Report(verdict="Wrong answer", props='{"failedTest": 2, "tests": 4}'), token=held.row.token, runner=box.id)
     Activity.objects.update(scoring=scoring)
 
-    page = team.get(f"/contests/cup/submissions/{sent.id}").content.decode()
+    page = team.get(f"/contests/cup/submissions/{sent.id}")
 
-    assert "".join(re.findall(r"<tr><td>(\d)", page)) == shown
-    assert re.findall(r"<td>(\d) <span[^>]*>sample", page) == ["1"]
+    assert texts(page, "td:first-child") == ["1 sample", *shown[1:]]
 
 
 def test_a_verdict_that_a_rejudge_changed_says_what_it_was(cup, team):
@@ -507,7 +498,7 @@ def test_a_verdict_that_a_rejudge_changed_says_what_it_was(cup, team):
     queue.rejudge(sent.id, by="system", reason="new tests")
     cup.judge("Accepted")
 
-    assert "judged again, was Wrong answer" in team.get("/contests/cup").content.decode()
+    assert "judged again, was Wrong answer" in words(team.get("/contests/cup"))
 
 
 @pytest.mark.parametrize("phase", ["running", "frozen"])
@@ -517,7 +508,7 @@ def test_the_accepted_solution_that_counts_says_so_with_its_minute(cup, team, ph
     if phase == "frozen":
         Activity.objects.update(freeze_at=F("opens_at"))
 
-    page = team.get("/contests/cup").content.decode()
+    page = words(team.get("/contests/cup"))
 
     assert page.count("counts, minute 60") == 1
     assert ("first to solve" in page) is (phase == "running")

@@ -1,7 +1,6 @@
 """Anybody checks a published ranking: python -m contests.standings."""
 
 import json
-import re
 import subprocess
 import sys
 
@@ -24,6 +23,7 @@ from tests.support.contests import (
     program,
 )
 from tests.support.contests import participant as client_of
+from tests.support.reading import texts
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
 
@@ -73,7 +73,7 @@ def test_a_published_ranking_follows_from_the_ledger(published):
 
 
 def teams_on_board(jury, contest):  # noqa: F811
-    return re.findall(r"/teams/[^>]*>(\w+)</a>", jury.get(f"/admin/contest/{contest.activity.slug}/scoreboard/").content.decode())
+    return texts(jury.get(f"/admin/contest/{contest.activity.slug}/scoreboard/"), 'tbody a[href*="/teams/"]')
 
 
 def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):  # noqa: F811

@@ -1,7 +1,9 @@
-"""Read a page's text as a person does."""
+"""Read a page's text and elements. Raw HTML is only for checking that something is escaped, or nowhere in it."""
 
 import html
 import re
+
+from bs4 import BeautifulSoup, Tag
 
 
 def words(answer) -> str:
@@ -14,3 +16,24 @@ def told(client) -> list[str]:
     """The messages that the last act left for the next page."""
     answer = client.get("/admin/password_change/")
     return [str(message) for message in answer.context["messages"]]
+
+
+def elements(answer, selector: str) -> list[Tag]:
+    """The elements of a page that match a CSS selector."""
+    return list(BeautifulSoup(answer.content.decode(), "html.parser").select(selector))
+
+
+def texts(answer, selector: str) -> list[str]:
+    """The text of each matching element, blanks folded."""
+    return [" ".join(element.get_text().split()) for element in elements(answer, selector)]
+
+
+def attributes(answer, selector: str, name: str) -> list[str]:
+    """An attribute of each matching element."""
+    return [element[name] for element in elements(answer, selector)]
+
+
+def links(answer, text: str = "") -> list[str]:
+    """Where the links and the buttons of dialogs lead whose words include this text."""
+    found = elements(answer, "a[href], a[hx-get], button[hx-get]")
+    return [one.get("hx-get") or one["href"] for one in found if text in " ".join(one.get_text().split())]

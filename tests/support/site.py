@@ -2,7 +2,6 @@
 
 import io
 import json
-import re
 import zipfile
 from dataclasses import dataclass
 from datetime import timedelta
@@ -35,6 +34,7 @@ from tests.factories import (
     logged_in,
 )
 from tests.support.ledger import damage
+from tests.support.reading import attributes
 
 HOUR = timedelta(hours=1)
 
@@ -153,10 +153,9 @@ PHASES = {
 """Hours from now to the start, the end, the freeze and the thaw."""
 
 
-def key_in(page: str) -> str:
-    found = re.search(r'name="key" value="([^"]+)"', page)
-    assert found
-    return found[1]
+def key_in(page) -> str:
+    """Return the key of the submit form on this page."""
+    return attributes(page, "[name=key]", "value")[0]
 
 
 @pytest.fixture

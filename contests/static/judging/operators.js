@@ -79,14 +79,19 @@
   });
 
   // Enter in the search opens what was found first, also when it is pressed before the answer is there.
-  let found = null, isAwaited = false;
-  document.addEventListener("keydown", (event) => {
-    if (event.target.id !== "search-input-command") return;
-    isAwaited = event.key === "Enter" && found !== event.target.value;
-    if (!isAwaited) return;
-    event.preventDefault();
-    event.stopImmediatePropagation();
-  }, true);
+  let found = null,
+    isAwaited = false;
+  document.addEventListener(
+    "keydown",
+    (event) => {
+      if (event.target.id !== "search-input-command") return;
+      isAwaited = event.key === "Enter" && found !== event.target.value;
+      if (!isAwaited) return;
+      event.preventDefault();
+      event.stopImmediatePropagation();
+    },
+    true,
+  );
   document.addEventListener("htmx:afterSettle", ({ detail: { target, xhr } }) => {
     if (target?.id !== "command-results") return;
     found = new URL(xhr.responseURL).searchParams.get("s");
@@ -130,12 +135,16 @@
     }
     if (zips.length) location.assign(next);
   }
-  document.addEventListener("change", (event) => {
-    if (event.target.type !== "file" || !event.target.closest("[data-drop]")) return;
-    // Unfold would look for a field of its own beside it.
-    event.stopPropagation();
-    upload(event.target.form, event.target.files);
-  }, true);
+  document.addEventListener(
+    "change",
+    (event) => {
+      if (event.target.type !== "file" || !event.target.closest("[data-drop]")) return;
+      // Unfold would look for a field of its own beside it.
+      event.stopPropagation();
+      upload(event.target.form, event.target.files);
+    },
+    true,
+  );
   for (const name of ["dragover", "dragleave", "drop"]) {
     document.addEventListener(name, (event) => {
       const form = document.querySelector("[data-drop]");
@@ -160,7 +169,8 @@
 
   // Unfold's icons are words in a font: a screen reader would read "gavel Judgings". Buttons with nothing but an icon need a name.
   function nameForScreenReaders() {
-    for (const icon of document.querySelectorAll(".material-symbols-outlined:not([aria-hidden], [aria-label])")) icon.setAttribute("aria-hidden", "true");
+    for (const icon of document.querySelectorAll(".material-symbols-outlined:not([aria-hidden], [aria-label])"))
+      icon.setAttribute("aria-hidden", "true");
     document.getElementById("main")?.setAttribute("role", "main");
     document.getElementById("searchbar-submit")?.setAttribute("aria-label", "Search");
     document.querySelector('a[href="/admin/"]:has(> .material-symbols-outlined)')?.setAttribute("aria-label", "Home");
@@ -186,9 +196,15 @@
       opener?.focus();
     } else if (event.key === "Tab") {
       const stops = [...dialog.querySelectorAll("a[href], button, input:not([type=hidden]), select, textarea")];
-      const first = stops[0], last = stops[stops.length - 1];
-      if (event.shiftKey && document.activeElement === first) { last.focus(); event.preventDefault(); }
-      else if (!event.shiftKey && document.activeElement === last) { first.focus(); event.preventDefault(); }
+      const first = stops[0],
+        last = stops[stops.length - 1];
+      if (event.shiftKey && document.activeElement === first) {
+        last.focus();
+        event.preventDefault();
+      } else if (!event.shiftKey && document.activeElement === last) {
+        first.focus();
+        event.preventDefault();
+      }
     }
   });
 

@@ -34,10 +34,13 @@
   function reload(most = 1500) {
     if (isLeaving) return;
     isLeaving = true;
-    setTimeout(() => {
-      isLeaving = !isEntered();
-      if (isLeaving) location.reload();
-    }, 200 + Math.random() * most);
+    setTimeout(
+      () => {
+        isLeaving = !isEntered();
+        if (isLeaving) location.reload();
+      },
+      200 + Math.random() * most,
+    );
   }
 
   // The jury may change the times while the page is open: the answers that a team asks for every few seconds bring the clock.
@@ -65,7 +68,8 @@
   const kept = (form) => DRAFT + form.dataset.draft + (edited ? `:${edited}` : "");
   // Most teams write in one language: the one used last is chosen on all their pages.
   const usual = (form) => `${kept(form).replace(/[^/]*$/, "")}*language`;
-  const size = (bytes) => (bytes < 1000 ? `${bytes} B` : bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : `${(bytes / 1e6).toFixed(1)} MB`);
+  const size = (bytes) =>
+    bytes < 1000 ? `${bytes} B` : bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
   function named(form) {
     const file = form.elements.file.files[0];
     const told = form.querySelector("[data-file]");
@@ -157,7 +161,9 @@
   }
   // After a new login, in another tab, the form of the same team goes on with a new token.
   async function renewed(form) {
-    const page = await fetch(location.href).then((answer) => answer.text()).catch(() => "");
+    const page = await fetch(location.href)
+      .then((answer) => answer.text())
+      .catch(() => "");
     const fresh = formIn(page);
     if (fresh?.dataset.draft !== form.dataset.draft) return false;
     form.elements.csrfmiddlewaretoken.value = fresh.elements.csrfmiddlewaretoken.value;
@@ -286,7 +292,11 @@
     const link = notice.querySelector("a");
     notice.dataset.about = id;
     link.textContent = words;
-    link.href = !message ? `${notice.dataset.contest}/submissions/${id}` : message.closest("[hidden]") ? `${notice.dataset.contest}/clarifications` : "#news";
+    link.href = !message
+      ? `${notice.dataset.contest}/submissions/${id}`
+      : message.closest("[hidden]")
+        ? `${notice.dataset.contest}/clarifications`
+        : "#news";
   }
   document.addEventListener("scroll", remind, { passive: true });
   document.querySelector("#notice button")?.addEventListener("click", ({ target: button }) => {
@@ -345,8 +355,9 @@
     for (const node of part.querySelectorAll("[data-id]")) {
       if (told.has(node.dataset.id)) continue;
       told.add(node.dataset.id);
-      speak(node.querySelector("p").textContent);
-      if (window.Notification?.permission === "granted") notify(node.querySelector("p").textContent);
+      const message = node.querySelector("p").textContent.replace(/\s+/g, " ").trim();
+      speak(message);
+      if (window.Notification?.permission === "granted") notify(message);
     }
   }
   function notify(body) {
