@@ -259,7 +259,8 @@ AUTH_PASSWORD_VALIDATORS = [
         "NumericPasswordValidator",
     )
 ]
-PASSWORD_HASHERS = ["contests.accounts.passwords.PasswordHasher"]
+# The first release kept passwords with PBKDF2. Each is hashed anew at its next login.
+PASSWORD_HASHERS = ["contests.accounts.passwords.PasswordHasher", "django.contrib.auth.hashers.PBKDF2PasswordHasher"]
 
 # A login leads here when its `next` is missing or names another site.
 LOGIN_REDIRECT_URL = "admin:index"

@@ -35,7 +35,7 @@ CONTESTS = [
     *("submissions", "schedule"),
     *("publishing", "importing"),
     *("api", "site", "admin"),
-    *("templatetags", "demo", "management"),
+    *("templatetags", "demo", "upgrade", "management"),
 ]
 ADMIN = [
     *("shared", "menu", "search", "users", "runners", "submissions", "rejudgings", "queue"),

@@ -68,16 +68,22 @@ class Line:
 
 @dataclass(frozen=True, slots=True)
 class Ranking:
-    """A published ranking, the winner first. `has_points`: points decide the places, not solved problems."""
+    """A published ranking, the winner first. `has_points`: points decide the places, not solved problems.
+
+    `is_published` is False for results of the first release, which have verdicts and no ranking.
+    """
 
     lines: tuple[Line, ...]
     has_points: bool
+    is_published: bool = True
 
 
 @lru_cache(maxsize=256)
 def ranking_of(publication: UUID) -> Ranking:
     """Return the ranking in a publication's document. It never changes, so it is read once."""
     document = json.loads(Publication.objects.values_list("document", flat=True).get(id=publication))
+    if "standings" not in document:
+        return Ranking((), has_points=False, is_published=False)
     lines = tuple(
         Line(row["place"], row["name"], row["solved"], float(row["score"]), (parse_duration(row.get("time") or "0") or NO_TIME) // MINUTE)
         for row in document["standings"]
@@ -114,7 +120,12 @@ def superseded(publication: Publication) -> str:
 
 
 def _is_unchanged(publication: Publication) -> bool:
-    return digest(basis_of(publication.activity, results(publication.activity))) == publication.results_sha256
+    rows = results(publication.activity)
+    if ranking_of(publication.id).is_published:
+        basis = basis_of(publication.activity, rows)
+    else:
+        basis = {"results": [{name: value for name, value in row.items() if name != "late"} for row in rows]}
+    return digest(basis) == publication.results_sha256
 
 
 @lru_cache(maxsize=200)
@@ -130,7 +141,7 @@ def confirmed(activity: Activity, *, facts: str) -> Publication | None:
     `facts` that the scoreboard was computed from have changed. Meanwhile the others are told that no publication counts.
     """
     found = newest(activity)
-    if found is None:
+    if found is None or not ranking_of(found.id).is_published:
         return None
     known = _comparison_with(found.id)
     if facts not in known.answers and known.lock.acquire(blocking=not known.answers):

@@ -50,7 +50,8 @@ def main(arguments: list[str] | None = None) -> int:
     asked = parser.parse_args(arguments)
     try:
         document = json.loads(asked.results.read_text(encoding="utf-8"))
-        check(document, read_ledger(asked.ledger))
+        has_ranking = "standings" in document or "rules" in document
+        (check if has_ranking else check_verdicts)(document, read_ledger(asked.ledger))
     except (Difference, Divergence) as difference:
         print(f"different: {difference}")  # noqa: T201 - this is a program's output
         return DIFFERENT
@@ -60,7 +61,8 @@ def main(arguments: list[str] | None = None) -> int:
     except (Unreadable, ValueError, KeyError, TypeError, AttributeError) as error:
         print(f"The first file must be the published results, the second the exported ledger ({error!r}).", file=sys.stderr)  # noqa: T201
         return FAILED
-    print(f"equal: {len(document['standings'])} teams, {len(document['results'])} submissions")  # noqa: T201
+    checked = f"{len(document['standings'])} teams," if has_ranking else "the file has no ranking; checked only the verdicts of"
+    print(f"equal: {checked} {len(document['results'])} submissions")  # noqa: T201
     return EQUAL
 
 
@@ -90,10 +92,7 @@ def check(document: Mapping[str, Any], proved: Proved) -> None:
             raise Difference(f"{name} is published as {published}; the ledger has {true}")
     problems = problem_of_lane(contest)
     for result in document["results"]:
-        for name, published, true in _facts(result, proved, problems):
-            if published != true:
-                who = f"{result['name']}'s submission {result['submission']}"
-                raise Difference(f"{who}: {name} is published as {published}; the ledger has {true}")
+        _must_agree(result, _facts(result, proved, problems))
     _must_be_complete(document, proved)
     computed = table_of(document)
     for published, true in zip(document["standings"], computed, strict=False):
@@ -102,6 +101,19 @@ def check(document: Mapping[str, Any], proved: Proved) -> None:
             raise Difference(f"place {published['place']}: published is {words}")
     if len(document["standings"]) != len(computed):
         raise Difference(f"{len(document['standings'])} teams are published; {len(computed)} took part")
+
+
+def check_verdicts(document: Mapping[str, Any], proved: Proved) -> None:
+    """Raise Difference at the first verdict that the ledger does not prove. The first release published no rules and no ranking."""
+    for result in document["results"]:
+        _must_agree(result, _verdict_facts(result, proved))
+
+
+def _must_agree(result: Mapping[str, Any], facts: Iterator[Fact]) -> None:
+    for name, published, true in facts:
+        if published != true:
+            who = f"{result['name']}'s submission {result['submission']}"
+            raise Difference(f"{who}: {name} is published as {published}; the ledger has {true}")
 
 
 def _facts(result: Mapping[str, Any], proved: Proved, problems: Mapping[str, str]) -> Iterator[Fact]:
@@ -113,10 +125,15 @@ def _facts(result: Mapping[str, Any], proved: Proved, problems: Mapping[str, str
     yield "the time of sending", result["sentAt"], sent["created_at"]
     yield "whether it was late", result["late"], sent["late"]
     yield "whether it counts", result["counts"], sent["excluded_at"] is None
+    yield from _verdict_facts(result, proved)
+
+
+def _verdict_facts(result: Mapping[str, Any], proved: Proved) -> Iterator[Fact]:
     if "job" in result:
         judged = proved.judgements.get(result["job"])
         yield "the verdict", result["verdict"], judged and judged.verdict
         yield "the score", result["score"], judged and judged.score
+        yield "the judged submission", result["submission"], judged and str(judged.submission)
 
 
 def _must_be_complete(document: Mapping[str, Any], proved: Proved) -> None:

@@ -6,9 +6,9 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
+from judging.ledger.replay import format_1
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.states import Cause, JobState, RecordType
-from judging.rules.transitions import apply
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,7 +53,7 @@ def tell(records: Iterable[Told]) -> list[Line]:
 def _follow(row: JobRow | None, record: Told) -> JobRow | None:
     """The row this record leaves behind, or None when it cannot be known (an unknown type, a baseline, a gap)."""
     try:
-        return apply(row, Move(RecordType(record.type), record.job, record.at, record.data, record.n))
+        return format_1.apply(row, Move(RecordType(record.type), record.job, record.at, record.data, record.n))
     except (Illegal, ValueError, KeyError, TypeError):
         return None
 
@@ -81,6 +81,7 @@ _PLAIN: dict[str, str] = {
     RecordType.INCLUDED: "The submission counts again.",
     RecordType.WITHDRAWN: "The submission was deleted for ever: it does not count and is never judged again.",
     RecordType.BASELINE: "The row as it stood when the audit log began.",
+    RecordType.UPGRADED: "The submission as it stood when Assize was upgraded.",
     RecordType.RENEWED: "The lease was renewed.",
 }
 _CAUSES = {
@@ -152,7 +153,7 @@ def _refusal(data: Mapping[str, Scalar]) -> str:
 
 def _cause(data: Mapping[str, Scalar]) -> Cause:
     word = str(data.get("cause"))
-    return Cause(word) if word in set(Cause) else Cause.OPERATOR
+    return Cause(word) if word in set(Cause) else format_1.CAUSES.get(word, Cause.OPERATOR)
 
 
 def _consequence(before: JobRow | None, after: JobRow | None) -> Iterator[str]:

@@ -101,9 +101,11 @@ class RecordType(StrEnum):
     """A finished job's row was removed when its retention ended."""
     BASELINE = "baseline"
     """The row as it stood when the ledger began."""
+    UPGRADED = "upgraded"
+    """A submission of the first release as it stood at the upgrade, and the places that its jobs got."""
 
 
-OF_SUBMISSIONS = frozenset({RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN})
+OF_SUBMISSIONS = frozenset({RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN, RecordType.UPGRADED})
 """These records tell of a submission and not of one of its jobs: their `job` is the submission's id."""
 OF_ROWS = OF_SUBMISSIONS | {RecordType.CHANGED}
 """These records tell of another row than a job's: their `job` is that row's id."""

@@ -27,7 +27,7 @@ OtherRows = dict[Key, OtherRow]
 def follow(rows: OtherRows, record: Record, kind: RecordType) -> None:
     """Take in what a record says of these rows. Raises Illegal when it is not allowed."""
     match kind:
-        case RecordType.SUBMITTED | RecordType.BASELINE:
+        case RecordType.SUBMITTED | RecordType.BASELINE | RecordType.UPGRADED:
             _open(rows, record)
         case RecordType.EXCLUDED:
             _change(rows, record, excluded=False, excluded_at=instant(record.at), excluded_reason=record.data["reason"])

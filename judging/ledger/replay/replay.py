@@ -1,13 +1,14 @@
 """PURE: make the state from the records, in their order. Every reader gets the same state at any time."""
 
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from datetime import datetime
 from types import MappingProxyType
 from typing import Any
 from uuid import UUID
 
 from judging.ledger.records import NO_ROW, VERSION, Record, RowText, row_digest
-from judging.ledger.replay import other_rows, thread_rules
+from judging.ledger.replay import format_1, other_rows, thread_rules
 from judging.ledger.replay.state import Delivery, Difference, Divergence, Judgement, Kind, Place, State, Tale
 from judging.rules import transitions
 from judging.rules.ids import id_of
@@ -19,7 +20,7 @@ UNREADABLE = (ArithmeticError, AssertionError, AttributeError, LookupError, Type
 """The exceptions of the rules for data that no server wrote; their own refusals are ValueErrors."""
 # A member asked of its enumeration is looked up through the class every time: here that is done millions of times.
 _BASELINE, _LEASED, _RECLAIMED = RecordType.BASELINE, RecordType.LEASED, RecordType.RECLAIMED
-_REPORTED, _SUPERSEDED = RecordType.REPORTED, RecordType.SUPERSEDED
+_REPORTED, _SUPERSEDED, _UPGRADED = RecordType.REPORTED, RecordType.SUPERSEDED, RecordType.UPGRADED
 _KNOWN = {kind.value: kind for kind in RecordType}
 _TELLS_OTHERS = OF_ROWS | {_BASELINE, _RECLAIMED, RecordType.SUBMITTED}
 
@@ -53,7 +54,7 @@ def claimable(tasks: Iterable[JobRow], now: datetime) -> list[UUID]:
 class Reading:
     """A replay under way: a State that is still being written to."""
 
-    __slots__ = ("at", "dark", "due", "n", "open", "others", "skipped", "tail", "tales", "thread")
+    __slots__ = ("at", "dark", "due", "n", "not_upgraded", "open", "others", "skipped", "tail", "tales", "thread")
 
     def __init__(self, base: State) -> None:
         self.thread = base.thread
@@ -63,11 +64,12 @@ class Reading:
         self.open = {row.id: row for row in base.rows() if row.state in OPEN}
         self.due, self.skipped = base.due, base.skipped
         self.dark = base.dark
+        self.not_upgraded = set(base.not_upgraded)
 
     def state(self) -> State:
         """Return what is known after the records read so far."""
-        tales = MappingProxyType(dict(self.tales))
-        return State(self.thread, self.n, self.tail, self.at, tales, self.due, self.skipped, MappingProxyType(dict(self.others)))
+        tales, others = MappingProxyType(dict(self.tales)), MappingProxyType(dict(self.others))
+        return State(self.thread, self.n, self.tail, self.at, tales, self.due, self.skipped, others, frozenset(self.not_upgraded))
 
     def read(self, record: Record) -> None:
         """Take one record in: its place first, then what it says. Raises Divergence."""
@@ -124,8 +126,8 @@ class Reading:
         thread_rules.require_actor(record, kind, tale)
         if kind is _LEASED and not self.dark:
             thread_rules.require_head(record, self.open)
-        if kind in _TELLS_OTHERS and not self.skipped:
-            other_rows.follow(self.others, record, kind)
+        if kind in _TELLS_OTHERS:
+            self._follow_others(record, kind)
         if kind in OF_ROWS:
             _require_no_row(record)
             return
@@ -134,14 +136,33 @@ class Reading:
             return
         if before is None and tale is not None and not tale.dark:
             raise Illegal(f"{kind} of a job that was reclaimed")
-        after = transitions.apply(before, Move(kind, record.job, record.at, record.data, record.n))
+        rules = format_1.apply if self.not_upgraded else transitions.apply
+        after = rules(before, Move(kind, record.job, record.at, record.data, record.n))
         if before is None:
             self._require_opening(record, kind, after)
         text = tale.text.then(after) if tale and tale.text else RowText.of(after)
-        if text.digest(record.v) != record.after:
+        if (format_1.digest(text) if self.not_upgraded else text.digest(record.v)) != record.after:
             raise Divergence(Kind.DIGEST, OTHERWISE, _place(record), sealed_otherwise(record, before, after), row=after)
         self.tales[record.job] = _told(record, kind, tale, after, text)
         self._settle(record, kind, before, after)
+
+    def _follow_others(self, record: Record, kind: RecordType) -> None:
+        """Take in what a record says of rows besides jobs. Format 1 says nothing of them before the upgrade."""
+        if (record.n == 1 or self.not_upgraded) and format_1.opens_job(record):
+            self.not_upgraded.add(id_of(str(record.data["submission"])))
+            return
+        if kind is _UPGRADED:
+            self._upgrade(record)
+        if not self.skipped:
+            other_rows.follow(self.others, record, kind)
+
+    def _upgrade(self, record: Record) -> None:
+        if record.job not in self.not_upgraded or record.data["submission"] != str(record.job):
+            raise Illegal("upgraded twice, or not a submission of format 1")
+        self.not_upgraded.remove(record.job)
+        placed = format_1.placed(record, self.tales)
+        self.tales |= placed
+        self.open |= {job: tale.row for job, tale in placed.items() if tale.row and job in self.open}
 
     def _require_opening(self, record: Record, kind: RecordType, after: JobRow) -> None:
         if after.thread != self.thread:
@@ -149,8 +170,15 @@ class Reading:
         if kind is RecordType.SUBMITTED:
             thread_rules.require_attempt(after, [tale.row for tale in self.tales.values() if tale.row])
             if not self.dark:
-                thread_rules.require_successor(after, self.due, self.open)
-                thread_rules.require_last_place(after, self.open)
+                self._require_successor(after)
+
+    def _require_successor(self, new: JobRow) -> None:
+        if self.not_upgraded:
+            due = self.due and replace(self.due, ended=tuple(format_1.rivals(new, self.due.ended)))
+            thread_rules.require_successor(new, due, {row.id: row for row in format_1.rivals(new, self.open.values())})
+        else:
+            thread_rules.require_successor(new, self.due, self.open)
+            thread_rules.require_last_place(new, self.open)
 
     def _settle(self, record: Record, kind: RecordType, before: JobRow | None, after: JobRow) -> None:
         """Keep the open rows, and note what the next record must be."""
@@ -160,7 +188,8 @@ class Reading:
             self.open.pop(after.id, None)
         self.due = thread_rules.opens_group(record, before, self.due) if kind is _SUPERSEDED else None
         if after.urgent and not self.dark:
-            self.due = self.due or thread_rules.gives_way(before, after, self.open.values(), record)
+            rivals = format_1.rivals(after, self.open.values()) if self.not_upgraded else self.open.values()
+            self.due = self.due or thread_rules.gives_way(before, after, rivals, record)
         if before is None and self.dark:
             self.dark = any(tale.dark for tale in self.tales.values())
 

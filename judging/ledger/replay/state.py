@@ -149,7 +149,8 @@ class Due:
 class State(NamedTuple):
     """A thread after its record `n`. A reader that goes on from here needs nothing that came before.
 
-    `skipped` counts records that this version does not understand. `others` are the rows besides jobs.
+    `skipped` counts records that this version does not understand. `others` are the rows besides jobs. `not_upgraded` are the
+    submissions of format 1 that have no `upgraded` record yet: while there are any, the thread follows that format.
     """
 
     thread: UUID
@@ -160,6 +161,7 @@ class State(NamedTuple):
     due: Due | None = None
     skipped: int = 0
     others: Mapping[Key, OtherRow] = MappingProxyType({})
+    not_upgraded: frozenset[UUID] = frozenset()
 
     @property
     def dark(self) -> bool:

@@ -1,0 +1,24 @@
+"""`manage.py migrate`, which also upgrades a database of the first release."""
+
+from typing import Any
+
+from django.core.management import CommandError
+
+from contests.upgrade import bridge
+from judging.management.commands import migrate
+
+
+class Command(migrate.Command):
+    """Runs the bridge before the migrations, in their transaction."""
+
+    def migrate(self, options: dict[str, Any]) -> None:
+        """Upgrade data of format 1, then apply the migrations. Raises CommandError."""
+        if bridge.is_needed():
+            if options["fake"] or options["prune"]:
+                raise CommandError("This database is of the first release. Run `manage.py migrate` without options first.")
+            if options["verbosity"]:
+                self.stdout.write("This database is of the first release: `migrate` upgrades it before the migrations.")
+            if not options["plan"] and not options["check_unapplied"]:
+                for note in bridge.upgrade():
+                    self.stdout.write(note)
+        super().migrate(options)

@@ -1,0 +1,85 @@
+"""The stored data of each release, and databases of their own to upgrade it in."""
+
+import os
+import zipfile
+from contextlib import contextmanager
+from pathlib import Path
+from uuid import uuid4
+
+import psycopg
+from django.contrib.contenttypes.models import ContentType
+from django.db import connection
+
+FOLDER = Path(__file__).parent.parent / "upgrade" / "releases"
+FIRST = "03d1a3d"
+RELEASES = [FIRST, "db2938c"]
+
+SCHEMA = """
+SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,
+    a.attidentity)
+FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid LEFT JOIN pg_attrdef d ON (d.adrelid, d.adnum) = (c.oid, a.attnum)
+WHERE c.relnamespace = 'public'::regnamespace AND c.relkind = 'r' AND a.attnum > 0 AND NOT a.attisdropped
+UNION SELECT concat_ws(' ', relname, relkind, reloptions) FROM pg_class WHERE relnamespace = 'public'::regnamespace
+UNION SELECT regexp_replace(definition, '::text(\\[\\])?|[()]', '', 'g') FROM (  -- a restored dump spells casts of arrays otherwise
+    SELECT concat_ws(' ', conrelid::regclass, conname, pg_get_constraintdef(oid)) FROM pg_constraint
+    WHERE connamespace = 'public'::regnamespace AND contype <> 'n'
+    UNION SELECT indexdef FROM pg_indexes WHERE schemaname = 'public') found (definition)
+UNION SELECT pg_get_functiondef(oid) FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+UNION SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled) FROM pg_trigger WHERE NOT tgisinternal
+UNION SELECT concat_ws(' ', 'migration', app, name) FROM django_migrations
+UNION SELECT concat_ws(' ', 'permission', p.codename, g.name)
+FROM auth_permission p LEFT JOIN auth_group_permissions x ON x.permission_id = p.id LEFT JOIN auth_group g ON g.id = x.group_id
+"""
+
+
+@contextmanager
+def new_database(template="template0"):
+    """Yield the name of a copy of this database."""
+    name = f"{os.environ['ASSIZE_TEST_DATABASE']}_{uuid4().hex[:8]}"
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f'CREATE DATABASE "{name}" TEMPLATE "{template}"')
+        try:
+            yield name
+        finally:
+            server.execute(f'DROP DATABASE "{name}" WITH (FORCE)')
+
+
+@contextmanager
+def restored(release):
+    """Yield the name of a database as this release left it."""
+    with new_database() as name, zipfile.ZipFile(FOLDER / f"{release}.zip") as archive:
+        with psycopg.connect(os.environ["DATABASE_URL"], dbname=name) as inside:
+            inside.execute(archive.read("database.sql"))
+        yield name
+
+
+@contextmanager
+def using(name):
+    """Let Django work on this database."""
+    usual = connection.settings_dict["NAME"]
+    _switch(name)
+    try:
+        yield
+    finally:
+        _switch(usual)
+
+
+def _switch(name):
+    connection.close()
+    connection.settings_dict["NAME"] = name
+    ContentType.objects.clear_cache()
+
+
+def schema():
+    """Return all that `migrate` makes, but for the order of columns."""
+    with connection.cursor() as cursor:
+        cursor.execute(SCHEMA)
+        return {line for (line,) in cursor.fetchall()}
+
+
+def rows():
+    """Return every row of every table."""
+    tables = connection.introspection.table_names()
+    with connection.cursor() as cursor:
+        cursor.execute(" UNION ALL ".join(f"SELECT '{table}', t::text FROM {table} t" for table in tables))
+        return set(cursor.fetchall())

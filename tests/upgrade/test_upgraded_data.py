@@ -1,0 +1,144 @@
+"""After `migrate`, everything that a release stored works as before."""
+
+import base64
+import io
+import json
+from uuid import UUID
+
+import pytest
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from django.contrib.auth.models import User
+from django.core.management import call_command
+from django.test import Client, override_settings
+
+from contests import publishing
+from contests.models import Publication
+from contests.standings import __main__ as standings
+from judging import queue, rejudging
+from judging.ledger.audit import audit
+from judging.ledger.audit.explain import history_of
+from judging.ledger.replay import Divergence, replay
+from judging.ledger.replay.export_file import read_anchors
+from judging.models import AuditResult, Job, Submission
+from runners import channel_keys
+from runners.models import Pool
+from tests.support.contests import API, logged_in, program
+from tests.support.ledger import damage, diverged, records
+from tests.support.releases import FIRST, new_database, restored, rows, schema, using
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture(scope="module")
+def upgraded(release, django_db_setup, django_db_blocker):
+    with restored(release.name) as name:
+        with django_db_blocker.unblock(), using(name), override_settings(SECRET_KEY=release.secret_key):
+            call_command("migrate", verbosity=0)
+        yield name
+
+
+@pytest.fixture(autouse=True)
+def _own_copy(upgraded, release, transactional_db, settings):
+    settings.SECRET_KEY = release.secret_key
+    settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": release.folder / "files"}}}
+    with new_database(upgraded) as name, using(name):
+        yield
+
+
+def post(client, path, **document):
+    answer = client.post(f"{API}/{path}", document, content_type="application/json")
+    assert answer.status_code == 200, answer.content
+    return answer.json()
+
+
+def assert_anchored(text):
+    anchors = read_anchors(io.StringIO(text))
+    outcome = audit(anchors=anchors)
+    assert outcome.result == AuditResult.EQUAL, outcome.words
+    assert outcome.anchors == len(anchors) > 0
+
+
+def test_the_schema_is_that_of_a_fresh_database_and_a_second_migrate_changes_nothing(fresh_schema):
+    assert schema() == fresh_schema
+    before = rows()
+
+    call_command("migrate", verbosity=0)
+
+    assert rows() == before
+
+
+def test_the_audit_meets_the_old_anchors_and_still_sees_damage(release):
+    assert_anchored((release.folder / "anchor.jsonl").read_text())
+    assert_anchored(Publication.objects.get().anchor)
+
+    damage("UPDATE judging_submission SET created_at = created_at - interval '1 hour' WHERE id = %s", release.rejudged)
+
+    assert diverged().difference.column == "submission.created_at"
+
+
+def test_old_passwords_and_keys_work(release, client):
+    post(client, "identity/login", email="red", password=release.password)
+    assert User.objects.get(username="red").password.startswith("argon2")
+
+    nonce = post(Client(), "runner/auth/challenge", fingerprint=release.fingerprint)["nonce"]
+    signature = base64.b64encode(Ed25519PrivateKey.from_private_bytes(bytes.fromhex(release.private_key)).sign(nonce.encode()))
+    assert post(Client(), "runner/auth/token", fingerprint=release.fingerprint, nonce=nonce, signature=signature.decode())["token"]
+    assert str(channel_keys.caller(release.channel_key, "container").runner) == release.channel_runner
+    assert Pool.objects.get(name="large").memory_mib == 4096
+
+
+def test_the_running_contest_goes_on(release):
+    runner, team = Client(headers={"Authorization": f"Bearer {release.bearer}"}), Client()
+    team.cookies["sessionid"] = release.session
+    sending = f"{API}/activities/running/problems/A/submissions"
+    assert team.post(sending, **program(b"print(4)\n"), headers={"Idempotency-Key": "once"}).json()["id"] == release.waiting
+    assert team.post(sending, **program(b"print(5)\n")).status_code == 201
+
+    post(runner, f"runner/jobs/{release.held}/report", leaseToken=release.lease_token, verdict="Accepted")
+    for source in (b"print(4)\n", b"print(5)\n"):
+        job = post(runner, "runner/jobs/claim")
+        assert runner.get(f"{API}/runner/files/{job['files'][0]['fileId']}").getvalue() == source
+        post(runner, f"runner/jobs/{job['jobId']}/report", leaseToken=job["leaseToken"], verdict="Accepted")
+    rejudging.apply(UUID(release.on_hold), by="user:1")
+
+    assert [row["verdict"] for row in team.get(f"{API}/activities/running/submissions").json()["submissions"]] == ["Accepted"] * 4
+    assert_anchored((release.folder / "anchor.jsonl").read_text())
+
+
+def test_published_results_count_until_they_change_and_can_be_published_again(release, tmp_path):
+    old, team = Publication.objects.get(), logged_in(User.objects.get(username="red"))
+    assert team.get(f"{API}/activities/final/publications/1").content == (release.folder / "results.json").read_bytes()
+    assert publishing.superseded(old) == ""
+
+    queue.delete_submission(Submission.objects.get(excluded_at__isnull=False).id, by="user:1", reason="a copy")
+    assert publishing.superseded(old) == "superseded by changes since"
+    call_command("audit", export=tmp_path / "ledger")
+    new = publishing.publish(old.activity_id, by="user:1", reason="corrected")
+
+    assert [(row["name"], row["solved"]) for row in json.loads(new.document)["standings"]] == [("red", 1), ("blue", 0)]
+    (tmp_path / "results").write_text(new.document)
+    assert standings.main([str(tmp_path / "results"), str(tmp_path / "ledger")]) == 0
+
+
+@pytest.mark.slow
+def test_the_pages_show_old_data(release):
+    director, team = (logged_in(User.objects.get(username=name)) for name in ("director", "red"))
+    of_teams = ["/", "/contests/final", "/contests/final/scoreboard", f"/contests/final/submissions/{release.rejudged}"]
+    of_jury = ["/admin/", f"/admin/contests/publication/{Publication.objects.get().id}/"]
+    of_jury += [f"/admin/judging/job/{job.id}/" for job in Job.objects.all()]
+
+    assert [page for page in of_teams if team.get(page, follow=True).status_code != 200] == []
+    assert [page for page in of_jury if director.get(page, follow=True).status_code != 200] == []
+    history = " ".join(history_of(Submission.objects.filter(author=None).first().thread_id))
+    assert "The delivery was undone" in history
+    assert "Its deliveries are used up" in history
+
+
+@pytest.mark.parametrize("release", [FIRST], indirect=True)
+def test_a_second_upgrade_record_cannot_move_a_job(release):
+    told = records(Job.objects.get(id=release.held).thread_id)
+    last = [record for record in told if record.type == "upgraded"][-1]
+    again = last._replace(n=len(told) + 1, at=told[-1].at, data=last.data | {"places": dict.fromkeys(last.data["places"], 0)})
+
+    with pytest.raises(Divergence, match="upgraded twice"):
+        replay(again.thread, [*told, again._replace(hash=again.chained(told[-1].hash))])
