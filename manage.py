@@ -14,7 +14,7 @@ if sys.platform != "linux":
 
 
 def main() -> None:
-    """Settle what Django cannot, then hand over to it, or to pytest for `test`."""
+    """Enter the environment, then hand over to the `assize` command, or to pytest for `test`."""
     from config import bootstrap
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
@@ -22,25 +22,9 @@ def main() -> None:
     if command == ["test"]:
         sys.exit(run_tests(arguments))
 
-    from config import launch
+    from config.__main__ import main as run_command
 
-    launch.prepare(sys.argv[1:])
-    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
-
-    from django.core.exceptions import ImproperlyConfigured
-    from django.core.management import execute_from_command_line
-    from django.db import OperationalError, ProgrammingError
-
-    try:
-        execute_from_command_line(sys.argv)
-    except ImproperlyConfigured as error:
-        sys.exit(str(error))
-    except OperationalError as error:
-        sys.exit(launch.unreachable(error))
-    except ProgrammingError as error:
-        if launch.without_tables(error):
-            sys.exit(launch.NO_TABLES)
-        raise
+    run_command()
 
 
 def run_tests(arguments: list[str]) -> int:

@@ -13,27 +13,42 @@ from config import dev_postgres, folders
 from config.folders import NotForThis
 
 PROJECT = Path(__file__).resolve().parent.parent
+IN_CHECKOUT = (PROJECT / "manage.py").is_file() and (PROJECT / "requirements.txt").is_file()
+COMMAND = "manage.py" if IN_CHECKOUT else "assize"
+"""What messages call this program."""
 
-# Commands that never open the database; everything else gets it started.
-WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings"}
+# Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
+WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings", "bench"}
 # Commands that begin a real installation, and so never fall back to the demo's folder.
-INSTALLING = {"start", "migrate", "restore"}
+INSTALLING = {"migrate", "restore"}
 HELP = {"--help", "-h", "--version"}
 
 
 def data_folder() -> Path:
-    """Return where database, files and the development secret lie: ASSIZE_DATA, else .data in the project."""
-    return Path(os.environ.get("ASSIZE_DATA") or PROJECT / ".data").absolute()
+    """Return where database, files and the generated secret lie: ASSIZE_DATA, else the usual place."""
+    return Path(os.environ.get("ASSIZE_DATA") or _usual_folder()).absolute()
+
+
+def _usual_folder() -> Path:
+    if IN_CHECKOUT:
+        return PROJECT / ".data"
+    if os.geteuid() == 0:
+        return Path("/var/lib/assize")  # the user who runs PostgreSQL for root cannot enter root's home
+    return Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share") / "assize"
 
 
 def prepare(argv: Sequence[str]) -> None:
     """Get this process's environment ready for a management command; ends the program when that is impossible."""
     command = argv[0] if argv else "help"
+    if command == "test" or (command == "bench" and not IN_CHECKOUT):
+        sys.exit(f"`{command}` needs Assize's source. Clone it, and there run: python3 manage.py {command}")
     if command in WITHOUT_DATABASE or HELP & set(argv):
         return
     try:
         if command == "demo":
             _prepare_demo(argv[1:])
+        elif command == "start":
+            _prepare_start(argv[1:])
         elif command not in INSTALLING:
             _fall_back_to_demo()
         start_database()
@@ -50,8 +65,8 @@ def start_database() -> None:
 
 
 NO_TABLES = (
-    "This database has no tables of Assize, or those of another version: run `manage.py migrate`, or set ASSIZE_DATA to the folder that"
-    " was given to the demo's --data."
+    f"This database has no tables of Assize, or those of another version: run `{COMMAND} migrate`, or set ASSIZE_DATA to the folder that"
+    " was given as --data."
 )
 _MISSING = {"42P01", "42703", "42883"}
 """undefined_table, undefined_column, undefined_function."""
@@ -68,16 +83,31 @@ def without_tables(error: Exception) -> bool:
     return getattr(error.__cause__, "sqlstate", None) in _MISSING
 
 
-def _prepare_demo(arguments: Sequence[str]) -> None:
-    """The demo's own options that come too late for Django: `--data DIR` and `--reset`."""
-    parser = argparse.ArgumentParser(add_help=False, allow_abbrev=False)
+def _early_options(arguments: Sequence[str]) -> argparse.Namespace:
+    """Read the options that come too late for Django: `--data DIR` and the demo's `--reset`."""
+    parser = argparse.ArgumentParser(add_help=False)
     parser.add_argument("--data")
     parser.add_argument("--reset", action="store_true")
-    asked, _ = parser.parse_known_args(arguments)
+    return parser.parse_known_args(arguments)[0]
+
+
+def _prepare_start(arguments: Sequence[str]) -> None:
+    if os.environ.get("DATABASE_URL"):
+        raise NotForThis(f"`start` runs a database of its own. Unset DATABASE_URL, or use `{COMMAND} serve` with the one that it names.")
+    os.environ["ASSIZE_DATA"] = str(Path(_early_options(arguments).data or data_folder()).absolute())
+    folders.take_for_real(data_folder())
+    if table := os.environ.get("ASSIZE_LANGUAGES"):
+        os.environ["ASSIZE_LANGUAGES"] = str(Path(table).absolute())  # the parts run in another folder
+    for name in ("ASSIZE_DEBUG", "ASSIZE_DEMO", "ASSIZE_TESTING"):
+        os.environ.pop(name, None)
+
+
+def _prepare_demo(arguments: Sequence[str]) -> None:
+    asked = _early_options(arguments)
     if os.environ.get("DATABASE_URL") and os.environ.get("ASSIZE_EMBEDDED") != "1":
         raise NotForThis(
             "The demo runs on a database of its own: it makes accounts whose passwords are published, and an installation would"
-            " have them from then on. DATABASE_URL names another; leave it out, as in `env -u DATABASE_URL python3 manage.py demo`."
+            " have them from then on. DATABASE_URL names another; leave it out: put `env -u DATABASE_URL` before the command."
         )
     folder = Path(asked.data or os.environ.get("ASSIZE_DATA") or _usual_demo_folder()).absolute()
     folders.take_for_demo(folder)

@@ -24,6 +24,7 @@ from config.environment import channel_max_bytes, env, number, switch
 from judging.rules.limits import Limits
 
 BASE_DIR = launch.PROJECT
+COMMAND = launch.COMMAND
 
 
 # ASSIZE_DATA: database, files and the development secret; move it when the project's folder is read-only or on NFS.
@@ -92,6 +93,8 @@ INSTALLED_APPS = [
     "contests",
     "judging",
     "runners",
+    # For its commands, which concern the whole installation.
+    "config",
 ]
 
 MIDDLEWARE = [
@@ -304,7 +307,7 @@ SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]
 
 STATIC_URL = "static/"
 # Names by content need a collectstatic, which only an installation does; elsewhere files are served from where they lie.
-STATIC_ROOT = BASE_DIR / "staticfiles" if PRODUCTION else None
+STATIC_ROOT = (BASE_DIR if launch.IN_CHECKOUT else DATA_DIR) / "staticfiles" if PRODUCTION else None
 _static = "whitenoise.storage.CompressedManifestStaticFilesStorage" if PRODUCTION else ""
 STORAGES: dict[str, Any] = {
     "default": {

@@ -6,11 +6,13 @@ from django.views.decorators.csrf import csrf_exempt
 from django.views.i18n import set_language
 from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
+from config.admin_site import first_administrator
 from contests.admin.queue import dashboard
 from judging.api.errors import unknown_route
 
 urlpatterns: list[URLPattern | URLResolver] = [
     path("admin/", include(dashboard.urls())),
+    path("admin/setup/", first_administrator.create, name="first_administrator"),
     path("admin/contest/", include("contests.admin.urls")),
     path("admin/", admin.site.urls),
     path("api/v1/", include("judging.api.urls")),

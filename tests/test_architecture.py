@@ -78,7 +78,7 @@ def forbidden_imports(path: Path, *, project: Path = PROJECT) -> list[str]:
     return [
         name
         for name in imports(path, project=project)
-        if name.split(".")[0] in OURS and not any(f"{name}.".startswith(f"{ours}.") for ours in allowed)
+        if name.split(".")[0] in {*OURS, "tests"} and not any(f"{name}.".startswith(f"{ours}.") for ours in allowed)
     ]
 
 

@@ -60,6 +60,16 @@ def export(home: Path, *, durable: bool = True) -> None:
     os.environ["ASSIZE_EMBEDDED"] = "1"
 
 
+def revive(home: Path) -> bool:
+    """Start a durable server that this process holds again if it has died. Return whether it had. Raises Impossible."""
+    place = _holds[named(home)].place
+    if server.accepts(place):
+        return False
+    with _alone(home):
+        server.start(place, durable=True)
+    return True
+
+
 def release(home: Path | None = None) -> None:
     """Let go of the server, or of all this process holds; the last one to do so stops it and leaves no process behind."""
     if home is None:

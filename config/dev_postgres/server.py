@@ -41,6 +41,7 @@ def start(place: Place, *, durable: bool) -> None:
     """Bring the server up, unless it is; make its cluster first when there is none. Raises Impossible."""
     if accepts(place):
         return
+    _collect_children()
     binaries = programs_for(place, durable=durable)
     cluster = place.folder / f"pg{binaries.major}"
     if not cluster.is_dir():
@@ -86,6 +87,11 @@ def stop(place: Place) -> None:
             break
         os.kill(pid, word)
         _wait(partial(_ended, pid), STOP_SECONDS)
+    _collect_children()
+
+
+def _collect_children() -> None:
+    """Wait for the servers that have ended: PostgreSQL takes a zombie for a living server."""
     for child in _children:
         child.poll()
 

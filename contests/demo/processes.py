@@ -1,6 +1,6 @@
-"""The programs of the demo. Each has a session of its own, so that Ctrl-C reaches only who tells them to stop.
+"""The programs of the demo and of `start`. Each has a session of its own, so that Ctrl-C reaches only who tells them to stop.
 
-None outlives the demo: they are stopped in turn, and a demo that is killed takes them along by the kernel's word.
+None outlives its parent: they are stopped in turn, and a parent that is killed takes them along by the kernel's word.
 """
 
 import ctypes
@@ -21,7 +21,7 @@ _libc = ctypes.CDLL(None)
 
 
 class Died(Exception):
-    """A program of the demo ended by itself; the message has its last words."""
+    """A program ended by itself; the message has its last words."""
 
 
 class Child:

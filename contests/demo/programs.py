@@ -12,7 +12,6 @@ from pathlib import Path
 from uuid import UUID
 
 import httpx
-from django.conf import settings
 
 from contests.demo.api_client import Caller
 from contests.demo.processes import Child, Died
@@ -32,10 +31,10 @@ LEASES = {"ASSIZE_LEASE_MIN_SECONDS": "5", "ASSIZE_LEASE_MAX_SECONDS": "10", "AS
 DIRECT = {"NO_PROXY": HOST, "no_proxy": HOST}
 """Reach this machine without a proxy, even if the environment names one."""
 
-UNSAFE = """
+UNSAFE = f"""
 !!! The runners judge WITHOUT ISOLATION (--unsafe): programs run on this machine's files and network.
 !!! Good enough for the demo's own programs and for nothing else. To see what isolation still lacks here:
-!!!     .venv/bin/python -m runners.agent doctor
+!!!     {sys.executable} -m runners.agent doctor
 """
 
 
@@ -54,15 +53,9 @@ class Programs:
 
     def serve(self, *, short_leases: bool) -> None:
         """Start the server and wait until it answers. Raises Died."""
-        argv = [sys.executable, str(settings.BASE_DIR / "manage.py"), "serve", "--port", str(self._port)]
+        argv = [sys.executable, "-m", "config", "serve", "--port", str(self._port)]
         self._server = Child("The server", argv, log=self.folder / "server.log", env=LEASES if short_leases else {})
-        self._until(self._healthy, waits_for=[self._server])
-
-    def _healthy(self) -> bool:
-        try:
-            return httpx.get(f"{self.base}/api/v1/health", timeout=5, trust_env=False).is_success
-        except httpx.HTTPError:
-            return False
+        self._until(lambda: answers(self.base), waits_for=[self._server])
 
     def judge(self, operator: Caller) -> None:
         """Start the runners, and approve their keys as an operator would. Raises Died.
@@ -175,6 +168,15 @@ class Programs:
                 said = "\n".join(f"{child.name}: {child.last_words()}" for child in waits_for)
                 raise Died(f"Not ready after {READY_SECONDS:.0f} s.\n{said}")
             time.sleep(POLL_SECONDS)
+
+
+def answers(server: str) -> bool:
+    """Return whether the server at this URL is up. One that is closed for maintenance is."""
+    try:
+        httpx.get(f"{server}/api/v1/health", timeout=5, trust_env=False)
+    except httpx.HTTPError:
+        return False
+    return True
 
 
 @contextmanager

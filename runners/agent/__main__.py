@@ -1,4 +1,4 @@
-"""`python -m runners.agent`."""
+"""`assize-runner`, or `python -m runners.agent`."""
 
 import sys
 
@@ -20,5 +20,10 @@ except ModuleNotFoundError as error:
     )
     sys.exit(2)
 
-if __name__ == "__main__":
+
+def run() -> None:
     sys.exit(below_an_init(lambda: main(sys.argv[1:])))
+
+
+if __name__ == "__main__":
+    run()

@@ -34,7 +34,8 @@ def main(arguments: Sequence[str]) -> int:
 
 
 def parser() -> argparse.ArgumentParser:
-    top = argparse.ArgumentParser(prog="python -m runners.agent", description="The reference runner of Assize.")
+    name = "assize-runner" if sys.argv[0].endswith("assize-runner") else "python -m runners.agent"
+    top = argparse.ArgumentParser(prog=name, description="The reference runner of Assize.")
     commands = top.add_subparsers(required=True, metavar="COMMAND")
     run = commands.add_parser("run", help="claim jobs from a server and judge them")
     run.set_defaults(command=_run)

@@ -1,18 +1,13 @@
 """`manage.py bench`: how fast this installation's server and machine let Assize be."""
 
 import json
-import signal
+import os
 import sys
 from pathlib import Path
 from typing import Any
 
-import psycopg
-from django.core.management.base import BaseCommand, CommandError, CommandParser
-from django.db import DatabaseError
-
-from tests.benchmarks import tables
-from tests.benchmarks.scenarios import SCENARIOS, run
-from tests.benchmarks.size import SIZES
+from django.conf import settings
+from django.core.management.base import BaseCommand, CommandParser
 
 
 class Command(BaseCommand):
@@ -23,7 +18,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: CommandParser) -> None:
         """Add the options: the scenarios, their size, the file for the JSON."""
-        parser.add_argument("scenario", nargs="*", help=f"any of: {', '.join(SCENARIOS)}; all when none is named")
+        parser.add_argument("scenario", nargs="*", help="those of tests/benchmarks/scenarios.py; all when none is named")
         parser.add_argument(
             "--small",
             dest="size",
@@ -36,23 +31,7 @@ class Command(BaseCommand):
         parser.add_argument("--json", dest="file", type=Path, metavar="FILE", help="write the figures there too")
 
     def handle(self, *_: Any, **options: Any) -> None:
-        """Each scenario in turn; figures are printed as they come."""
-        # Stopped like this, too, it drops its database and ends its servers.
-        signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
-        size, names = SIZES[options["size"] or "medium"], options["scenario"] or list(SCENARIOS)
-        if unknown := set(names) - set(SCENARIOS):
-            raise CommandError(f"No such scenario: {', '.join(sorted(unknown))}. There are: {', '.join(SCENARIOS)}.")
-        self.stdout.write(tables.machine(durable=options["durable"]))
-        figures = []
-        for name in names:
-            self.stdout.write(f"\n{name}: {SCENARIOS[name].sentence}")
-            try:
-                for figure in run(name, size, durable=options["durable"]):
-                    self.stdout.write(tables.line(figure))
-                    figures.append(figure)
-            except KeyboardInterrupt:
-                sys.exit(130)
-            except (psycopg.Error, DatabaseError, OSError, RuntimeError) as error:
-                raise CommandError(f"{name} could not be measured: {str(error).strip()}") from error
-        if options["file"]:
-            options["file"].write_text(json.dumps(tables.document(figures, size, durable=options["durable"]), indent=1) + "\n")
+        """Become the program in tests/benchmarks, which only a checkout has."""
+        asked = json.dumps({name: options[name] for name in ("scenario", "size", "durable", "file")}, default=str)
+        path = os.pathsep.join(filter(None, [str(settings.BASE_DIR), os.environ.get("PYTHONPATH")]))
+        os.execve(sys.executable, [sys.executable, "-P", "-m", "tests.benchmarks", asked], os.environ | {"PYTHONPATH": path})

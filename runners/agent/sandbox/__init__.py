@@ -45,7 +45,7 @@ def open_box(settings: BoxSettings) -> Box:
     prove_kernel()
     if settings.unsafe:
         return UnsafeBox(found("prlimit", "apt-get install util-linux"), settings.scratch)
-    bwrap = found("bwrap", "apt-get install bubblewrap")
+    bwrap = found(os.environ.get("ASSIZE_BWRAP") or "bwrap", "apt-get install bubblewrap")
     seccomp.program()
     # For sending descriptors to the process that starts boxes: the kernel refuses that to a user of whom more than this limit
     # are under way, and a submission that runs as the same user can send 4096 to itself.

@@ -1,0 +1,56 @@
+"""`assize start`: a real installation on one machine."""
+
+import fcntl
+from argparse import ArgumentParser
+from contextlib import suppress
+from ipaddress import IPv4Address
+from typing import Any
+
+from django.conf import settings
+from django.core.management.base import BaseCommand, CommandError
+
+from config.standalone.network import EVERYWHERE, LOOPBACK, Listener
+from config.standalone.supervisor import Supervisor
+from contests.demo.processes import Died
+from runners.agent.errors import Unavailable
+
+
+class Command(BaseCommand):
+    help = "Run real contests on this machine: database, site, periodic jobs and a runner, until Ctrl-C."
+    # Some checks ask the database, which is empty before this command migrates it.
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        """`--data` is handled before Django starts (config/launch.py)."""
+        parser.add_argument(
+            "--lan",
+            nargs="?",
+            type=IPv4Address,
+            const=EVERYWHERE,
+            default=LOOPBACK,
+            metavar="ADDRESS",
+            help="open the site to the network, over plain HTTP: on all addresses of this machine, or on this one",
+        )
+        parser.add_argument("--port", type=int, default=8000, help="the site's port (8000)")
+        parser.add_argument("--data", metavar="DIR", help="where everything is kept; other commands find it by ASSIZE_DATA")
+        parser.add_argument("--no-runner", action="store_true", help="leave the judging to other machines")
+
+    def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **_: Any) -> None:
+        if port not in range(1, 65536):
+            raise CommandError(f"There is no port {port}: they are 1 to 65535.")
+        with (settings.DATA_DIR / "start.lock").open("ab") as lock:
+            try:
+                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                raise CommandError(f"Assize is already running in {settings.DATA_DIR}.") from None
+            try:
+                Supervisor(settings.DATA_DIR, Listener(str(lan), port), self._say).run(with_runner=not no_runner)
+            except Died as error:
+                raise CommandError(str(error)) from error
+            except Unavailable as error:
+                raise CommandError(f"{error.reason}. Remedy: {error.remedy}") from error
+
+    def _say(self, words: str) -> None:
+        with suppress(OSError):  # a closed pipe must not end a contest
+            self.stdout.write(f"{words}\n")
+            self.stdout.flush()

@@ -1,0 +1,1 @@
+"""A lasting installation on one machine: what the `start` command runs."""

@@ -1,0 +1,47 @@
+"""Where the site listens, and the addresses by which others reach it."""
+
+import fcntl
+import socket
+import struct
+from contextlib import suppress
+from dataclasses import dataclass
+from pathlib import Path
+
+LOOPBACK, EVERYWHERE = "127.0.0.1", "0.0.0.0"
+SIOCGIFADDR = 0x8915
+
+
+@dataclass(frozen=True, slots=True)
+class Listener:
+    host: str
+    port: int
+
+    @property
+    def local_url(self) -> str:
+        return f"http://{LOOPBACK if self.host == EVERYWHERE else self.host}:{self.port}"
+
+    def urls(self) -> list[str]:
+        """Return the site's addresses for people, the likeliest first."""
+        hosts = own_addresses() if self.host == EVERYWHERE else []
+        return [f"http://{host}:{self.port}" for host in hosts] or [self.local_url]
+
+    def error(self) -> OSError | None:
+        """Return why no server can listen here now, or None."""
+        with socket.socket() as probe:
+            probe.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+            try:
+                probe.bind((self.host, self.port))
+            except OSError as error:
+                return error
+        return None
+
+
+def own_addresses() -> list[str]:
+    """Return this machine's IPv4 addresses: those of network cards before those of containers and tunnels. Sends nothing."""
+    names = sorted((name for _, name in socket.if_nameindex()), key=lambda name: not Path("/sys/class/net", name, "device").exists())
+    found = []
+    with socket.socket(type=socket.SOCK_DGRAM) as handle:
+        for name in names:
+            with suppress(OSError):  # it has no address
+                found.append(socket.inet_ntoa(fcntl.ioctl(handle, SIOCGIFADDR, struct.pack("40s", name.encode()))[20:24]))
+    return [address for address in found if not address.startswith("127.")]

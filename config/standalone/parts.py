@@ -1,0 +1,92 @@
+"""The parts of an installation. Each is checked once a second, and starts again what has ended."""
+
+import sys
+import time
+from collections.abc import Callable, Sequence
+from datetime import timedelta
+from pathlib import Path
+
+from contests.demo.processes import Child
+
+Say = Callable[[str], None]
+
+ASSIZE = (sys.executable, "-m", "config")
+LONGEST_PAUSE_SECONDS = 30.0
+LOG_BYTES = 10 * 1024 * 1024
+JOBS = {
+    "reap": timedelta(minutes=1),
+    "audit --since-mark": timedelta(minutes=5),
+    "prune": timedelta(days=1),
+    "audit": timedelta(weeks=1),
+}
+
+
+class Part:
+    """A program that must always run. The pause before a new start grows while it keeps ending."""
+
+    def __init__(self, name: str, argv: Sequence[str], *, log: Path, say: Say) -> None:
+        self.name = name
+        self.child: Child | None = None
+        self.env: dict[str, str] = {}
+        self._argv = argv
+        self._log = log
+        self._say = say
+        self._pause = 0.0
+        self._due = 0.0
+
+    def check(self) -> None:
+        now = time.monotonic()
+        if self.child is not None and self.child.exit_code is not None:
+            ended, self.child = self.child, None
+            ran_long = now - self._due > LONGEST_PAUSE_SECONDS
+            self._pause = 0 if ran_long else min(self._pause * 2 + 1, LONGEST_PAUSE_SECONDS)
+            self._due = now + self._pause
+            self.report(ended)
+        if self.child is None and now >= self._due:
+            if self._log.exists() and self._log.stat().st_size > LOG_BYTES:
+                self._log.replace(self._log.with_suffix(".old"))
+            self.child = Child(self.name, self._argv, log=self._log, env=self.env)
+            self._due = now
+
+    def report(self, ended: Child) -> None:
+        self._say(f"{self.name} ended with {ended.exit_code} and is started again. Its log: {ended.log}")
+
+    def stop(self) -> None:
+        if self.child is not None:
+            self.child.stop()
+
+
+class PeriodicJobs:
+    """What cron does elsewhere, one job at a time. A job's log tells when it last ended, so a machine that was off catches up."""
+
+    def __init__(self, logs: Path, say: Say) -> None:
+        self._logs = logs
+        self._say = say
+        self._child: Child | None = None
+
+    def check(self) -> None:
+        if self._child is None:
+            if job := next(filter(self._is_due, JOBS), None):
+                self._start(job)
+        elif self._child.exit_code is not None:
+            ended, self._child = self._child, None
+            ended.log.touch()
+            if ended.exit_code:
+                self._say(f"`{ended.name}` ended with {ended.exit_code}:\n{ended.last_words()}")
+            ended.log.replace(self._log(ended.name))
+
+    def stop(self) -> None:
+        if self._child is not None:
+            self._child.stop()
+
+    def _start(self, job: str) -> None:
+        log = self._logs / "current-job.log"
+        log.unlink(missing_ok=True)
+        self._child = Child(job, [*ASSIZE, *job.split()], log=log, env={})
+
+    def _is_due(self, job: str) -> bool:
+        log = self._log(job)
+        return not log.exists() or abs(time.time() - log.stat().st_mtime) >= JOBS[job].total_seconds()
+
+    def _log(self, job: str) -> Path:
+        return self._logs / f"{job.replace(' --', '-')}.log"

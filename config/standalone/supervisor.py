@@ -1,0 +1,148 @@
+"""Prepare an installation, start its parts, and keep them running until told to stop."""
+
+import errno
+import signal
+import time
+from collections.abc import Callable
+from pathlib import Path
+
+from django.conf import settings
+from django.db import Error as DatabaseError
+from django.db import connections
+
+from config import dev_postgres
+from config.admin_site import first_administrator
+from config.standalone.local_runner import LocalRunner, runner_of
+from config.standalone.network import LOOPBACK, Listener
+from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
+from contests.accounts import demo_passwords
+from contests.demo.own_python import offer_own_python
+from contests.demo.processes import STOP_SECONDS, Child, Died
+from contests.demo.programs import ENDING, POLL_SECONDS, READY_SECONDS, answers
+from judging import queue
+from runners.agent.errors import Unavailable
+from runners.errors import Refusal
+
+PLAIN_HTTP = (
+    "This is plain HTTP: whoever can listen on this network can read passwords and programs, and take over a login.\n"
+    "Use a network that you trust and passwords that open nothing else, and do the jury's work on this machine."
+)
+PASSING = (dev_postgres.Impossible, DatabaseError, Refusal, Unavailable, OSError)
+"""Trouble of one part, such as a full disk, that must not end the others."""
+
+
+class Supervisor:
+    def __init__(self, data: Path, listener: Listener, say: Say) -> None:
+        self._data = data
+        self._logs = data / "logs"
+        self._listener = listener
+        self._say = say
+        self._parts: list[Part | PeriodicJobs] = []
+        self._trouble: set[str] = set()
+
+    def run(self, *, with_runner: bool) -> None:
+        """Run until Ctrl-C or a TERM, and leave no process behind. Raises Died if the site does not come up."""
+        for number in ENDING:
+            if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
+                signal.signal(number, signal.default_int_handler)
+        try:
+            self._start(with_runner=with_runner)
+            while True:
+                self._check()
+                time.sleep(1)
+        except KeyboardInterrupt:
+            self._say("Stopping.")
+        finally:
+            for number in ENDING:
+                signal.signal(number, signal.SIG_IGN)
+            for part in reversed(self._parts):
+                part.stop()
+
+    def _start(self, *, with_runner: bool) -> None:
+        for name in ("files", "logs", "runner"):
+            (self._data / name).mkdir(mode=0o700, exist_ok=True)
+        self._wait_for_port()
+        self._migrate()
+        self._shut_out_demo()
+        offer_own_python(self._data / "runner")
+        urls = [settings.PUBLIC_URL] if settings.PUBLIC_URL else self._listener.urls()
+        setup = first_administrator.new_link()
+        self._serve(urls[0])
+        if with_runner:
+            self._parts.append(
+                LocalRunner(self._listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say)
+            )
+        self._parts.append(PeriodicJobs(self._logs, self._say))
+        self._announce(urls, setup)
+
+    def _wait_for_port(self) -> None:
+        """The server of a killed start takes a moment to end."""
+        deadline = time.monotonic() + (STOP_SECONDS if (self._logs / "site.log").exists() else 0)
+        while error := self._listener.error():
+            if error.errno != errno.EADDRINUSE or time.monotonic() >= deadline:
+                option = "--lan" if error.errno == errno.EADDRNOTAVAIL else "--port"
+                raise Died(
+                    f"Cannot listen on {self._listener.host}:{self._listener.port} ({error.strerror}). Choose another with {option}."
+                )
+            time.sleep(POLL_SECONDS)
+
+    def _migrate(self) -> None:
+        self._say(f"Preparing the database in {self._data}.")
+        log = self._logs / "migrate.log"
+        log.unlink(missing_ok=True)
+        child = Child("migrate", [*ASSIZE, "migrate", "--no-input"], log=log, env={"ASSIZE_DB_STATEMENT_MS": "0"})
+        while child.exit_code is None:
+            time.sleep(POLL_SECONDS)
+        if child.exit_code:
+            raise Died(f"The database could not be prepared:\n{child.last_words()}")
+
+    def _shut_out_demo(self) -> None:
+        """Earlier releases let the demo add its accounts and runners to real data."""
+        for key in self._data.glob("demo/demo-*/key"):
+            if runner := runner_of(key):
+                queue.revoke(runner.id, by="system", reason="a runner of the demo")
+        if names := demo_passwords.lock_accounts():
+            self._say(
+                f"These accounts had the demo's published passwords, and now have none: {', '.join(names)}.\n"
+                f"`{settings.COMMAND} changepassword NAME` sets one. Check that you know all other users and runners."
+            )
+
+    def _serve(self, public_url: str) -> None:
+        argv = [*ASSIZE, "serve", "--bind", f"{self._listener.host}:{self._listener.port}"]
+        site = Part("The site", argv, log=self._logs / "site.log", say=self._say)
+        if public_url != self._listener.local_url:
+            site.env = {"ASSIZE_PUBLIC_URL": public_url}  # for the teams' sheets, which the jury prints on this machine
+        self._parts.append(site)
+        site.check()
+        assert site.child is not None
+        deadline = time.monotonic() + READY_SECONDS
+        while not answers(self._listener.local_url):
+            site.child.must_live()
+            if time.monotonic() > deadline:
+                raise Died(f"The site does not answer:\n{site.child.last_words()}")
+            time.sleep(POLL_SECONDS)
+
+    def _announce(self, urls: list[str], setup: str | None) -> None:
+        self._say(f"\nTeams  {' or '.join(urls)}\nJury   {self._listener.local_url}/admin/\nLogs   {self._logs}\n")
+        self._say("Only this machine reaches the site. --lan opens it to the network." if self._listener.host == LOOPBACK else PLAIN_HTTP)
+        if setup:
+            self._say(f"\nCreate the administrator with this link, which works once:\n{urls[0]}{setup}\n")
+        self._say("Running until Ctrl-C.")
+
+    def _check(self) -> None:
+        """Look after every part. Trouble that lasts is said once."""
+        checks: list[Callable[[], None]] = [self._check_database, *(part.check for part in self._parts)]
+        trouble = set()
+        for check in checks:
+            try:
+                check()
+            except PASSING as error:
+                trouble.add(str(error))
+        connections.close_all()
+        for words in trouble - self._trouble:
+            self._say(words)
+        self._trouble = trouble
+
+    def _check_database(self) -> None:
+        if dev_postgres.revive(self._data / "postgres"):
+            self._say("The database had ended and was started again.")

@@ -1,0 +1,61 @@
+"""Each package declares what it imports, in the versions of its lock."""
+
+import ast
+import re
+import sys
+import tomllib
+from importlib import metadata
+
+import pytest
+from packaging.requirements import Requirement
+from packaging.utils import canonicalize_name
+
+from config.launch import PROJECT
+
+SERVER = ("config", "contests", "db_backend", "judging", "runners")
+
+
+def declared(folder):
+    return [Requirement(line) for line in tomllib.loads((PROJECT / folder / "pyproject.toml").read_text())["project"]["dependencies"]]
+
+
+def pins(requirements):
+    return {canonicalize_name(one.name): str(one.specifier) for one in requirements}
+
+
+def locked(file):
+    run_block = (PROJECT / file).read_text().partition("# == test ==")[0]
+    return pins(Requirement(line) for line in re.findall(r"^[^#\s]+", run_block, re.MULTILINE))
+
+
+def with_needs(requirements):
+    """Yield the names of these packages and of all that they need, on any Python that we support."""
+    for one in requirements:
+        yield canonicalize_name(one.name)
+        places = [{"extra": extra, "python_version": "3.11", "python_full_version": "3.11.0"} for extra in ("", *one.extras)]
+        needs = map(Requirement, metadata.requires(one.name) or [])
+        yield from with_needs(need for need in needs if not need.marker or any(map(need.marker.evaluate, places)))
+
+
+def imported(path):
+    for node in ast.walk(ast.parse(path.read_text())):
+        if isinstance(node, ast.Import):
+            yield from (name.name.partition(".")[0] for name in node.names)
+        elif isinstance(node, ast.ImportFrom) and not node.level:
+            yield node.module.partition(".")[0]
+
+
+@pytest.mark.parametrize(("folder", "lock"), [(".", "requirements.txt"), ("runners/agent", "requirements-agent.txt")])
+def test_a_package_installs_what_its_lock_has(folder, lock):
+    assert pins(declared(folder)).items() - locked(lock).items() == set()
+    assert set(with_needs(declared(folder))) == set(locked(lock))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("folder", "sources"), [(".", SERVER), ("runners/agent", ["runners/agent"])])
+def test_a_package_declares_what_it_imports(folder, sources):
+    modules = {name for source in sources for path in (PROJECT / source).rglob("*.py") for name in imported(path)}
+    direct = pins(declared(folder))
+    offered = {name for name, owners in metadata.packages_distributions().items() if direct.keys() & map(canonicalize_name, owners)}
+
+    assert modules - offered - sys.stdlib_module_names - {*SERVER, "_typeshed"} == set()
