@@ -1,0 +1,145 @@
+"""Read a task of CMS in its format `italy_yaml`."""
+
+import contextlib
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from contests.importing.formats.plain import guessed_solutions
+from contests.importing.formats.problem import Group, Problem, Test
+from contests.importing.formats.programs import HEADERS, family_of, include, use_cms_checker, use_communication
+from contests.importing.formats.source import Source, Unconvertible, limit, number, sequence
+from contests.importing.formats.statements import language_code, named_statements
+
+OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
+KEYS = frozenset(
+    {*OLD_KEYS.values(), "n_input", "infile", "outfile", "output_only", "primary_language"}
+    | {"total_value", "score_type", "score_type_parameters", "num_processes", "user_io"}
+)
+NOT_GENERATED = "Generate the tests first, with cmsMake or task-maker."
+MAX_PATTERN_OPERATORS = 8
+"""A subtask's regular expression with more could keep the server busy."""
+
+
+def read(source: Source) -> Problem:
+    task = {OLD_KEYS.get(key, key): value for key, value in source.settings("task.yaml").items()}
+    for key in ("output_only_testcases", "output_optional_testcases"):
+        if task.get(key) not in (None, ""):
+            raise Unconvertible(f"Tasks that take both a program and answers ({key}) are not supported.")
+    source.note_ignored("task.yaml", task.keys() - KEYS)
+    checker, partner = _program(source, "check/checker", "cor/correttore"), _program(source, "check/manager", "cor/manager")
+    language = language_code(str(task.get("primary_language")))
+    statements = named_statements(source.files("statement"), source, language)
+    problem = Problem(
+        name=str(task.get("title") or task.get("name") or source.root.name),
+        groups=_groups(task, source, has_shares=bool(checker or partner)),
+        seconds=limit(task.get("time_limit"), "time_limit"),
+        memory_mib=limit(task.get("memory_limit"), "memory_limit"),
+        output_only=bool(task.get("output_only")),
+        statements=statements or named_statements(source.files("testo"), source, language or "it"),
+        attachments=source.tree("att"),
+    )
+    if partner and not problem.output_only:
+        use_communication(problem, partner, source, processes=task.get("num_processes", 1))
+    else:
+        use_cms_checker(problem, checker, source)
+    if problem.output_only:
+        tests = (test for group in problem.groups for test in group.tests)
+        problem.attachments |= {f"{test.name.replace('output', 'input')}.txt": test.input for test in tests if test.input}
+    else:
+        _add_sources(problem, task, source, communicates=bool(partner))
+    return problem
+
+
+def _program(source: Source, *names: str) -> Path | None:
+    """Prefer a source that can be built here to the binary, and that to any other source."""
+    others = [path for name in names for path in source.files(".", f"{name}.*") if path.suffix not in HEADERS]
+    return source.find(*(name + ending for name in names for ending in (".cpp", ".cc", ".c", ".py", ""))) or next(iter(others), None)
+
+
+def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, communicates: bool) -> None:
+    """Add the graders and the solutions, which share the folder `sol`."""
+    files = source.files("sol")
+    graders = [path for path in files if path.stem == ("stub" if communicates else "grader") and family_of(path)]
+    graders += [path for path in files if graders and path.suffix in HEADERS]
+    streams = ("", "") if communicates else (str(task.get("infile", "input.txt") or ""), str(task.get("outfile", "output.txt") or ""))
+    include(problem, source, {path.name: path for path in graders}, module=str(task.get("name")), streams=streams)
+    problem.solutions = guessed_solutions([path for path in files if not path.stem.startswith(("grader", "stub", "template"))], source)
+
+
+def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[Group]:
+    if task.keys() >= {"score_type", "score_type_parameters", "n_input"}:
+        kind, parameters = task["score_type"], task["score_type_parameters"]
+        tests = _tests(task, int(number(task["n_input"], "n_input")), source)
+        if kind == "Sum":
+            return _equal_tests(tests, number(parameters, "score_type_parameters"))
+        # Without a checker's shares, a product is the same as a minimum.
+        if kind == "GroupMin" or (kind == "GroupMul" and not has_shares):
+            return _subtasks(sequence(parameters), tests)
+        raise Unconvertible(f"The score type {kind!s:.50} is not supported. Sum and GroupMin are.")
+    source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
+    subtasks, count = _read_gen(source)
+    said = int(number(task.get("n_input", count or len(source.files("input", "input*.txt"))), "n_input"))
+    if subtasks and said != count:
+        raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
+    tests = _tests(task, count or said, source)
+    if subtasks:
+        return _subtasks(subtasks, tests)
+    return _equal_tests(tests, number(task.get("total_value", 100), "total_value") / len(tests))
+
+
+def _read_gen(source: Source) -> tuple[list[list[Any]], int]:
+    """Return the points and the number of tests of each subtask, and the number of all tests."""
+    path = source.find("gen/GEN")
+    subtasks: list[list[Any]] = []
+    count = 0
+    for line in source.text(path).splitlines() if path else ():
+        test, _, comment = (part.strip() for part in line.partition("#"))
+        if comment.startswith("ST:"):
+            subtasks.append([comment.removeprefix("ST:"), 0])
+        elif test or comment.startswith("COPY:"):
+            count += 1
+            if subtasks:
+                subtasks[-1][1] += 1
+    return subtasks, count
+
+
+def _tests(task: dict[str, Any], count: int, source: Source) -> list[Test]:
+    """Name the tests as CMS does, since teams name their answers to an output-only task after them."""
+    prefix = "output_" if task.get("output_only") else ""
+    return [
+        Test(
+            source.file(f"input/input{at}.txt", NOT_GENERATED),
+            source.file(f"output/output{at}.txt", NOT_GENERATED),
+            name=f"{prefix}{at:03}",
+        )
+        for at in range(max(count, 1))
+    ]
+
+
+def _equal_tests(tests: list[Test], points: float) -> list[Group]:
+    return [Group("", [replace(test, points=points) for test in tests])]
+
+
+def _subtasks(subtasks: list[Any], tests: list[Test]) -> list[Group]:
+    """Each subtask has its points, and either the number of its tests or a pattern for their names."""
+    groups, taken = [], 0
+    for at, subtask in enumerate(subtasks, start=1):
+        points, which = [*sequence(subtask), None, None][:2]
+        if isinstance(which, str):
+            own = _matching(which, tests)
+        else:
+            count = int(number(which, f"The number of tests of subtask {at}"))
+            own, taken = tests[taken : taken + count], taken + count
+        groups.append(Group(str(at), own, number(points, f"The score of subtask {at}")))
+    if taken not in {0, len(tests)}:
+        raise Unconvertible(f"The subtasks have {taken} tests together, but the task has {len(tests)}.")
+    return groups
+
+
+def _matching(pattern: str, tests: list[Test]) -> list[Test]:
+    with contextlib.suppress(re.error):
+        if not re.search(r"\{|\)[*+]|\(.*\(", pattern, re.DOTALL) and sum(map(pattern.count, "*+?")) <= MAX_PATTERN_OPERATORS:
+            return [test for test in tests if re.match(pattern, test.name.removeprefix("output_"))]
+    raise Unconvertible(f"The subtask pattern {pattern!r:.100} is wrong or too complex. List the tests, as in 000|001|002.")

@@ -1,0 +1,109 @@
+"""Choose how a DMOJ problem is judged: by a built-in checker, a program of its own, or Python code."""
+
+import ast
+import json
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from contests.importing.formats.problem import Checking, Problem, Protocol
+from contests.importing.formats.programs import LINES_IGNORED, SHIPPED, family_of, headers_beside
+from contests.importing.formats.shipped.dmoj_python import OFFERED
+from contests.importing.formats.source import Source, Unconvertible, listed, mapping, number, sequence
+
+PROTOCOLS: dict[str, Protocol] = {"default": "dmoj", "testlib": "testlib", "coci": "coci", "cms": "cms"}
+TOLERANCES = {"default": "float_tolerance", "absolute": "float_absolute_tolerance", "relative": "float_relative_tolerance"}
+NOT_PASSED = frozenset({"submission_source", "submission_language", "execution_time", "case_position", "problem_id", "binary_data"})
+"""What DMOJ tells a checker and runners do not."""
+
+NOT_OFFERED = frozenset(
+    {"self.source", "self.language", "self.problem", "self.binary", "case.position", "case.batch", "case.config"}
+    | {"interactor.close", "interactor.process", "check.run_on_error"}
+)
+GRADER_HOOKS = frozenset({"grade", "check_result", "_generate_binary", "_launch_process", "_interact_with_process"})
+MAX_PYTHON_KB = 200
+Settings = dict[str, Any]
+
+
+def add_checking(problem: Problem, top: Settings, source: Source) -> None:
+    """Set the problem's programs or its comparison from the top of `init.yml`."""
+    if top.get("custom_judge"):
+        problem.checking = _python(source.file(top["custom_judge"]), {}, source, key="custom_judge")
+    elif top.get("interactive"):
+        problem.checking = _bridged(mapping(top["interactive"], "interactive"), source, interactive=True)
+    else:
+        _add_checker(problem, top.get("checker") or "standard", source)
+
+
+def _add_checker(problem: Problem, checker: Any, source: Source) -> None:
+    said = checker if isinstance(checker, dict) else {"name": checker}
+    name, args = str(said.get("name")), mapping(said.get("args") or {}, "args of the checker")
+    mode = {"floats": str(args.get("error_mode", "default")), "floatsabs": "absolute", "floatsrel": "relative"}.get(name, "")
+    if name == "bridged":
+        problem.checking = _bridged(args, source, interactive=False)
+    elif name.endswith(".py"):
+        problem.checking = _python(source.file(name), args, source, key="checker")
+    elif name == "identical":
+        problem.comparison += ("space_change_sensitive",)
+    elif mode in TOLERANCES:
+        problem.comparison += (TOLERANCES[mode], f"1e-{int(number(args.get('precision', 6), 'precision'))}")
+        source.notes.append(LINES_IGNORED)
+    elif name == "standard":
+        source.notes.append(LINES_IGNORED)
+    else:
+        raise Unconvertible(f"The checker {name:.100} is not supported. Use standard, identical, floats, bridged or a Python file.")
+
+
+def _bridged(args: Settings, source: Source, *, interactive: bool) -> Checking:
+    """Return a checker or an interactor that is a program of its own."""
+    kind = str(args.get("type", "default"))
+    if kind not in PROTOCOLS or (interactive and kind == "cms"):
+        raise Unconvertible(f"A checker or an interactor of the type {kind:.50} is not supported.")
+    if args.get("args_format_string"):
+        raise Unconvertible("args_format_string is not supported.")
+    files = [source.file(name) for name in sequence(args.get("files"))]
+    programs = [path for path in files if family_of(path)]
+    if len(programs) != 1:
+        raise Unconvertible(f"The files of a checker or an interactor must have one source, not {len(programs)}.")
+    source.note_ignored("the checker or interactor", args.keys() - {"files", "type", "lang", "treat_checker_points_as_percentage"})
+    resources = (*files, *headers_beside(programs[0], source))
+    checking = Checking(PROTOCOLS[kind], resources=resources, percent=bool(args.get("treat_checker_points_as_percentage")))
+    return replace(checking, interactor=programs[0]) if interactive else replace(checking, checker=programs[0])
+
+
+def _python(path: Path, args: Settings, source: Source, *, key: str) -> Checking:
+    """Take a checker or an InteractiveGrader that needs no more of DMOJ than `shipped/dmoj_python.py` offers. It is only parsed here."""
+    where, function = f"The {key} {source.name(path)}", "check" if key == "checker" else "interact"
+    if path.stat().st_size > MAX_PYTHON_KB << 10:
+        raise Unconvertible(f"{where} is larger than {MAX_PYTHON_KB} KB.")
+    try:
+        nodes = list(ast.walk(ast.parse(path.read_bytes())))
+    except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+        raise Unconvertible(f"{where} is not Python 3: {error}") from error
+    if lacking := sorted({name for node in nodes for name in _lacking(node)}):
+        raise Unconvertible(f"{where} needs parts of DMOJ that are not supported: {listed(lacking)}.")
+    if not any(isinstance(node, ast.FunctionDef) and node.name == function for node in nodes):
+        raise Unconvertible(f"{where} is not supported: it has no function {function}.")
+    source.notes.append(f"{where} runs with stand-ins for DMOJ's modules. Try it with a solution.")
+    passed = json.dumps(args, default=str, skipkeys=True)
+    checking = Checking("testlib", extra_files={"dmoj_jury.py": path, "dmoj_args.json": passed}, percent=True)
+    program = SHIPPED / "dmoj_python.py"
+    return replace(checking, checker=program) if key == "checker" else replace(checking, interactor=program)
+
+
+def _lacking(node: ast.AST) -> Iterator[str]:
+    """Yield what a piece of code uses of DMOJ that has no stand-in."""
+    match node:
+        case ast.Import(names):
+            yield from (one.name for one in names if one.name.startswith("dmoj"))
+        case ast.ImportFrom(str(module), names) if module.startswith("dmoj"):
+            yield from (f"{module}.{one.name}" for one in names if one.name not in OFFERED.get(module, ()))
+        case ast.Attribute(ast.Name(owner), attribute):
+            yield from {f"{owner}.{attribute}"} & NOT_OFFERED
+        case ast.Constant(str(text)):
+            yield from {text} & NOT_PASSED
+        case ast.FunctionDef("check", args):
+            yield from {one.arg for one in (*args.args[2:], *args.kwonlyargs)} & {*NOT_PASSED, "batch", "result"}
+        case ast.ClassDef(body=body):
+            yield from {one.name for one in body if isinstance(one, ast.FunctionDef)} & GRADER_HOOKS

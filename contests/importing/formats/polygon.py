@@ -1,0 +1,186 @@
+"""Read a full package of Polygon, the system behind Codeforces."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import replace
+from graphlib import CycleError, TopologicalSorter
+from pathlib import Path
+from xml.etree.ElementTree import Element, ParseError, fromstring
+
+from contests.importing.formats.polygon_statements import read_statements
+from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
+from contests.importing.formats.programs import HEADERS, headers_beside, include, mentions
+from contests.importing.formats.source import Source, Unconvertible, limit, number
+from contests.importing.formats.statements import language_code
+from contests.importing.formats.writer import MIB, SLOW_OR_ACCEPTED
+
+NOT_GENERATED = "A standard package lacks the generated tests and the answers. Download the full package (Linux) from Polygon."
+EXPECTED = {
+    "main": "accepted",
+    "accepted": "accepted",
+    "wrong-answer": "wrong_answer",
+    "presentation-error": "wrong_answer",
+    "time-limit-exceeded": "time_limit_exceeded",
+    "time-limit-exceeded-or-accepted": SLOW_OR_ACCEPTED,
+    "time-limit-exceeded-or-memory-limit-exceeded": "brute_force",
+    "memory-limit-exceeded": "run_time_error",
+    "rejected": "rejected",
+}
+LANGUAGES = {"pypy3": "pypy3", "++11": "cpp11", "++14": "cpp14", "++17": "cpp17", "++20": "cpp20", "++23": "cpp23"}
+"""By a part of a source's `type`."""
+
+PYTHON_2 = frozenset({"python.2", "python.pypy2"})
+
+
+def read(source: Source) -> Problem:
+    root = _parse(source)
+    judging, testset = _testset(root, source)
+    checking = _checking(root, judging, source)
+    tests = dict(_tests(testset, source))
+    names = {code: one.get("value", "") for one in root.iterfind("names/name") if (code := language_code(one.get("language", "")))}
+    problem = Problem(
+        name=names or root.get("short-name") or source.root.name,
+        groups=_groups(testset, tests),
+        samples=[test for element, test in tests.items() if element.get("sample") == "true"],
+        seconds=limit(testset.findtext("time-limit"), "time-limit", 1000),
+        memory_mib=limit(testset.findtext("memory-limit"), "memory-limit", MIB),
+        checking=checking,
+        text_tests=True,
+        statements=read_statements(root, source),
+        attachments=_files(root.findall("materials/material[@publish='with-statement']"), source),
+        solutions=list(_solutions(root, source)),
+    )
+    graders = [one for one in root.iterfind("files/resources/file") if one.find("assets/asset[@name='solution']") is not None]
+    given, written = judging.get("input-file", ""), judging.get("output-file", "")
+    include(problem, source, _files(graders, source), streams=("" if given == "stdin" else given, "" if written == "stdout" else written))
+    if checking:
+        _check_partial_points(problem, checking, source)
+    return problem
+
+
+def _parse(source: Source) -> Element:
+    text = source.text(source.file("problem.xml"), "cp1251")
+    if "<!ENTITY" in text:
+        raise Unconvertible("problem.xml defines entities, which Polygon never does.")
+    try:
+        return fromstring(text.strip())
+    except ParseError as error:
+        raise Unconvertible(f"problem.xml is not readable XML: {error}") from error
+
+
+def _testset(root: Element, source: Source) -> tuple[Element, Element]:
+    """Return the element `judging` and the testset that counts."""
+    judging, testset = root.find("judging"), root.find("judging/testset[@name='tests']")
+    if judging is None or testset is None:
+        raise Unconvertible("problem.xml has no testset called tests.")
+    if judging.get("run-count", "1") != "1":
+        raise Unconvertible("Problems that run a program twice (run-count) are not supported.")
+    source.notes += [f"The testset {one.get('name')} was left out." for one in judging.iterfind("testset") if one is not testset]
+    return judging, testset
+
+
+def _files(elements: list[Element], source: Source) -> dict[str, Path]:
+    return {path.name: path for path in (source.file(element.get("path")) for element in elements)}
+
+
+def _tests(testset: Element, source: Source) -> Iterator[tuple[Element, Test]]:
+    count = int(number(testset.findtext("test-count", "0"), "test-count"))
+    elements = testset.findall("tests/test")
+    examples = _examples(source)
+    for at in range(1, max(count, len(elements)) + 1):
+        element = elements[at - 1] if at <= len(elements) else Element("test")
+        given = source.file(_test_path(testset, "input-path-pattern", at), NOT_GENERATED)
+        answer = source.file(_test_path(testset, "answer-path-pattern", at), NOT_GENERATED)
+        points = number(element.get("points", 0), f"points of test {at}")
+        shown = next(examples, None) if element.get("sample") == "true" else None
+        yield element, Test(given, answer, points, str(at).zfill(len(str(max(count, len(elements))))), shown)
+
+
+def _test_path(testset: Element, key: str, position: int) -> str:
+    pattern = testset.findtext(key, "").strip()
+    if not re.fullmatch(r"[^%]*%(?:0[0-9])?d[^%]*", pattern):
+        raise Unconvertible(f"{key} must be like tests/%02d, not {pattern!r:.100}.")
+    return pattern % position
+
+
+def _examples(source: Source) -> Iterator[tuple[Path, Path]]:
+    """Yield the samples as the statement prints them."""
+    answers = source.files("statements/english", "example.*.a") or source.files(".", "statement*/*/example.*.a")
+    for answer in answers:
+        if answer.parent == answers[0].parent:
+            yield source.file(source.name(answer.with_suffix(""))), answer
+
+
+def _groups(testset: Element, tests: dict[Element, Test]) -> list[Group]:
+    members: dict[str, list[Test]] = {}
+    for element, test in tests.items():
+        is_free_sample = element.get("sample") == "true" and not test.points
+        members.setdefault(element.get("group", "samples" if is_free_sample else ""), []).append(test)
+    groups = {name: Group(name, own) for name, own in members.items()}
+    for element in testset.iterfind("groups/group"):
+        name = element.get("name", "")
+        group = groups.get(name, Group(name, []))
+        points = number(element.get("points", 0), f"points of group {name:.50}") or group.total
+        needs = tuple(one.get("group", "") for one in element.iterfind("dependencies/dependency"))
+        if group.tests or points:
+            groups[name] = replace(group, points=points if element.get("points-policy") == "complete-group" else None, needs=needs)
+    return _in_order(groups)
+
+
+def _in_order(groups: dict[str, Group]) -> list[Group]:
+    """Keep the order of the tests, unless a group depends on a later one."""
+    position = {name: at for at, name in enumerate(groups)}
+    if all(position.get(need, -1) < position[name] for name, group in groups.items() for need in group.needs):
+        return list(groups.values())
+    try:
+        order = TopologicalSorter({name: group.needs for name, group in groups.items()}).static_order()
+        return [groups[name] for name in order if name in groups]
+    except CycleError as error:
+        raise Unconvertible("Its groups depend on each other in a circle.") from error
+
+
+def _checking(root: Element, judging: Element, source: Source) -> Checking | None:
+    checker, interactor = _program(root, "checker", source), _program(root, "interactor", source)
+    if not checker and not interactor:
+        source.notes.append("No checker came with the problem. Output is compared word by word.")
+        return None
+    listed = (source.find(one.get("path")) for one in root.iterfind("files/resources/file"))
+    resources = [path for path in listed if path and path.suffix in {*HEADERS, ".py"}]
+    resources += [header for program in (checker, interactor) if program for header in headers_beside(program, source)]
+    percent = judging.get("treat-points-from-checker-as-percent") == "true"
+    return Checking("testlib", checker, interactor, tuple(resources), percent=percent)
+
+
+def _program(root: Element, role: str, source: Source) -> Path | None:
+    asset, element = root.find(f"assets/{role}"), root.find(f"assets/{role}/source")
+    if asset is None:
+        return None
+    if element is None or asset.get("type", "testlib") != "testlib" or element.get("type") in PYTHON_2:
+        raise Unconvertible(f"The {role} must be a testlib program with a source in C, C++ or Python 3.")
+    return source.file(element.get("path"))
+
+
+def _check_partial_points(problem: Problem, checking: Checking, source: Source) -> None:
+    """Say how a checker's points are understood, where the package leaves that open."""
+    programs = (checking.checker, checking.interactor)
+    gives_points, gives_parts = (any(mentions(one, call) for one in programs) for call in (rb"\bquitp\s*\(", rb"\b_pc\s*\("))
+    if gives_parts:
+        source.notes.append("The checker's _pc(n) is taken as n percent of a test's points.")
+    if gives_points and not checking.percent:
+        if not problem.total:
+            raise Unconvertible("The checker gives points (quitp), but the tests have none. Give each test its highest score in Polygon.")
+        source.notes.append("The checker's quitp(x) is taken as x points for the test, or for its group if that is scored as a whole.")
+    if (gives_points or gives_parts) and any(group.needs for group in problem.groups):
+        source.notes.append("A group with a part of its points counts as passed: it does not lower the groups that depend on it.")
+
+
+def _solutions(root: Element, source: Source) -> Iterator[Solution]:
+    for solution in root.iterfind("assets/solutions/solution"):
+        for element in solution.iterfind("source"):
+            tag, name, kind = solution.get("tag", ""), element.get("path", ""), element.get("type", "")
+            path = source.find(name)
+            if path and tag in EXPECTED and kind not in PYTHON_2:
+                yield Solution(path, EXPECTED[tag], next((language for part, language in LANGUAGES.items() if part in kind), None))
+            else:
+                why = "missing" if not path else "in Python 2" if kind in PYTHON_2 else f"tagged {tag:.50}"
+                source.notes.append(f"The solution {name:.200} was left out: it is {why}.")

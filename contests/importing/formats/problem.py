@@ -1,0 +1,110 @@
+"""A problem as all importers describe it."""
+
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Literal
+
+Files = dict[str, Path | str]
+"""Files by their names in the package: an original, or a text."""
+
+Protocol = Literal["testlib", "cms", "dmoj", "coci"]
+"""How a checker or an interactor is called and gives its result. See `shipped/adapter.py`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Test:
+    """An input and its answer. A missing file counts as empty."""
+
+    input: Path | None
+    answer: Path | None
+    points: float = 0
+    name: str = ""
+    """Without one, the test is called by its position."""
+
+    shown: tuple[Path, Path] | None = None
+    """The input and answer that teams see in place of a sample's own."""
+
+
+@dataclass(frozen=True, slots=True)
+class Group:
+    """A subtask."""
+
+    name: str
+    tests: list[Test]
+    points: float | None = None
+    """The group earns its worst test's share of these. None if each test earns its own points."""
+
+    needs: tuple[str, ...] = ()
+    """The earlier groups that must pass."""
+
+    @property
+    def total(self) -> float:
+        return sum(test.points for test in self.tests) if self.points is None else self.points
+
+
+@dataclass(frozen=True, slots=True)
+class Solution:
+    """A jury solution."""
+
+    path: Path
+    expected: str
+    """Its folder below `submissions/`."""
+
+    language: str | None = None
+    """None if the file's extension says enough."""
+
+    solves: tuple[str, ...] = ()
+    """The groups in which it must earn all points."""
+
+
+@dataclass(frozen=True, slots=True)
+class Checking:
+    """The jury's programs that judge a run."""
+
+    protocol: Protocol
+    checker: Path | None = None
+    interactor: Path | None = None
+    resources: tuple[Path, ...] = ()
+    """Headers and modules that they need."""
+
+    extra_files: Files = field(default_factory=dict)
+    percent: bool = False
+    """True if testlib's `quitp` gives a percentage instead of points."""
+
+    swapped_pipes: bool = False
+    """True if a CMS manager writes to its first argument and reads from its second."""
+
+
+@dataclass(slots=True)
+class Problem:
+    """All that is carried over. It is a pass-fail problem if no group has points."""
+
+    name: str | dict[str, str]
+    groups: list[Group]
+    samples: list[Test] = field(default_factory=list)
+    seconds: float | None = None
+    memory_mib: float | None = None
+    output_only: bool = False
+    checking: Checking | None = None
+    comparison: tuple[str, ...] = ("case_sensitive",)
+    """The flags of the default output validator, which judges if there is no `checking`."""
+
+    arguments: tuple[str, ...] = ()
+    """For submissions."""
+
+    included: dict[str, Files] = field(default_factory=dict)
+    """What is compiled with a submission, by language family. If there is any, other languages are not allowed."""
+
+    text_tests: bool = False
+    """True if tests saved on Windows are converted to UTF-8 with Unix line ends."""
+
+    final_newline: bool = False
+    """True if such tests also get a missing last line end."""
+
+    statements: Files = field(default_factory=dict)
+    attachments: dict[str, Path] = field(default_factory=dict)
+    solutions: list[Solution] = field(default_factory=list)
+
+    @property
+    def total(self) -> float:
+        return sum(group.total for group in self.groups)

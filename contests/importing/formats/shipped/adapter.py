@@ -1,0 +1,118 @@
+"""An ICPC output validator that calls a checker or an interactor of another system, as `assize.json` says.
+
+    run input answer feedback/ [points of the test] < output
+
+Protocol   Checker               Interactor             Result
+testlib    input output answer   input output answer    exit code, with `points X` or `partially correct (N)` on stderr
+dmoj       input output answer   input answer           exit code 0 or 1
+coci       input output answer   input answer           as testlib, with `partial X/Y`
+cms        input answer output   two pipes, < input     a share from 0 to 1 on stdout
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import IO
+
+ACCEPT, REJECT, FAILURE = 42, 43, 1
+TESTLIB_REJECTIONS = {1, 2, 4, 8}
+"""Wrong answer, wrong format, extra output, unexpected end."""
+
+TESTLIB_POINTS = 7
+OUTPUT = "./team-output"
+MESSAGE_BYTES = 4000
+
+
+class Validation:
+    """One test. Methods return the share of its points, and raise ValueError if the jury's program gives none."""
+
+    def __init__(self, given: str, answer: str, feedback: str, points: str | None = None) -> None:
+        self.settings = json.loads(Path("assize.json").read_bytes())
+        self.protocol = self.settings["protocol"]
+        self.given, self.answer, self.feedback = given, answer, Path(feedback)
+        self.points = None if points is None else float(points)
+
+    def share(self) -> float:
+        if "interactor" not in self.settings:
+            with Path(OUTPUT).open("wb") as output:
+                shutil.copyfileobj(sys.stdin.buffer, output)
+            return self.check()
+        Path(OUTPUT).touch()
+        share = self.communicate() if self.protocol == "cms" else self.interact()
+        return min(share, self.check()) if share and "checker" in self.settings else share
+
+    def check(self) -> float:
+        files = (self.answer, OUTPUT) if self.protocol == "cms" else (OUTPUT, self.answer)
+        return self.call("checker", self.given, *files, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
+
+    def interact(self) -> float:
+        files = (OUTPUT, self.answer) if self.protocol == "testlib" else (self.answer,)
+        return self.call("interactor", self.given, *files, stdin=None, stdout=None)
+
+    def communicate(self) -> float:
+        pipes = [os.dup(1), os.dup(0)] if self.settings["swapped_pipes"] else [os.dup(0), os.dup(1)]
+        for pipe in pipes:
+            os.set_inheritable(pipe, True)
+        Path("input.txt").symlink_to(self.given)
+        with Path(self.given).open("rb") as given:
+            return self.call("interactor", *(f"/proc/self/fd/{pipe}" for pipe in pipes), stdin=given, stdout=subprocess.PIPE)
+
+    def call(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> float:
+        # The input and the answer are links to inherited descriptors, which must stay open.
+        command = [*self.settings[role], *arguments]
+        done = subprocess.run(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False, check=False)
+        self.tell(done.stderr)
+        crashed = command[0] == "python3" and b"Traceback (most recent call last):\n  File" in done.stderr
+        if done.returncode < 0 or (done.returncode and (crashed or self.protocol == "cms")):
+            raise ValueError(f"the {role} crashed with {done.returncode}")
+        share = float(done.stdout.strip().partition(b"\n")[0]) if self.protocol == "cms" else self.by_exit(done.returncode, done.stderr)
+        if not 0 <= share <= 1 + 1e-6:
+            raise ValueError(f"the {role} gave {share:g} times the test's points")
+        return min(share, 1)
+
+    def by_exit(self, code: int, message: bytes) -> float:
+        # `_pc(n)` ends with the code n. Only the first result counts: a rejection may quote the team's output.
+        result = re.search(rb"^(?:partially correct \((\d+)\)|ok |wrong |unexpected eof|FAIL )", message, re.MULTILINE)
+        if result and result[1] and code in {int(result[1]), int(result[1]) + 50}:
+            return int(result[1]) / 100
+        if code == 0:
+            return 1
+        if code in TESTLIB_REJECTIONS:
+            return 0
+        said = re.search(rb"^(?:points (\S+)|partial (\d+)/([1-9]\d*))", message, re.MULTILINE)
+        if code != TESTLIB_POINTS or not said:
+            raise ValueError(f"the exit code {code} is no result")
+        if not said[1]:
+            return int(said[2]) / int(said[3])
+        full = 100 if self.settings["percent"] else self.points
+        return float(said[1]) / full if full else 1  # A test without points has none to lose.
+
+    def tell(self, message: bytes) -> None:
+        with (self.feedback / "judgemessage.txt").open("ab") as file:
+            file.write(message[-MESSAGE_BYTES:] + b"\n")
+
+
+def main() -> int:
+    validation = Validation(*sys.argv[1:])
+    os.environ["TEST_POINTS"] = str(validation.points or 0)
+    try:
+        share = validation.share()
+    except (ValueError, OSError) as error:
+        validation.tell(str(error).encode())
+        return FAILURE
+    if share == 0 or (share < 1 and validation.points is None):
+        return REJECT
+    if share < 1:
+        (validation.feedback / "score_multiplier.txt").write_text(repr(share))
+    return ACCEPT
+
+
+if __name__ == "__main__":
+    # At once: the side of a dialogue that ends first decides the verdict.
+    os._exit(main())

@@ -1,0 +1,26 @@
+"""Start a Python submission through the problem's grader, or with files that stand for the standard streams."""
+
+import json
+import os
+import sys
+from pathlib import Path
+
+
+def main() -> None:
+    settings = json.loads(Path("assize.json").read_bytes())
+    for name, descriptor in settings["links"].items():
+        duplicate = os.dup(descriptor)
+        os.set_inheritable(duplicate, True)
+        Path(name).symlink_to(f"/proc/self/fd/{duplicate}")
+    included = {"__main__.py", *settings["included"]}
+    sent = sorted(path.name for path in Path().iterdir() if path.suffix.lower() in {".py", ".py3"} and path.name not in included)
+    module = f"{settings['module']}.py"
+    submission = next(name for name in (module, "main.py", *sent) if name in sent)
+    if settings["grader"] and submission != module:
+        Path(module).symlink_to(submission)
+    # A new interpreter, so that the program ends as usual and flushes the files that it left open.
+    os.execv(sys.executable, [sys.executable, f"./{settings['grader'] or submission}", *sys.argv[1:]])
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,17 @@
+/* Compiled with a submission, as C or C++: makes INPUT_FILE and OUTPUT_FILE other names of the standard streams. */
+#include <stdio.h>
+#include <unistd.h>
+
+static void link_stream(const char *name, int descriptor) {
+    char path[40];
+    if (!*name) return;
+    /* A duplicate stays open when the program closes or reopens the stream. */
+    snprintf(path, sizeof path, "/proc/self/fd/%d", dup(descriptor));
+    if (symlink(path, name)) perror(name);
+}
+
+/* The priority puts this before the constructors of global file streams. */
+__attribute__((constructor(101))) static void link_streams(void) {
+    link_stream(INPUT_FILE, 0);
+    link_stream(OUTPUT_FILE, 1);
+}

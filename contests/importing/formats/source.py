@@ -1,0 +1,141 @@
+"""Read the files and settings of a problem's folder without leaving it, and collect notes for the director."""
+
+import codecs
+import contextlib
+import json
+import os
+import re
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from pathlib import Path
+from typing import Any
+
+from runners.agent.errors import Invalid
+from runners.agent.packages.yaml_documents import parse_yaml
+
+MAX_TEXT_MB = 4
+MAX_LISTED = 12
+UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
+
+
+class Unconvertible(Invalid):
+    """The problem would not be judged as its authors meant. The sentence says why."""
+
+    def __init__(self, sentence: str) -> None:
+        super().__init__("package", [sentence])
+
+
+@dataclass
+class Source:
+    """The folder that is converted."""
+
+    root: Path
+    scratch: Path
+    """An empty folder that lasts until the package is written."""
+
+    notes: list[str] = field(default_factory=list)
+    used: set[Path] = field(default_factory=set)
+
+    def find(self, *names: object) -> Path | None:
+        """Return the first of these files that exists. Refuse a name or a link that leads out of the folder."""
+        for name in names:
+            path = Path(os.path.normpath(self.root / str(name).replace("\\", "/")))
+            with contextlib.suppress(OSError, ValueError, RuntimeError):  # too long, a NUL, a loop of links
+                if not (path.is_relative_to(self.root) and path.resolve().is_relative_to(self.root)):
+                    raise Unconvertible(f"{name!s:.200} leads out of the problem's folder.")
+                if path.is_file():
+                    return path
+        return None
+
+    def file(self, name: object, advice: str = "") -> Path:
+        """Return a file that must exist."""
+        if path := self.find(name):
+            return path
+        raise Unconvertible(f"{name!s:.200} is missing. {advice}".strip())
+
+    def files(self, folder: str | Path, pattern: str = "*") -> list[Path]:
+        """Return the visible files of a folder that match, with 2 before 10."""
+        top = self.root / folder
+        names = (self.name(path) for path in top.glob(pattern) if is_visible(path.relative_to(top)))
+        return [path for name in sorted(names, key=natural) if (path := self.find(name))]
+
+    def tree(self, folder: str) -> dict[str, Path]:
+        """Return all visible files below a folder, by their names in it."""
+        return {str(path.relative_to(self.root / folder)): path for path in self.files(folder, "**/*")}
+
+    def name(self, path: Path) -> str:
+        return str(path.relative_to(self.root))
+
+    def text(self, path: Path, fallback: str = "cp1252") -> str:
+        """Return a small file's text. `fallback` is its encoding if it is not Unicode."""
+        if path.stat().st_size > MAX_TEXT_MB << 20:
+            raise Unconvertible(f"{self.name(path)} is larger than {MAX_TEXT_MB} MB.")
+        self.used.add(path)
+        raw = path.read_bytes()
+        try:
+            text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig")
+        except UnicodeDecodeError:
+            self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {fallback}.")
+            text = raw.decode(fallback, errors="replace")
+        return re.sub(r"\r\n?", "\n", text)
+
+    def settings(self, name: str) -> dict[str, Any]:
+        """Return the keys and values of a JSON or YAML file."""
+        text = self.text(self.file(name))
+        try:
+            return mapping(json.loads(text) if name.endswith(".json") else parse_yaml(text.encode(), name), name)
+        except (ValueError, RecursionError) as error:
+            raise Unconvertible(f"{name} is not readable JSON: {error}") from error
+
+    def note_ignored(self, name: str, keys: Iterable[str]) -> None:
+        if ignored := sorted(keys):
+            self.notes.append(f"These settings of {name} have no effect here: {listed(ignored)}.")
+
+    def note_unused(self) -> None:
+        """Name the files that were neither read nor copied. A folder with no used file is named once."""
+        touched = {parent for path in self.used for parent in path.parents}
+        unused = []
+        for folder in (one for one in touched if one.is_relative_to(self.root)):
+            left = (path for path in folder.iterdir() if path not in self.used and path not in touched and is_visible(Path(path.name)))
+            unused += [self.name(path) + ("/" if path.is_dir() else "") for path in left]
+        if unused:
+            self.notes.append(f"Not used: {listed(sorted(unused, key=natural), 50)}.")
+
+
+def is_visible(name: Path) -> bool:
+    """Return False for hidden files and for those that file browsers leave."""
+    return not any(part.startswith(".") or part.lower() in CLUTTER for part in name.parts)
+
+
+def natural(name: str) -> tuple[str, str]:
+    """Return a key that sorts the numbers in names by value."""
+    return re.sub(r"[0-9]+", lambda digits: digits[0].zfill(20), name), name
+
+
+def listed(names: list[str], most: int = MAX_LISTED) -> str:
+    return ", ".join(name[:200] for name in names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")
+
+
+def mapping(value: Any, where: str) -> dict[str, Any]:
+    if not isinstance(value, dict):
+        raise Unconvertible(f"{where} must consist of keys and values.")
+    return {str(key): item for key, item in value.items()}
+
+
+def sequence(value: Any) -> list[Any]:
+    """Return a list for a setting that may be a list, one value or empty."""
+    return value if isinstance(value, list) else [] if value is None else [value]
+
+
+def number(value: Any, where: str) -> float:
+    """Return a number that is not negative, also if it is written as text."""
+    with contextlib.suppress(ValueError):
+        if 0 <= (found := float(str(value))) < 1e15:
+            return found
+    raise Unconvertible(f"{where} is missing." if value is None else f"{where} must be a number, 0 or more, not {value!r:.50}.")
+
+
+def limit(value: Any, where: str, unit: int = 1) -> float | None:
+    """Return a limit divided by `unit`, or None if none is set."""
+    return None if value is None else number(value, where) / unit

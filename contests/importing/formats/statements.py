@@ -1,0 +1,83 @@
+"""Name statements by their language, and find the pictures that they show."""
+
+import re
+from collections.abc import Iterable
+from pathlib import Path
+from urllib.parse import unquote
+
+from contests.importing.formats.problem import Files
+from contests.importing.formats.source import Source, Unconvertible
+
+LANGUAGE_TABLE = """
+    afrikaans:af arabic:ar armenian:hy azerbaijani:az belarusian:be bengali:bn bosnian:bs bulgarian:bg catalan:ca chinese:zh
+    croatian:hr czech:cs danish:da dutch:nl english:en estonian:et finnish:fi french:fr georgian:ka german:de greek:el hebrew:he
+    hindi:hi hungarian:hu icelandic:is indonesian:id italian:it japanese:ja kazakh:kk korean:ko kyrgyz:ky latvian:lv lithuanian:lt
+    macedonian:mk malay:ms mongolian:mn norwegian:no persian:fa polish:pl portuguese:pt romanian:ro russian:ru serbian:sr
+    slovak:sk slovene:sl slovenian:sl spanish:es swedish:sv tajik:tg thai:th turkish:tr turkmen:tk ukrainian:uk uzbek:uz
+    vietnamese:vi
+"""
+LANGUAGES: dict[str, str] = dict(re.findall(r"(\w+):(\w+)", LANGUAGE_TABLE))
+KINDS = frozenset({".pdf", ".md", ".tex", ".html"})
+USUAL_NAMES = frozenset({"statement", "problem", "task", "testo", "index"})
+PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")
+REFERENCE = re.compile(
+    r"(?P<before>\\includegraphics\*?\s*(?:\[[^\]]{0,300}\]\s*)?\{|<img\b[^<>]{0,500}?\bsrc=[\"']?|!\[[^\]]{0,500}\]\()"
+    r"(?P<name>(?<=[{\"'])[^}\"'\n]{1,300}|[^\s)>]{1,300})",
+    re.IGNORECASE,
+)
+
+
+def language_code(word: str) -> str | None:
+    """Return the code of a language written as `german`, `de` or `de_CH`, or None for another word."""
+    parts = re.fullmatch(r"([a-z]{2})(?:[-_]([a-z]{2}))?", word.lower())
+    if parts and parts[1] in LANGUAGES.values():
+        return f"{parts[1]}-{parts[2].upper()}" if parts[2] else parts[1]
+    return LANGUAGES.get(word.lower())
+
+
+def named_statements(paths: Iterable[Path], source: Source, language: str | None = None) -> Files:
+    """Return the statements among files named like `statement.pdf`, `problem.de.md` or `german.pdf`.
+
+    `language` is that of a file whose name says none. TeX and HTML count only where there is nothing else: they need their own styles.
+    """
+    found: dict[str | None, dict[str, Path]] = {}
+    for path in paths:
+        first, *rest = re.split(r"[-_.]", path.stem.lower(), maxsplit=1)
+        code = language_code("".join(rest) if first in USUAL_NAMES else path.stem)
+        if path.suffix.lower() in KINDS and (code or (first in USUAL_NAMES and not rest)):
+            found.setdefault(code or language, {}).setdefault(path.suffix.lower(), path)
+    if "en" in found:
+        found.pop(None, None)
+    files: Files = {}
+    for code, kinds in found.items():
+        for kind in sorted(kinds.keys() & {".pdf", ".md"} or kinds):
+            files |= statement(kinds[kind], code, source)
+    return files
+
+
+def statement(path: Path, language: str | None, source: Source, text: str | None = None) -> Files:
+    """Return a statement and its pictures. `text` replaces the file's own."""
+    if language is None:
+        source.notes.append(f"{source.name(path)} does not say its language. It is listed as English.")
+    code, kind = language or "en", path.suffix.lower()
+    if kind == ".pdf":
+        return {f"problem.{code}.pdf": path}
+    pictures: dict[Path, str] = {}
+
+    def moved(found: re.Match[str]) -> str:
+        picture = _picture(path.parent, found["name"], source)
+        if picture is None:
+            return found[0]
+        return found["before"] + pictures.setdefault(picture, f"{code}-{kind[1:]}-{len(pictures) + 1}{picture.suffix.lower()}")
+
+    text = REFERENCE.sub(moved, source.text(path) if text is None else text)
+    return {f"problem.{code}{kind}": text, **{name: picture for picture, name in pictures.items()}}
+
+
+def _picture(folder: Path, name: str, source: Source) -> Path | None:
+    """Return the picture that a statement names. One that is missing is reported when the statement is rendered."""
+    stem = f"{source.name(folder)}/{unquote(name.strip())}"
+    try:
+        return source.find(*([stem] if stem.lower().endswith(PICTURES) else [stem + ending for ending in PICTURES]))
+    except Unconvertible:
+        return None

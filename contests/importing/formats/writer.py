@@ -1,0 +1,220 @@
+"""Write a problem as an ICPC package of the version 2025-09."""
+
+import codecs
+import math
+import re
+import shutil
+import unicodedata
+import uuid
+from collections.abc import Mapping
+from functools import partial
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from contests.importing.formats.problem import Files, Group, Problem, Test
+from contests.importing.formats.programs import output_validator
+from contests.importing.formats.source import UTF_16, Source, Unconvertible
+from runners.agent.judging.language_table import language_of
+
+MIB = 1 << 20
+MIN_OUTPUT_MIB, MAX_OUTPUT_MIB = 64, 256
+MAX_TESTS = 20_000
+SLOW_OR_ACCEPTED = "accepted_or_too_slow"
+
+
+def write(problem: Problem, source: Source, target: Path) -> None:
+    """Write all files of the package below `target`."""
+    _check_groups(problem)
+    folders = _group_folders(problem)
+    files: Files = {"problem.yaml": _yaml(_metadata(problem, source))}
+    files |= _below("data", _data(problem, folders))
+    files |= _below("statement", problem.statements) | _below("attachments", problem.attachments)
+    files |= _below("submissions", _solutions(problem, folders, source))
+    if problem.checking:
+        files |= _below("output_validator", output_validator(problem.checking, source))
+    for family, included in problem.included.items():
+        files |= _below(f"include/{family}", included)
+    for name, content in files.items():
+        (target / name).parent.mkdir(parents=True, exist_ok=True)
+        if isinstance(content, str):
+            (target / name).write_bytes(content.encode(errors="replace"))
+            continue
+        source.used.add(content)
+        if problem.text_tests and name.startswith("data/") and _needs_cleaning(content, final_newline=problem.final_newline):
+            _clean(content, target / name, final_newline=problem.final_newline)
+            source.notes.append("Tests were changed to have Unix line ends and no byte order mark.")
+        else:
+            _link(content, target / name)
+
+
+def _check_groups(problem: Problem) -> None:
+    count = sum(len(group.tests) for group in problem.groups)
+    if not 0 < count <= MAX_TESTS:
+        raise Unconvertible(f"It has {count} tests. A problem needs 1 to {MAX_TESTS}.")
+    earlier: set[str] = set()
+    for group in problem.groups:
+        if not group.tests:
+            raise Unconvertible(f"The subtask {group.name:.50} has no tests.")
+        if unknown := sorted(set(group.needs) - earlier):
+            raise Unconvertible(f"The subtask {group.name:.50} depends on {unknown[0]:.50}, which is no subtask before it.")
+        earlier.add(group.name)
+
+
+def _metadata(problem: Problem, source: Source) -> dict[str, Any]:
+    name = _title(problem.name) if isinstance(problem.name, str) else {code: _title(text) for code, text in problem.name.items()}
+    types = ["scoring" if problem.total else "pass-fail"]
+    if problem.output_only:
+        types.append("submit-answer")
+    if problem.checking and problem.checking.interactor:
+        types.append("interactive")
+    return {
+        "problem_format_version": "2025-09",
+        "name": name,
+        "uuid": str(uuid.uuid5(uuid.NAMESPACE_OID, ascii(name))),
+        "type": types,
+        "limits": _limits(problem, source),
+        "languages": sorted(problem.included) or "all",
+    }
+
+
+def _title(text: str) -> str:
+    return " ".join(unicodedata.normalize("NFC", text).split())
+
+
+def _limits(problem: Problem, source: Source) -> dict[str, float]:
+    largest = max((test.answer.stat().st_size for group in problem.groups for test in group.tests if test.answer), default=0) / MIB
+    if largest > MAX_OUTPUT_MIB and not problem.checking:
+        raise Unconvertible(f"An answer is larger than the {MAX_OUTPUT_MIB} MB that a program can write.")
+    limits: dict[str, float] = {"output": min(max(MIN_OUTPUT_MIB, math.ceil(2 * largest)), MAX_OUTPUT_MIB)}
+    if problem.output_only:
+        return limits | {"time_limit": 1}  # Runners need one, although nothing is run.
+    if problem.seconds is not None:
+        limits["time_limit"] = problem.seconds
+    if problem.memory_mib is None:
+        source.notes.append("No memory limit came with the problem, so the default applies.")
+    else:
+        limits["memory"] = math.ceil(problem.memory_mib)
+    return limits
+
+
+def _group_folders(problem: Problem) -> dict[str, str]:
+    """Return each group's folder below `data/`. Folders are judged in the order of their names."""
+    folders = {group.name: "sample" for group in problem.groups if not group.total and group.tests == problem.samples}
+    secret = [group.name for group in problem.groups if group.name not in folders]
+    for at, name in enumerate(secret, start=1):
+        folders[name] = f"secret/{_padded(at, len(secret))}" + ("" if name in {"", str(at)} else f"-{_safe(name)}")
+    return folders
+
+
+def _data(problem: Problem, folders: Mapping[str, str]) -> Files:
+    files = _tests("sample", problem.samples)
+    general = {"args": list(problem.arguments), "output_validator_args": [] if problem.checking else list(problem.comparison)}
+    if problem.samples:
+        unscored = {"output_validator_args": ["0"]} if problem.checking and problem.total else {}
+        files["sample/test_group.yaml"] = _yaml(general | unscored)
+    if not problem.total:
+        samples = set(problem.samples)
+        secret = dict.fromkeys(test for group in problem.groups for test in group.tests if test not in samples)
+        return files | _tests("secret", list(secret)) | {"secret/test_group.yaml": _yaml(general)}
+    files["secret/test_group.yaml"] = _yaml({**general, "max_score": round(problem.total, 10)})
+    for group in problem.groups:
+        if folders[group.name] != "sample":
+            files |= _group(problem, group, folders[group.name], [folders[name] for name in group.needs])
+    return files
+
+
+def _group(problem: Problem, group: Group, folder: str, needs: list[str]) -> Files:
+    """The tests of a folder weigh the same, so tests with different points get a folder each."""
+    settings = {"max_score": round(group.total, 12), "score_aggregation": "sum" if group.points is None else "min", "require_pass": needs}
+    if problem.checking:
+        settings["output_validator_args"] = [str(group.tests[0].points if group.points is None else group.points)]
+    files: Files = {f"{folder}/test_group.yaml": _yaml(settings)}
+    if group.points is not None or len({test.points for test in group.tests}) == 1:
+        return files | _tests(folder, group.tests)
+    for at, test in enumerate(group.tests, start=1):
+        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", [])
+    return files
+
+
+def _tests(folder: str, tests: list[Test]) -> Files:
+    files: Files = {}
+    for at, test in enumerate(tests, start=1):
+        stem = f"{folder}/{_safe(test.name) or _padded(at, len(tests))}"
+        if f"{stem}.in" in files:
+            raise Unconvertible(f"Two tests would both be called {stem}. Rename {test.name:.100}.")
+        files |= {f"{stem}.in": test.input or "", f"{stem}.ans": test.answer or ""}
+        if test.shown and folder == "sample":
+            for use in ("statement", "download"):
+                files |= {f"{stem}.in.{use}": test.shown[0], f"{stem}.ans.{use}": test.shown[1]}
+    return files
+
+
+def _solutions(problem: Problem, folders: Mapping[str, str], source: Source) -> Files:
+    files: Files = {}
+    described: dict[str, Any] = {}
+    for solution in problem.solutions:
+        language = language_of(solution.path.name)
+        if problem.output_only or not language or (problem.included and language.family not in problem.included):
+            source.notes.append(f"The solution {source.name(solution.path)} was left out: the problem does not take its language here.")
+            source.used.add(solution.path)
+            continue
+        name = f"{solution.expected}/{solution.path.name}"
+        files[name] = solution.path
+        said: dict[str, Any] = {folders[one.name]: {"score": one.total} for one in problem.groups if one.name in solution.solves}
+        if solution.language:
+            said["language"] = solution.language
+        if solution.expected == SLOW_OR_ACCEPTED:
+            said["permitted"] = ["AC", "TLE"]
+        if said:
+            described[name] = said
+    return {**files, "submissions.yaml": _yaml(described)} if described else files
+
+
+def _below(folder: str, files: Mapping[str, Path | str]) -> Files:
+    return {f"{folder}/{name}": content for name, content in files.items()}
+
+
+def _padded(position: int, count: int) -> str:
+    return str(position).zfill(len(str(count)))
+
+
+def _safe(name: str) -> str:
+    """Return a name that the format allows for a test or a group."""
+    return re.sub(r"^-|[^A-Za-z0-9-]", "_", name)[:100]
+
+
+def _yaml(document: Mapping[str, Any]) -> str:
+    return yaml.safe_dump({key: value for key, value in document.items() if value != []}, allow_unicode=True, sort_keys=False)
+
+
+def _link(original: Path, path: Path) -> None:
+    try:
+        path.hardlink_to(original.resolve())
+    except OSError:
+        shutil.copyfile(original, path)
+
+
+def _needs_cleaning(path: Path, *, final_newline: bool) -> bool:
+    """Return True for a text with a byte order mark or with other line ends than Unix's. A file with a NUL is no text."""
+    has_return, piece = False, b"\n"
+    with path.open("rb") as file:
+        if file.peek().startswith((codecs.BOM_UTF8, *UTF_16)):
+            return True
+        for piece in iter(partial(file.read, MIB), b""):
+            if b"\0" in piece:
+                return False
+            has_return = has_return or b"\r" in piece
+    return has_return or (final_newline and not piece.endswith(b"\n"))
+
+
+def _clean(original: Path, path: Path, *, final_newline: bool) -> None:
+    with original.open("rb") as file:
+        encoding, errors = ("utf-16", "replace") if file.read(2) in UTF_16 else ("utf-8-sig", "surrogateescape")
+    piece = "\n"
+    with original.open(encoding=encoding, errors=errors) as text, path.open("xb") as cleaned:
+        for piece in iter(partial(text.read, MIB), ""):
+            cleaned.write(piece.encode(errors=errors))
+        if final_newline and not piece.endswith("\n"):
+            cleaned.write(b"\n")

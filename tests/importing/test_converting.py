@@ -1,0 +1,199 @@
+"""Problems of other systems become packages that runners read, or are refused with the reason."""
+
+import json
+
+import pytest
+
+from contests.importing.formats import Format, convert, format_of
+from runners.agent.errors import Invalid
+from runners.agent.packages.examples import promised_by
+from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, dmoj, pairs, polygon, tps, write_files
+
+PLAIN = pairs("{}.in", "{}.out")
+
+
+def contents(folder):
+    return {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+
+
+def data(package):
+    return [(case.input.read_bytes().decode(), case.answer.read_bytes().decode()) for case in package.cases]
+
+
+def subtasks(package):
+    return [share.most for name, share in package.points.shares.items() if name.count("/") == 1]
+
+
+@pytest.mark.parametrize(
+    ("files", "expected"),
+    [
+        (polygon(), Format.POLYGON),
+        (cms(), Format.CMS),
+        (tps(), Format.TPS),
+        (dmoj(), Format.DMOJ),
+        (pairs("data/secret/{}.in", "data/secret/{}.ans"), Format.NATIVE),
+        (pairs("proben/{}.in", "proben/{}.out") | {"Blatt.pdf": PDF}, Format.PLAIN),
+        (pairs("wrapper/{}.in", "wrapper/{}.out"), None),
+        (pairs("a/{}.in", "a/{}.out") | pairs("b/{}.in", "b/{}.out") | {"all.pdf": PDF}, None),
+        (pairs("example/data/secret/{}.in", "example/data/secret/{}.ans") | {"example/problem.yaml": ""}, None),
+        ({"Makefile.in": "", "a.out": ""}, None),
+    ],
+)
+def test_the_format_is_known_by_the_names(tmp_path, files, expected):
+    assert format_of(write_files(tmp_path, files)) is expected
+
+
+@pytest.mark.parametrize(("files", "samples"), [(polygon(), 1), (cms("public_testcases: 0, 1"), 0), (tps(), 1)])
+def test_limits_tests_and_samples_are_carried_over(tmp_path, files, samples):
+    package, _ = converted(tmp_path, files)
+
+    assert (package.limits.time_ms, package.limits.memory_bytes) == (1500, 256 << 20)
+    assert list(dict.fromkeys(data(package))) == TESTS
+    assert sum(case.group == "sample" for case in package.cases) == samples
+
+
+@pytest.mark.parametrize("encoding", ["utf-8", "utf-8-sig", "utf-16"])
+@pytest.mark.parametrize("files", [polygon(), dmoj(), PLAIN])
+def test_files_saved_on_windows_give_the_same_package(tmp_path, files, encoding):
+    texts = {name: text for name, text in files.items() if isinstance(text, str) and not name.endswith(".py")}
+    saved = files | {name: text.replace("\n", "\r\n").encode(encoding) for name, text in texts.items()} | {"Thumbs.db": "x"}
+
+    clean, windows = converted(tmp_path / "a", files)[0], converted(tmp_path / "b", saved)[0]
+
+    assert contents(windows.root) == contents(clean.root)
+    assert contents(tmp_path / "b" / "sum") == contents(write_files(tmp_path / "untouched", saved))
+
+
+@pytest.mark.parametrize(
+    "names",
+    [
+        ("{}.in", "{}.ans"),
+        ("sum.{}.IN", "sum.{}.OUT"),
+        ("input{}.txt", "output{}.txt"),
+        ("input/input{}.txt", "output/output{}.txt"),
+        ("in/{}.txt", "out/{}.txt"),
+        ("tests/{}", "tests/{}.a"),
+        ("Test Cases/sum.in.{}", "Test Cases/sum.out.{}"),
+    ],
+)
+def test_plain_tests_are_paired_and_ordered_by_number(tmp_path, names):
+    package, notes = converted(tmp_path, pairs(*names, first=9) | {names[0].format(77): "", "Week 3.pdf": PDF, "Solutions.pdf": b"secret"})
+
+    assert data(package) == TESTS
+    assert {case.group for case in package.cases} == {"secret"}
+    assert package.limits.time_ms is None
+    assert contents(package.root / "statement") == {"problem.en.pdf": PDF}
+    assert f"missing: {names[0].format(77)}" in notes
+    assert "Solutions.pdf" in notes
+
+
+@pytest.mark.parametrize(
+    ("files", "points"),
+    [
+        (cms(), [30, 70]),
+        (cms("total_value: 200") | {"gen/GEN": None}, [200]),
+        (cms("score_type: GroupMin\nscore_type_parameters: [[40, '000|001'], [60, '.*']]"), [40, 60]),
+        (tps(), [30, 70]),
+        (dmoj(), [10, 90]),
+        (pairs("s.1.{}.in", "s.1.{}.out") | {"s.2.in": "", "s.2.out": "", "init.yml": "test_cases: {case_points: [4, 6]}"}, [4, 6]),
+    ],
+)
+def test_subtasks_keep_their_points(tmp_path, files, points):
+    assert subtasks(converted(tmp_path, files)[0]) == points
+
+
+def test_an_export_of_tps_is_read(tmp_path):
+    task = {"code": "total", "name": "Sum", "task_type": "Batch", "time_limit": 2, "memory_limit": 1 << 29, "task_type_params": "{}"}
+    files = {"problem.json": json.dumps(task), "subtasks/01-all.json": '{"score": 100, "testcases": ["1", "2", "3"]}'}
+
+    package, _ = converted(tmp_path, files | pairs("tests/{}.in", "tests/{}.out") | {"statements/fa_IR.pdf": PDF, "graders/grader.cpp": ""})
+
+    assert (subtasks(package), package.limits.memory_bytes, package.metadata.languages) == ([100], 1 << 29, ("cpp",))
+    assert list(contents(package.root / "statement")) == ["problem.fa-IR.pdf"]
+
+
+def test_nothing_of_a_secret_grader_is_shown(tmp_path):
+    package, notes = converted(tmp_path, tps() | {"grader/cpp/grader.cpp": "", "public/grader.cpp": "// BEGIN SECRET", "public/sum.h": ""})
+
+    assert list(contents(package.root / "attachments")) == ["sum.h"]
+    assert not (package.root / "data" / "sample").exists()
+    assert "public/grader.cpp is not offered" in notes
+
+
+def test_polygon_statements_keep_their_languages_pictures_and_printed_samples(tmp_path):
+    tex = r"\begin{problem}{Sum}{in}{out}{1 s}{256 MB} <<\t{a}>> $1<<2$ \includegraphics{p} \InputFile x"
+    files = {
+        "statements/english/problem.tex": tex + r"\Example\begin{example}\exmpfile{a}{b}\end{example}\end{problem}",
+        "statements/.html/german/problem.html": '<p>$$$a$$$$$$b$$$ <IMG src="p.png">',
+    }
+    listed = "".join(f'<statement language="{name.split("/")[-2]}" path="{name}"/>' for name in files)
+    files |= {f"statements/english/{name}": name for name in ("p.png", "tutorial.tex", "hint.png", "example.01", "example.01.a")}
+
+    package, _ = converted(tmp_path, polygon(more=f"<statements>{listed}</statements>") | files | {"statements/.html/german/p.png": "de"})
+
+    assert {name: text.decode() for name, text in contents(package.root / "statement").items()} == {
+        "problem.en.tex": r"\problemname{Sum} «\texttt{a}» $1<<2$ \includegraphics{en-tex-1.png} \section*{Input} x",
+        "problem.de.html": r'<p>\(a\)\(b\) <IMG src="de-html-1.png">',
+        "en-tex-1.png": "p.png",
+        "de-html-1.png": "de",
+    }
+    assert (package.root / "data/sample/1.in.statement").read_text() == "example.01"
+
+
+def test_solutions_keep_their_languages_and_expected_verdicts(tmp_path):
+    tags = {"a.py": "main", "b.py": "wrong-answer", "c.py": "time-limit-exceeded-or-accepted", "d.py": "do-not-run"}
+    listed = "".join(f'<solution tag="{tag}"><source path="{name}" type="python.pypy3"/></solution>' for name, tag in tags.items())
+
+    package, notes = converted(tmp_path, polygon(assets=f"<solutions>{listed}</solutions>") | dict.fromkeys(tags, ADD))
+
+    assert {one.source: (one.language, one.demands[0].permitted) for one in promised_by(package)} == {
+        "a.py": ("pypy3", {"AC"}),
+        "b.py": ("pypy3", {"AC", "WA"}),
+        "c.py": ("pypy3", {"AC", "TLE"}),
+    }
+    assert "d.py was left out" in notes
+
+
+@pytest.mark.parametrize(
+    ("files", "reason"),
+    [
+        (polygon() | {"tests/02": None}, "Polygon package: tests/02 is missing.*full package"),
+        (polygon() | {"problem.xml": "<problem>"}, "not readable XML"),
+        (polygon(judging='run-count="2"'), "run-count"),
+        (polygon(checker="../../outside.py") | {"../outside.py": ""}, "leads out"),
+        (polygon(checker="Check.java") | {"files/Check.java": ""}, "Check.java cannot be built"),
+        (polygon(checker="c.cpp") | {"files/c.cpp": '#include "testlib.h"'}, "needs testlib.h"),
+        (cms("num_processes: 2") | {"check/manager.cpp": ""}, "CMS task.*num_processes"),
+        (cms("score_type: GroupThreshold\nscore_type_parameters: []"), "GroupThreshold"),
+        (cms() | {"gen/GEN": "#ST: 100\n1\n"}, "n_input is 3"),
+        (cms() | {"task.yaml": "time_limit: 1,5"}, "time_limit must be a number"),
+        (cms() | {"sol/grader.pas": ""}, "Graders must be in"),
+        (tps(type="TwoSteps"), "TwoSteps"),
+        ({"problem.json": "{}", "gen/data": ""}, "TPS task: The tests are not generated"),
+        (dmoj("generator: gen.cpp"), "DMOJ problem: generator"),
+        (dmoj("points+: 1 + 1"), "dynamic key"),
+        (dmoj("checker: linecount"), "linecount"),
+        (dmoj("checker: c.py") | {"c.py": "def check(a, b, submission_source, **more): pass"}, "c.py.*submission_source"),
+        (dmoj("custom_judge: g.py") | {"g.py": "from dmoj.graders.standard import StandardGrader"}, "custom_judge.*StandardGrader"),
+        (dmoj() | {"t.zip": "text"}, "t.zip"),
+        (PLAIN | {"1.ans": "4"}, "1.ans and 1.out"),
+        (PLAIN | {"checker.py": ""}, "how to call checker.py"),
+    ],
+)
+def test_what_cannot_be_converted_is_refused_by_name(tmp_path, files, reason):
+    with pytest.raises(Invalid, match=reason):
+        converted(tmp_path, files)
+
+
+def test_a_link_out_of_the_folder_is_refused(tmp_path):
+    folder = write_files(tmp_path / "sum", cms() | {"../private/key": "x"})
+    (folder / "att").symlink_to(tmp_path / "private")
+
+    with pytest.raises(Invalid, match="att/key leads out"):
+        convert(folder, tmp_path / "package")
+
+
+def test_a_title_has_plain_spaces_and_composed_letters(tmp_path):
+    package, _ = converted(tmp_path, tps(title="Zwei\u00a0Mo\u0308wen "))
+
+    assert "name: Zwei Möwen\n" in (package.root / "problem.yaml").read_text(encoding="utf-8")

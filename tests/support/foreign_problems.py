@@ -1,0 +1,71 @@
+"""Small problems in the formats of other systems, as maps of file names to contents. All ask for the sum of two numbers."""
+
+import io
+import json
+import zipfile
+
+from contests.importing.formats import convert
+from runners.agent.packages.icpc.package import read_package
+
+TESTS = [("1 2\n", "3\n"), ("20 30\n", "50\n"), ("400 500\n", "900\n")]
+ADD = "print(sum(map(int, input().split())))\n"
+SMALL_ONLY = "print(sum(map(int, input().split())) % 100)\n"
+NEAR = "import sys\nteam, jury = (int(open(name).read()) for name in sys.argv[2:])\nsys.exit(abs(team - jury) > 1)\n"
+PDF = b"%PDF-1.4\n"
+
+
+def write_files(folder, files):
+    """Write the files, except those whose content is None."""
+    for name, content in files.items():
+        if content is not None:
+            (folder / name).parent.mkdir(parents=True, exist_ok=True)
+            (folder / name).write_bytes(content if isinstance(content, bytes) else content.encode())
+    return folder
+
+
+def converted(folder, files):
+    """Return the package as a runner reads it, and the notes as one text."""
+    notes = convert(write_files(folder / "sum", files), folder / "package")
+    return read_package(folder / "package"), "\n".join(notes)
+
+
+def pairs(given, answer, first=1):
+    return {name.format(at): text for at, test in enumerate(TESTS, first) for name, text in zip((given, answer), test, strict=True)}
+
+
+def polygon(*, tests='<test sample="true"/><test/><test/>', groups="", judging="", assets="", more="", checker="check.py"):
+    descriptor = f"""<?xml version="1.0" encoding="utf-8"?>
+    <problem short-name="sum">
+      <names><name language="english" value="Sum"/><name language="german" value="Größe"/></names>
+      <judging {judging}><testset name="tests">
+        <time-limit>1500</time-limit><memory-limit>268435456</memory-limit><test-count>3</test-count>
+        <input-path-pattern>tests/%02d</input-path-pattern><answer-path-pattern>tests/%02d.a</answer-path-pattern>
+        <tests>{tests}</tests><groups>{groups}</groups>
+      </testset></judging>
+      <assets><checker type="testlib"><source path="files/{checker}"/></checker>{assets}</assets>{more}
+    </problem>"""
+    return {"problem.xml": descriptor, "files/check.py": NEAR} | pairs("tests/{:02}", "tests/{:02}.a")
+
+
+def cms(more='infile: ""\noutfile: ""\n'):
+    task = f"name: total\ntitle: Sum\ntime_limit: 1.5\nmemory_limit: 256\nn_input: 3\n{more}"
+    files = {"task.yaml": task, "gen/GEN": "# small\n#ST: 30\n#COPY: a.txt\n2 # seed\n\n# ST: 70\n3\n", "statement/statement.pdf": PDF}
+    return files | pairs("input/input{}.txt", "output/output{}.txt", 0)
+
+
+def tps(**more):
+    subtasks = {"full": {"index": 2, "score": 70}, "samples": {"index": 0, "score": 0}, "small": {"index": 1, "score": 30}}
+    return pairs("tests/{}-01.in", "tests/{}-01.out", 0) | {
+        "problem.json": json.dumps({"name": "total", "title": "Sum", "type": "Batch", "time_limit": 1.5, "memory_limit": 256, **more}),
+        "subtasks.json": json.dumps({"subtasks": subtasks}),
+        "tests/mapping": "samples 0-01\nsmall 1-01\nfull 1-01\nfull 2-01\n",
+    }
+
+
+def dmoj(more=""):
+    packed = io.BytesIO()
+    with zipfile.ZipFile(packed, "w") as archive:
+        for name, text in pairs("t/{}.in", "t/{}.out").items():
+            archive.writestr(name, text)
+    cases = "[{in: t/1.in, out: t/1.out, points: 10}, {points: 90, batched: [{in: t/2.in, out: t/2.out}, {in: t/3.in, out: t/3.out}]}]"
+    return {"init.yml": f"archive: t.zip\ntest_cases: {cases}\n{more}", "t.zip": packed.getvalue()}
