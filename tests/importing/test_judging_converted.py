@@ -98,6 +98,10 @@ def test_a_stub_talks_to_the_cms_manager(judge, reads, writes):
     assert judge(files, "def add(a, b): return (a + b) % 100") == ["Partial, 30 of 100"]
 
 
+def test_answers_to_an_output_only_task_have_the_names_of_cms(judge):
+    assert judge(cms("output_only: true"), "3", "50", "0", name="answers/output_{:03}.txt") == ["Partial, 30 of 100"]
+
+
 def test_a_test_counts_in_each_of_its_subtasks(judge):
     assert judge(tps(), SMALL_ONLY, "print(900)") == ["Partial, 30 of 100", NOTHING]
 

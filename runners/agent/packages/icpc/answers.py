@@ -56,8 +56,8 @@ def answer_to(case: Case, cases: Sequence[Case], answers: Answers, limit: int) -
     The caller closes it. Raises TooLarge or Unreadable.
     """
     parts = PurePosixPath(case.name).parts
-    shorter = range(len(parts) if case.group == SECRET else 1)
+    shorter = range(len(parts) if parts[0] == SECRET else 1)
     names = [f"{'/'.join(parts[skipped:])}{ending}" for skipped in shorter for ending in ENDINGS]
-    if case.group == SECRET and len(answers.files) == 1 and sum(one.group == SECRET for one in cases) == 1:
+    if parts[0] == SECRET and len(answers.files) == 1 and sum(one.group == SECRET for one in cases) == 1:
         names += answers.files
     return answers.first(names, limit)
