@@ -1,29 +1,36 @@
-"""Remove a contest's queue rows some time after its end."""
+"""Decide what a finished contest keeps: its jobs always, because its pages read them, and its evidence until an operator deletes it."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 
 from django.conf import settings
 
-from contests.models import Activity
+from contests.models import Assignment
 from judging import queue, verification
-from judging.models import Lane
 from runners.database import database_now
 
 SHORTEST = timedelta(hours=25)
-"""A ticket lives at least this long, so that a client that slept through a day still finds its receipt."""
+"""Nothing is deleted sooner, so a client that slept through a day still finds what it asked for."""
 
 
-def prune_activities(*, keep: timedelta | None = None) -> int:
-    """Remove the finished jobs of activities that ended longer ago than the ticket lifetime; how many.
+def restore_pruned() -> int:
+    """Bring back the jobs that earlier releases removed from contests, and return their number."""
+    return queue.restore(lanes=Assignment.objects.values_list("lane", flat=True))
 
-    An activity without an end never ends: its jobs stay. `keep` shortens or lengthens the lifetime
-    (LIMITS.ticket), never under 25 hours. What was judged to verify a problem version belongs to no activity: it goes
-    when its verification has been over for as long.
+
+def delete_evidence(*, keep: timedelta | None = None) -> int:
+    """Delete the files that runners left in contests that ended longer ago than `keep`, and return their number.
+
+    A contest without an end keeps them. Those of a later rejudge are kept for as long after that rejudge.
     """
-    now = database_now()
-    before = now - max(keep if keep is not None else settings.LIMITS.ticket, SHORTEST)
-    removed = queue.prune(before=now - SHORTEST, lanes=verification.settled_lanes(before=before))
-    for activity in Activity.objects.filter(closes_at__lt=before).order_by("closes_at"):
-        lanes = Lane.objects.filter(assignment__round__activity=activity).values_list("id", flat=True)
-        removed += queue.prune(before=now - SHORTEST, lanes=list(lanes))
-    return removed
+    before = _cutoff(keep)
+    lanes = Assignment.objects.filter(round__activity__closes_at__lt=before).values_list("lane", flat=True)
+    return queue.delete_evidence(before=before, lanes=lanes)
+
+
+def prune_verifications(*, keep: timedelta | None = None) -> int:
+    """Remove the jobs of verifications that ended longer ago than `keep`, and return their number. The findings stay."""
+    return queue.prune(before=database_now() - SHORTEST, lanes=verification.settled_lanes(before=_cutoff(keep)))
+
+
+def _cutoff(keep: timedelta | None) -> datetime:
+    return database_now() - max(keep if keep is not None else settings.LIMITS.ticket, SHORTEST)

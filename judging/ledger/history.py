@@ -77,6 +77,7 @@ _PLAIN: dict[str, str] = {
     RecordType.SUPERSEDED: "Replaced by a newer attempt while it waited.",
     RecordType.DISPLACED: "Came back, and gave way to a newer urgent attempt.",
     RecordType.RECLAIMED: "Its row was removed when its retention ended.",
+    RecordType.RESTORED: "Its row was restored from the audit log, without the files that the machine had sent.",
     RecordType.EXCLUDED: "The submission was taken out of the count.",
     RecordType.INCLUDED: "The submission counts again.",
     RecordType.WITHDRAWN: "The submission was deleted for ever: it does not count and is never judged again.",

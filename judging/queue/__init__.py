@@ -34,6 +34,8 @@ The clock
   verify                  send in, compare and end what verifications of problem versions ask for, some at a time
   pause_failing           pause runners whose jobs others judge after they failed at them
   prune                   remove finished jobs when their time is over
+  delete_evidence         delete the files that finished jobs left, and keep the jobs
+  restore                 bring pruned jobs back from the ledger
 """
 
 from judging.queue.attach import attach, attach_to_runner
@@ -45,7 +47,7 @@ from judging.queue.delete import delete_submission, delete_work_of
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.prioritise import prioritise
 from judging.queue.process_outcome import process
-from judging.queue.prune import prune
+from judging.queue.prune import delete_evidence, prune
 from judging.queue.reap import Swept, sweep, sweep_if_due
 from judging.queue.rejudge import rejudge
 from judging.queue.release import release
@@ -53,6 +55,7 @@ from judging.queue.renew import Lease, progress, renew
 from judging.queue.report import Report, Reported, report
 from judging.queue.requeue import give_back
 from judging.queue.reroute import announce_work_of, pause, reroute, resume
+from judging.queue.restore import restore
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
 from judging.queue.runners import approve, forget, pause_runner, resume_runner, retag, revoke

@@ -1,7 +1,7 @@
 """prune: finished jobs leave the queue's tables when their time is over.
 
 Never an open job, never results, sources or the ledger. Deliveries, their attachments and what runs left behind go with
-the job; so does the ticket, whose lifetime this is.
+the job; so does the ticket, whose lifetime this is. `delete_evidence` frees the files and leaves the jobs.
 """
 
 from collections.abc import Iterable
@@ -13,7 +13,7 @@ from django.db.models import Min
 
 from judging.errors import StorageUnavailable
 from judging.files import run_outputs
-from judging.models import Job, Outcome, Ticket
+from judging.models import Attachment, Job, Outcome, Ticket
 from judging.queue.lock import lock_thread
 from judging.rules.states import FINISHED
 from judging.transactions import one_read, one_transaction
@@ -37,6 +37,24 @@ def prune(*, before: datetime, lanes: Iterable[UUID]) -> int:
             if len(batch) < BATCH:
                 break
     return removed
+
+
+def delete_evidence(*, before: datetime, lanes: Iterable[UUID]) -> int:
+    """Delete the attachments and run outputs of these lanes' jobs that finished before a moment, and return their number.
+
+    `collect_unattached` then removes the attachments' bytes. Raises StorageUnavailable; a second call does the rest.
+    """
+    deleted = 0
+    for lane in lanes:
+        # A finished job with an outcome has a late result that is still to be read from its output.
+        jobs = Job.objects.filter(lane=lane, finished_at__lt=before, outcome=None).values("id")
+        with one_transaction():
+            deleted += Attachment.objects.filter(delivery__job__in=jobs).delete()[0]
+            outputs = set(Outcome.objects.filter(job__in=jobs).values_list("problem", "job"))
+        for output in outputs:
+            deleted += run_outputs.read(*output) is not None
+            run_outputs.remove(*output)
+    return deleted
 
 
 def _prune_thread(thread: UUID, *, before: datetime) -> int:

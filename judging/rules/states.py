@@ -99,6 +99,8 @@ class RecordType(StrEnum):
     """A row that results are computed from was added, changed or removed: a contest's times, a team, a result on hold."""
     RECLAIMED = "reclaimed"
     """A finished job's row was removed when its retention ended."""
+    RESTORED = "restored"
+    """A removed row was brought back as it was."""
     BASELINE = "baseline"
     """The row as it stood when the ledger began."""
     UPGRADED = "upgraded"

@@ -9,7 +9,7 @@ from django.contrib.auth.models import User
 from django.core.files.storage import default_storage
 from django.urls import reverse
 
-from contests.submissions.retention import prune_activities
+from contests.submissions.retention import prune_verifications
 from judging import queue
 from judging.errors import LeaseStale
 from judging.files import blob_name
@@ -341,7 +341,7 @@ def test_old_jobs_of_verifications_that_are_over_are_removed_and_what_was_found_
     judge(factories.box(), {"good.py": "Accepted", "bad.py": "Wrong answer", "slow.cpp": "Time limit exceeded"})
     clock.forward(days=40)
 
-    assert prune_activities() == 3
+    assert prune_verifications() == 3
     assert "All 3 as expected." in words(page_of(client, batch))
 
 

@@ -11,7 +11,6 @@ from contests import publishing
 from contests.errors import ResultsOpen, ResultsUnproved
 from contests.models import Activity, Publication
 from contests.publishing import Override
-from contests.submissions.retention import prune_activities
 from judging import queue, rejudging
 from judging.ledger.audit import audit
 from judging.models import Job, Problem
@@ -57,10 +56,10 @@ def rows(made):
 
 
 def pruned(contest, clock):
-    """Every finished job of the contest leaves the queue's tables, as it does a month after the end."""
+    """Every finished job of the contest leaves the queue's tables, as it did in earlier releases."""
     clock.forward(days=31)
     Activity.objects.filter(id=contest.activity.id).update(closes_at=Now() - timedelta(days=1))
-    return prune_activities(keep=timedelta(0))
+    return queue.prune(before=clock.now(), lanes=[contest.assignment.lane_id])
 
 
 @pytest.mark.parametrize("aside", [False, True], ids=["counts as it comes", "kept aside"])

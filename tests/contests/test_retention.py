@@ -1,7 +1,6 @@
 """The commands that keep a contest's tables small, and start its rehearsal over."""
 
 import io
-from datetime import timedelta
 
 import pytest
 from django.core.management import call_command
@@ -10,7 +9,6 @@ from django.core.management.base import CommandError
 from contests.models import Activity
 from contests.pools.routing import assign
 from contests.submissions.erase import reset_rehearsal
-from contests.submissions.retention import prune_activities
 from judging import queue
 from judging.errors import LeaseStale, NotFound
 from judging.models import Job, Submission
@@ -32,33 +30,6 @@ def lane(activity) -> Work:
     problem = ProblemFactory()
     version = ProblemVersionFactory(problem=problem)
     return Work(problem, version, assign(RoundFactory(activity=activity), problem, slug="A").lane)
-
-
-def test_the_rows_of_an_activity_that_ended_long_ago_leave(activity, lane, clock):
-    queue.cancel(factories.submission(lane).job, by="user:1", reason="no")
-    Activity.objects.update(closes_at=clock.now())
-    clock.forward(days=29)
-    assert prune_activities() == 0
-    clock.forward(days=2)
-
-    assert prune_activities() == 1
-
-
-def test_an_activity_without_an_end_keeps_its_rows(lane, clock):
-    queue.cancel(factories.submission(lane).job, by="user:1", reason="no")
-    clock.forward(days=4000)
-
-    assert prune_activities() == 0
-
-
-def test_no_ticket_lives_under_25_hours(activity, lane, clock):
-    queue.cancel(factories.submission(lane).job, by="user:1", reason="no")
-    Activity.objects.update(closes_at=clock.now())
-    clock.forward(hours=24)
-
-    assert prune_activities(keep=timedelta(0)) == 0
-    clock.forward(hours=2)
-    assert prune_activities(keep=timedelta(0)) == 1
 
 
 def test_prune_says_what_it_removed(transactional_db, clock, capsys):

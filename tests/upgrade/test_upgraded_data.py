@@ -142,3 +142,11 @@ def test_a_second_upgrade_record_cannot_move_a_job(release):
 
     with pytest.raises(Divergence, match="upgraded twice"):
         replay(again.thread, [*told, again._replace(hash=again.chained(told[-1].hash))])
+
+
+def test_a_job_that_the_release_pruned_can_be_restored():
+    pruned = Submission.objects.get(jobs=None)
+
+    assert queue.restore(lanes=[pruned.lane_id]) == 1
+    assert pruned.jobs.get().finished_at is not None
+    assert audit().result == AuditResult.EQUAL

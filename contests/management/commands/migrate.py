@@ -4,12 +4,21 @@ from typing import Any
 
 from django.core.management import CommandError
 
+from contests.submissions.retention import restore_pruned
 from contests.upgrade import bridge
 from judging.management.commands import migrate
 
 
 class Command(migrate.Command):
     """Runs the bridge before the migrations, in their transaction."""
+
+    def handle(self, *args: Any, **options: Any) -> None:
+        """Migrate. When all tables are current, bring back the jobs that earlier releases pruned from contests."""
+        super().handle(*args, **options)
+        if any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
+            return
+        if (restored := restore_pruned()) and options["verbosity"]:
+            self.stdout.write(f"{restored} pruned jobs restored from the audit log")
 
     def migrate(self, options: dict[str, Any]) -> None:
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""

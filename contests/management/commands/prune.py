@@ -4,27 +4,44 @@ from argparse import ArgumentParser
 from datetime import timedelta
 from typing import Any
 
-from django.core.management.base import BaseCommand
+from django.core.management.base import BaseCommand, CommandError
 
-from contests.submissions.retention import prune_activities
+from contests.submissions import retention
 from judging.files import collect_unattached
 from runners.authentication import drop_expired
+
+MOST_DAYS = 500_000
+"""A longer time would reach back past the first date that Python knows."""
 
 
 class Command(BaseCommand):
     """One pass of retention; any number may run at once."""
 
-    help = "Remove finished jobs of activities long over, expired secrets, and uploads nobody attached."
+    help = "Remove expired secrets and uploads that were never attached. Contests stay whole unless you ask to delete their evidence."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument(
+            "--delete-evidence",
+            action="store_true",
+            help="also delete logs, compiler output and test details of old contests and verifications; verdicts and sources stay",
+        )
+        parser.add_argument(
             "--keep-days",
             type=float,
-            help="days after an activity's end (default: as long as ASSIZE_TICKET_SECONDS says, which is 30 days)",
+            help="days after a contest's end that --delete-evidence spares it (default: ASSIZE_TICKET_SECONDS, which is 30 days)",
         )
 
-    def handle(self, *, keep_days: float | None, **_: Any) -> None:
-        """Prune, and say in one line what was removed."""
+    def handle(self, *, keep_days: float | None, delete_evidence: bool, **_: Any) -> None:
+        """Prune, and say what was removed."""
+        if keep_days is not None and not abs(keep_days) <= MOST_DAYS:
+            raise CommandError(f"--keep-days must be a number of at most {MOST_DAYS}.")
         keep = None if keep_days is None else timedelta(days=keep_days)
-        jobs, secrets, files = prune_activities(keep=keep), drop_expired(), collect_unattached()
-        self.stdout.write(f"{jobs} jobs, {secrets} expired secrets and {files} unattached files removed")
+        jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
+        evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
+        self.stdout.write(f"{jobs} jobs, {drop_expired()} expired secrets and {collect_unattached()} unattached files removed")
+        if delete_evidence:
+            self.stdout.write(f"{evidence} files of evidence deleted")
+        elif keep is not None:
+            self.stdout.write("All evidence was kept: --keep-days applies only with --delete-evidence.")
+        if restored := retention.restore_pruned():
+            self.stdout.write(f"{restored} pruned jobs restored from the audit log")

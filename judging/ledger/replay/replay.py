@@ -19,7 +19,7 @@ OTHERWISE = "the rules leave another row than the one this record sealed"
 UNREADABLE = (ArithmeticError, AssertionError, AttributeError, LookupError, TypeError, ValueError)
 """The exceptions of the rules for data that no server wrote; their own refusals are ValueErrors."""
 # A member asked of its enumeration is looked up through the class every time: here that is done millions of times.
-_BASELINE, _LEASED, _RECLAIMED = RecordType.BASELINE, RecordType.LEASED, RecordType.RECLAIMED
+_BASELINE, _LEASED, _RECLAIMED, _RESTORED = RecordType.BASELINE, RecordType.LEASED, RecordType.RECLAIMED, RecordType.RESTORED
 _REPORTED, _SUPERSEDED, _UPGRADED = RecordType.REPORTED, RecordType.SUPERSEDED, RecordType.UPGRADED
 _KNOWN = {kind.value: kind for kind in RecordType}
 _TELLS_OTHERS = OF_ROWS | {_BASELINE, _RECLAIMED, RecordType.SUBMITTED}
@@ -120,7 +120,6 @@ class Reading:
         self.dark = True
 
     def _follow(self, record: Record, kind: RecordType, tale: Tale | None) -> None:
-        before = tale.row if tale else None
         if self.due is not None:
             thread_rules.require_place(self.due, record, kind)
         thread_rules.require_actor(record, kind, tale)
@@ -133,7 +132,13 @@ class Reading:
             return
         if kind is _RECLAIMED:
             self._reclaim(record, tale)
-            return
+        elif kind is _RESTORED:
+            self._restore(record, tale)
+        else:
+            self._move(record, kind, tale)
+
+    def _move(self, record: Record, kind: RecordType, tale: Tale | None) -> None:
+        before = tale.row if tale else None
         if before is None and tale is not None and not tale.dark:
             raise Illegal(f"{kind} of a job that was reclaimed")
         rules = format_1.apply if self.not_upgraded else transitions.apply
@@ -197,7 +202,17 @@ class Reading:
         if tale is None or tale.row is None or tale.row.state not in FINISHED:
             raise Illegal("reclaimed while it was not finished")
         _require_no_row(record)
-        self.tales[record.job] = tale._replace(row=None, text=None, n=record.n)
+        self.tales[record.job] = tale._replace(row=None, text=None, n=record.n, removed=tale.row)
+
+    def _restore(self, record: Record, tale: Tale | None) -> None:
+        """Bring back the row that was removed. The record names its place, because jobs of format 1 had none."""
+        if tale is None or tale.removed is None:
+            raise Illegal("restored while it was not reclaimed")
+        row = tale.removed._replace(place=int(str(record.data["place"])))
+        text = RowText.of(row)
+        if text.digest(record.v) != record.after:
+            raise Divergence(Kind.DIGEST, OTHERWISE, _place(record), sealed_otherwise(record, None, row), row=row)
+        self.tales[record.job] = tale._replace(row=row, text=text, n=record.n, removed=None)
 
 
 def _place(record: Record) -> Place:

@@ -121,7 +121,7 @@ class Tale(NamedTuple):
     """The state of one job by the ledger; `n` is its last record's number.
 
     `row` is None when the row was reclaimed, or cannot be known because a record in between is not understood:
-    `dark` tells the two apart. Deliveries up to `untold` came before a baseline.
+    `dark` tells the two apart. Deliveries up to `untold` came before a baseline. `removed` is a reclaimed row as it last was.
     """
 
     row: JobRow | None
@@ -131,6 +131,7 @@ class Tale(NamedTuple):
     judgement: Judgement | None = None
     untold: int = 0
     dark: bool = False
+    removed: JobRow | None = None
 
 
 @dataclass(frozen=True, slots=True)

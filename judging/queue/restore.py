@@ -1,0 +1,73 @@
+"""restore: jobs that `prune` removed come back from the ledger, with their deliveries.
+
+The ledger holds no attachments and no outputs of runs, so they stay deleted. So does the ticket: its key may be in use again.
+"""
+
+from collections.abc import Iterable
+from uuid import UUID
+
+import structlog
+from django.db.models import BigIntegerField, Count, F
+
+from judging.ledger.append import Change
+from judging.ledger.records import Record
+from judging.ledger.replay import Divergence, State
+from judging.ledger.replay.replay import Reading
+from judging.models import Delivery, LedgerRecord, Submission
+from judging.queue.lock import LockedThread, lock_thread
+from judging.rules.failures import failure_of
+from judging.rules.job import JobRow, Move
+from judging.rules.states import RecordType
+from judging.transactions import one_transaction
+
+log = structlog.get_logger()
+
+
+def restore(*, lanes: Iterable[UUID]) -> int:
+    """Bring back the removed jobs of these lanes, and return their number.
+
+    One transaction a thread, resumable. A thread whose ledger is damaged is logged and skipped.
+    """
+    restored = 0
+    incomplete = Submission.objects.annotate(kept=Count("jobs")).filter(kept__lt=F("attempts"))
+    for lane in lanes:
+        for thread in set(incomplete.filter(lane=lane).values_list("thread", flat=True)):
+            try:
+                restored += _restore_thread(thread)
+            except Divergence as divergence:
+                log.warning("jobs_not_restored", thread=str(thread), error=str(divergence))
+    return restored
+
+
+def _restore_thread(thread: UUID) -> int:
+    with one_transaction():
+        locked = lock_thread(thread)
+        state, failures = _replay(thread)
+        rows = [tale.removed for tale in state.tales.values() if tale.removed]
+        for row in rows:
+            _add_record(locked, row)
+        locked.write()
+        deliveries = [delivery._asdict() for row in rows for delivery in state.tales[row.id].deliveries]
+        Delivery.objects.bulk_create(
+            Delivery(job_id=columns.pop("job"), runner_id=columns.pop("runner"), failure=failures.get(columns["token"], ""), **columns)
+            for columns in deliveries
+        )
+    return len(rows)
+
+
+def _replay(thread: UUID) -> tuple[State, dict[UUID, str]]:
+    """Return the thread's state by its ledger, and each delivery's failure by its token. Raises Divergence."""
+    reading, failures = Reading(State(thread)), {}
+    for record in map(Record._make, LedgerRecord.objects.filter(thread=thread).order_by("n").values_list(*Record._fields)):
+        before = reading.open.get(record.job)
+        reading.read(record)
+        if before and before.token and (after := reading.tales[record.job].row) and after.token != before.token:
+            failures[before.token] = failure_of(Move(RecordType(record.type), record.job, record.at, record.data, record.n), before, after)
+    return reading.state(), failures
+
+
+def _add_record(locked: LockedThread, row: JobRow) -> None:
+    # Jobs of the first release had no place in the queue. The replay sorts them by a number that does not fit the column.
+    place = row.place if row.place <= BigIntegerField.MAX_BIGINT else 0
+    move = Move(RecordType.RESTORED, row.id, locked.at, {"place": place}, locked.thread.n + len(locked.changes) + 1)
+    locked.changes.append(Change(move, "system", None, row._replace(place=place)))
