@@ -9,6 +9,7 @@ import json
 import math
 import os
 import secrets
+import warnings
 from dataclasses import fields
 from datetime import timedelta
 from logging import getLevelNamesMapping
@@ -152,7 +153,9 @@ TIME_ZONE = "UTC"
 
 # ASSIZE_DB_CALL_MS: how long a program's call may wait for the database, for locks and answers together, before it is answered
 # 503. An operator's page may wait so long for each lock.
-DATABASE_CALL_SECONDS = number("ASSIZE_DB_CALL_MS", 5_000) / 1000
+# ASSIZE_DB_LOCK_MS and ASSIZE_DB_POOL_WAIT (seconds) limit the wait for a lock and for a connection; the default makes room for them.
+_longest_wait_ms = max(5_000, number("ASSIZE_DB_LOCK_MS", 0) * 100 // 95, number("ASSIZE_DB_POOL_WAIT", 0) * 1000)
+DATABASE_CALL_SECONDS = number("ASSIZE_DB_CALL_MS", _longest_wait_ms) / 1000
 # ASSIZE_DB_STATEMENT_MS: how long any other statement may take. 0: without limit, as a long migration may need.
 _statement_ms = number("ASSIZE_DB_STATEMENT_MS", 30_000)
 # By then the server has answered, if only that the statement was ended. A server that has not is gone.
@@ -160,7 +163,7 @@ DATABASE_ANSWER_SECONDS = _statement_ms / 1000 + 5 if _statement_ms else math.in
 
 
 def _pool() -> dict[str, Any] | bool:
-    """ASSIZE_DB_POOL_MAX: the most connections of a process; 0 turns the pool off.
+    """ASSIZE_DB_POOL_MIN and ASSIZE_DB_POOL_MAX: the connections of a process; a maximum of 0 turns the pool off.
 
     All processes together must stay below the server's max_connections. Tests have none: each of their threads owns
     its connection, and the test database could not be dropped under a pool.
@@ -168,16 +171,17 @@ def _pool() -> dict[str, Any] | bool:
     most = number("ASSIZE_DB_POOL_MAX", 0 if TESTING else 16)
     if most == 0:
         return False
+    least, wait = number("ASSIZE_DB_POOL_MIN", 2), number("ASSIZE_DB_POOL_WAIT", 0) or DATABASE_CALL_SECONDS
     # Each failed connection doubles the pool's pause before the next: after a long outage it would be away for as long
     # again. One that gave up begins anew with the next request.
-    return {"min_size": min(2, most), "max_size": most, "num_workers": 1, "timeout": DATABASE_CALL_SECONDS, "reconnect_timeout": 2}
+    return {"min_size": min(least, most), "max_size": most, "num_workers": 1, "timeout": wait, "reconnect_timeout": 2}
 
 
 def _session() -> str:
     """Return what the server is told for each session. A pooler in transaction mode takes no session options: there they belong
     on the role (ALTER ROLE … SET).
 
-    A transaction that a stalled process left open is ended after half a minute. A lock is given up a little before the whole call:
+    A transaction that a stalled process left open is ended after ASSIZE_DB_IDLE_MS. A lock is given up a little before the whole call:
     then the server itself refuses, and the connection is kept.
 
     READ COMMITTED is required: after waiting for a row lock, a statement must see what was committed meanwhile.
@@ -185,9 +189,9 @@ def _session() -> str:
     if switch("ASSIZE_DB_POOLER"):
         return ""
     bounds = {
-        "lock_timeout": int(DATABASE_CALL_SECONDS * 950),
+        "lock_timeout": number("ASSIZE_DB_LOCK_MS", int(DATABASE_CALL_SECONDS * 950)),
         "statement_timeout": _statement_ms,
-        "idle_in_transaction_session_timeout": 30_000,
+        "idle_in_transaction_session_timeout": number("ASSIZE_DB_IDLE_MS", 30_000),
     }
     level = r"-c default_transaction_isolation=read\ committed"
     return " ".join([*(f"-c {name}={value}" for name, value in bounds.items()), level])
@@ -271,8 +275,8 @@ LOGIN_REDIRECT_URL = "admin:index"
 # ASSIZE_OPERATOR_2FA: operators must show a second factor. Off where the password is published anyway.
 OPERATOR_2FA = switch("ASSIZE_OPERATOR_2FA", default=PRODUCTION)
 OTP_TOTP_ISSUER = "Assize"
-# An operator stays logged in for a shift, not for a fortnight.
-OPERATOR_SESSION = timedelta(hours=12)
+# ASSIZE_OPERATOR_SESSION_HOURS: an operator stays logged in for a shift, not for a fortnight.
+OPERATOR_SESSION = timedelta(hours=number("ASSIZE_OPERATOR_SESSION_HOURS", 12))
 
 # ASSIZE_PUBLISH_PROVED: final results are published only when an audit that was equal has seen the last judgement.
 PUBLISH_PROVED = switch("ASSIZE_PUBLISH_PROVED", default=True)
@@ -370,8 +374,8 @@ DJANGO_STRUCTLOG_USER_ID_FIELD = None
 IPWARE_META_PRECEDENCE_ORDER = ("REMOTE_ADDR",)
 
 
-# The longest JSON body a program may send; a report carries a document of 256 KiB, often escaped.
-JSON_BODY_BYTES = 4 * 1024 * 1024
+# ASSIZE_JSON_BODY_BYTES: the longest JSON body a program may send; a report carries a document of 256 KiB, often escaped.
+JSON_BODY_BYTES = number("ASSIZE_JSON_BODY_BYTES", 4 * 1024 * 1024)
 
 
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
@@ -416,6 +420,10 @@ def _limits() -> Limits:
             given[field.name] = timedelta(seconds=seconds)
         else:
             given[field.name] = number(f"ASSIZE_{field.name.upper()}", cast("int", field.default))
+    for name in ("tag_length", "verdict_length"):
+        if given[name] > (most := getattr(Limits(), name)):
+            warnings.warn(f"ASSIZE_{name.upper()} is taken as {most}: the database holds no more.", stacklevel=1)
+            given[name] = most
     return Limits(**given)
 
 

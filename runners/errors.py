@@ -74,7 +74,7 @@ class TagsLength(Unprocessable, code="runner.tags.length"):
 
 
 class TagsMalformed(Unprocessable, code="runner.tags.malformed"):
-    """A tag, the name of a machine group, has letters a to z, digits, dots, hyphens and underscores only."""
+    """A tag, the name of a machine group, cannot contain control characters."""
 
 
 class NonceUnknown(Refusal, code="runner.nonce.unknown", status=HTTPStatus.FORBIDDEN):

@@ -1,5 +1,6 @@
 """Runner keys and what proves them: registered keys, nonces, bearer tokens, pools."""
 
+import math
 from collections.abc import Iterable
 
 from django.contrib.postgres.fields import ArrayField
@@ -46,6 +47,11 @@ MOST_MIB = 2**31 - 1
 """Clients on the channel refuse a job whose pool has more processors, or none, or no memory or disk."""
 
 
+def _in_bytes(field: str) -> property:
+    """Return a property that reads and sets a field of MiB in bytes, rounded up."""
+    return property(lambda pool: getattr(pool, field) * 2**20, lambda pool, size: setattr(pool, field, math.ceil(size / 2**20)))
+
+
 class Pool(models.Model):
     """A tag shared by work and runners, with what an operator wants to say about it.
 
@@ -61,6 +67,10 @@ class Pool(models.Model):
     network = models.BooleanField("network access", default=False)
     description = models.CharField(max_length=200, blank=True, default="")
     created_at = models.DateTimeField(db_default=Now(), editable=False)
+
+    # Columns in the first release.
+    os, sandbox = "linux", "firecracker"
+    memory_bytes, disk_bytes = _in_bytes("memory_mib"), _in_bytes("disk_mib")
 
     class Meta:
         verbose_name = "machine group"

@@ -1,6 +1,6 @@
 """How a machine becomes a runner, and what operators decide of it."""
 
-import re
+import unicodedata
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Protocol
@@ -15,9 +15,6 @@ from runners.authentication import spend
 from runners.database import Clock
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
 from runners.models import Pool, Runner, RunnerState, Transport
-
-TAG = re.compile(r"[a-z0-9][a-z0-9._-]*")
-"""A tag that people can type everywhere: on a command line, in an address, in a list with commas."""
 
 
 class TagLimits(Protocol):
@@ -37,7 +34,7 @@ def clean_tags(tags: Iterable[str], *, limits: TagLimits) -> list[str]:
         raise TagsCount
     if any(len(tag) > limits.tag_length for tag in kept):
         raise TagsLength
-    if not all(TAG.fullmatch(tag) for tag in kept):
+    if any(unicodedata.category(letter) in {"Cc", "Cs"} for tag in kept for letter in tag):
         raise TagsMalformed
     return kept
 

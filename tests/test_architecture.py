@@ -26,6 +26,7 @@ JUDGING = [
     *("rules", "errors", "text", "json_documents", "json_body", "sql", "notify", "models", "transactions"),
     *("files", "ledger", "rejudging", "verification", "queue", "health", "api", "channel"),
     *("apps", "management"),
+    *("audit", "feed", "replay", "rows", "wake"),  # earlier names, only for programs of others
 ]
 # The same for contests/ and for the operators' pages.
 CONTESTS = [

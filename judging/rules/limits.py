@@ -6,7 +6,6 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from enum import Enum
 from operator import attrgetter
-from typing import ClassVar
 from uuid import UUID
 
 from judging.rules.job import JobRow
@@ -44,9 +43,9 @@ class Limits:
     reason_bytes: int = 4096
     batch_items: int = 512
     tags: int = 16
-    # As long as their columns in the database, so without a variable.
-    verdict_length: ClassVar[int] = 64
-    tag_length: ClassVar[int] = 64
+    # Their columns in the database hold no more, so these two can only be lowered.
+    verdict_length: int = 64
+    tag_length: int = 64
     # When a runner was last seen is written at most this often. After the second time it counts as silent, after the third as gone.
     seen_every: timedelta = timedelta(seconds=10)
     silent_after: timedelta = timedelta(seconds=45)

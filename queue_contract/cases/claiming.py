@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 
 from queue_contract.cases.base import LEASE, Case, at_once, broken, claimed, lost, progress, refused, release, renew, report, states
+from queue_contract.cases.optional import needs, offers, undo
 from queue_contract.interface import CONTEST, FREE_RELEASES, JURY, PRACTICE, REJUDGE, URGENT, Id
 
 
@@ -244,11 +245,13 @@ class GoingElsewhere(Case):
     @pytest.fixture
     def box_2(self, store, queue) -> Id:
         box = store.runner()
-        queue.heartbeat(box)
+        if offers(queue, "heartbeat"):
+            queue.heartbeat(box)
         return box
 
     @pytest.mark.parametrize("failure", ["broken", "silent", "never heard", "released too often"])
     def test_it_goes_to_another_runner_first(self, store, queue, lane, box_1, box_2, failure):
+        needs(queue, "heartbeat")
         receipt = queue.submit(lane)
         for _ in range(FREE_RELEASES if failure == "released too often" else 0):
             release(queue, claimed(queue, box_1))
@@ -268,13 +271,14 @@ class GoingElsewhere(Case):
         {
             "released": lambda: release(queue, delivery),
             "given back": lambda: queue.give_back(receipt.job),
-            "undone": lambda: queue.undo_delivery(receipt.job, delivery.token),
+            "undone": lambda: undo(queue, receipt.job, delivery.token),
         }[end]()
 
         assert claimed(queue, box_1).job == receipt.job
 
     def test_it_hides_no_other_work(self, store, queue, lane, box_1, box_2):
         """More than a claim looks at in strict order, before it goes on lane by lane."""
+        needs(queue, "heartbeat")
         failed = [queue.submit(lane).job for _ in range(20)]
         for _ in failed:
             broken(queue, claimed(queue, box_1))
@@ -286,6 +290,7 @@ class GoingElsewhere(Case):
 
     @pytest.mark.parametrize("other", ["of another type", "external", "of another pool", "pending", "revoked", "paused", "not seen"])
     def test_without_another_runner_the_same_one_tries_again(self, store, queue, lane, box_1, other):
+        needs(queue, "heartbeat", "pause_runner")
         declared: dict[str, dict[str, Any]] = {
             "of another type": {"types": ("icpc@1",)},
             "external": {"external": True},
@@ -306,6 +311,7 @@ class GoingElsewhere(Case):
         assert claimed(queue, box_1).job == receipt.job
 
     def test_of_those_who_failed_whoever_did_so_less_often_goes_first(self, queue, lane, box_1, box_2):
+        needs(queue, "heartbeat")
         queue.submit(lane)
         queue.heartbeat(box_1)
         for box in (box_1, box_2, box_1):
@@ -315,6 +321,7 @@ class GoingElsewhere(Case):
         assert claimed(queue, box_2)
 
     def test_after_ten_minutes_it_waits_for_nobody(self, store, queue, lane, box_1, box_2):
+        needs(queue, "heartbeat")
         receipt = queue.submit(lane)
         broken(queue, claimed(queue, box_1))
         store.forward(590)

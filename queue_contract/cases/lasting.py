@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from queue_contract.cases.base import LEASE, Case, broken, claimed, progress, refused, release, renew, report, states
+from queue_contract.cases.optional import later_rule, prune
 
 MONTH = 30 * 86_400
 A_MOMENT = 0.001
@@ -59,6 +60,7 @@ class Reclaiming(Case):
     """Finished jobs leave when their time is over; an open one never does."""
 
     def test_a_finished_job_leaves_after_its_time_and_is_then_unknown(self, store, queue, lane, box_1):
+        later_rule(queue)
         receipt = queue.submit(lane)
         delivery = claimed(queue, box_1)
         report(queue, delivery)
@@ -72,12 +74,13 @@ class Reclaiming(Case):
                 act()
 
     def test_the_results_of_what_left_stay(self, store, queue, lane, box_1):
+        later_rule(queue)
         receipt = queue.submit(lane)
         report(queue, claimed(queue, box_1), verdict="Wrong answer")
         queue.rejudge(receipt.submission)
         report(queue, claimed(queue, box_1), verdict="Accepted")
         store.forward(MONTH + 1)
-        assert queue.prune(lane, before=store.now() - MONTH) == 2
+        assert prune(store, queue, lane, seconds=MONTH) == 2
         store.reopen()
 
         stands = queue.submission(receipt.submission)
@@ -89,7 +92,7 @@ class Reclaiming(Case):
         release(queue, claimed(queue, box_2))
         store.forward(10 * MONTH)
 
-        assert queue.prune(lane, before=store.now() - MONTH) == 0
+        assert prune(store, queue, lane, seconds=MONTH) == 0
         assert states(queue, *(receipt.job for receipt in receipts)) == ["running", "queued", "queued"]
 
     def test_an_open_attempt_stays_when_the_finished_ones_leave_and_the_count_goes_on(self, store, queue, lane, box_1):
@@ -97,7 +100,7 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
         again = queue.rejudge(receipt.submission)
-        assert queue.prune(lane, before=store.now() - MONTH) == 1
+        assert prune(store, queue, lane, seconds=MONTH) == 1
 
         assert queue.submission(receipt.submission).jobs == (again,)
         assert queue.job(again).attempt == 2
@@ -108,7 +111,7 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
         assert queue.submit(lane, key="k").existing
-        queue.prune(lane, before=store.now() - MONTH)
+        prune(store, queue, lane, seconds=MONTH)
 
         assert queue.submit(lane, key="k").submission != first.submission
 
@@ -117,5 +120,5 @@ class Reclaiming(Case):
         report(queue, claimed(queue, box_1))
         store.forward(MONTH + 1)
 
-        assert queue.prune(store.lane(), before=store.now() - MONTH) == 0
+        assert prune(store, queue, store.lane(), seconds=MONTH) == 0
         assert states(queue, receipt.job) == ["completed"]

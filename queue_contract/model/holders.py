@@ -174,6 +174,8 @@ class Holders:
             row.give_up(f"infrastructure failure: {infrastructure}")
         return Answer(row.state, result, duplicate=False)
 
+    undo_handout = undo_delivery
+
 
 def clamped(asked: float | None, default: float) -> float:
     """Return what was asked, within the published bounds, in whole seconds; never refused."""

@@ -70,7 +70,7 @@ def test_a_known_key_that_signs_is_refreshed_and_keeps_state_and_tags(nobody):
         ({"publicKey": base64.b64encode(b"x" * 31).decode()}, 422, "runner.key.length"),
         ({"tags": [f"t{n}" for n in range(17)]}, 422, "runner.tags.count"),
         ({"tags": ["t" * 65]}, 422, "runner.tags.length"),
-        ({"tags": ["hall", "room/2"]}, 422, "runner.tags.malformed"),
+        ({"tags": ["hall", "room\n2"]}, 422, "runner.tags.malformed"),
         ({"machine": {"a": "x" * 16_384}}, 422, "opaque.tooLarge"),
         ({"machine": []}, 422, "opaque.notAnObject"),
         ({"name": "x" * 129}, 400, "malformed_request"),

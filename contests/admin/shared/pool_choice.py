@@ -24,6 +24,8 @@ def pool_choices(worn: Iterable[str] = ()) -> list[tuple[str, str]]:
 
 def pool_name(written: str) -> str:
     """Return a machine group's name as it is kept. Raises ValidationError for one that could not be typed as a tag."""
+    if "," in written:
+        raise forms.ValidationError("The name of a machine group cannot contain a comma: commas separate names.")
     return pool_names([written])[0]
 
 

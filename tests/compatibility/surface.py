@@ -1,0 +1,182 @@
+"""List what a checkout offers to programs. At a release, run this file in its folder to add that to `released.txt`.
+
+Each line names a thing and, after a tab, its members: methods, flags, fields or arguments.
+"""
+
+import argparse
+import ast
+import contextlib
+import dataclasses
+import enum
+import importlib
+import inspect
+import os
+import pkgutil
+import re
+import sys
+from pathlib import Path
+from unittest import mock
+
+import django
+from django.apps import apps
+from django.conf import settings
+from django.core import management
+from django.test import Client
+from django.urls import get_resolver
+
+STORED = Path(__file__).with_name("released.txt")
+OURS = ("config", "contests", "db_backend", "judging", "queue_contract", "runners", "tests")
+DOCUMENTED = ["config.wsgi:application", "config.asgi:application", "judging.feed:read", "judging.ledger.feed:read"]
+RUNNABLE = ["config/embedded.py", "judging/replay.py"]
+INTERFACES = [f"{folder}/{name}.py" for folder in ("queue_contract", "tests/contract") for name in ("interface", "channel")]
+
+
+def stored():
+    lines = (line.partition("\t") for line in STORED.read_text().splitlines())
+    return {name: set(members.split()) for name, _, members in lines}
+
+
+def sources(pattern):
+    folders = [*OURS[:-1], "tests/contract"]
+    return sorted(path for folder in folders for path in Path(folder).rglob(pattern))
+
+
+def module_of(path):
+    return ".".join(path.with_suffix("").parts).removesuffix(".__init__")
+
+
+def routes(patterns=None, above=""):
+    for pattern in get_resolver().url_patterns if patterns is None else patterns:
+        path = above + re.sub(r"\(\?P<\w+>[^)]*\)|<[^>]+>", "*", str(pattern.pattern)).strip("^$")
+        if hasattr(pattern, "url_patterns"):
+            yield from routes(pattern.url_patterns, path)
+        else:
+            yield f"route /{path}", set(getattr(pattern.callback, "actions", ())) - {"head"}
+
+
+def api_fields():
+    address = next(name for name, _ in routes() if re.search("openapi|schema", name)).split()[1]
+    document = Client().get(address, headers={"Accept": "application/json"}).json()
+    for path, methods in document["paths"].items():
+        for method, operation in methods.items():
+            answers = [answer for status, answer in operation["responses"].items() if status.startswith("2")]
+            query = {each["name"] for each in operation.get("parameters", []) if each.get("in") != "path"}
+            name = f"{method.upper()} {re.sub('{[^}]*}', '*', path)}"
+            yield f"request {name}", query | set(_fields(operation.get("requestBody"), document))
+            yield f"response {name}", set(_fields(answers, document))
+
+
+def _fields(node, document, above=""):
+    for key, value in node.items() if isinstance(node, dict) else enumerate(node) if isinstance(node, list) else ():
+        if key == "properties":
+            for name, inner in value.items():
+                yield above + name
+                yield from _fields(inner, document, f"{above}{name}.")
+        else:
+            yield from _fields(document["components"]["schemas"][value.split("/")[-1]] if key == "$ref" else value, document, above)
+
+
+def commands():
+    everywhere = next(_flags("", management.BaseCommand().create_parser("", "")))[1]
+    for name, app in management.get_commands().items():
+        if app in OURS:
+            for command, flags in _flags(f"manage.py {name}", management.load_command_class(app, name).create_parser("", name)):
+                yield command, flags - everywhere
+    for path in [*sources("__main__.py"), *filter(Path.exists, map(Path, RUNNABLE))]:
+        name = module_of(path).removesuffix(".__main__")
+        yield from _flags(f"python -m {name}", _parser_of("runners.agent.cli" if name == "runners.agent" else module_of(path)))
+
+
+def _parser_of(module):
+    """Run a program until it parses its arguments. One that does not use argparse has no flags."""
+    main = getattr(importlib.import_module(module), "main", None)
+    if main is None or "argparse" not in main.__globals__:
+        return argparse.ArgumentParser()
+    with mock.patch.object(argparse.ArgumentParser, "parse_args", autospec=True, side_effect=SystemExit) as parse:
+        with contextlib.suppress(SystemExit):
+            main(*[[] for _ in inspect.signature(main).parameters])
+        return parse.call_args.args[0]
+
+
+def _flags(name, parser):
+    flags = set(parser._option_string_actions) - {"-h", "--help"}
+    for action in parser._actions:
+        if isinstance(action, argparse._SubParsersAction):
+            for word, inner in action.choices.items():
+                yield from _flags(f"{name} {word}", inner)
+        else:
+            flags |= {f"{''.join(action.option_strings[-1:])}={choice}" for choice in action.choices or ()}
+    yield f"command {name}", flags
+
+
+def variables():
+    for path in [Path("manage.py"), *sources("*.py")]:
+        for name in re.findall(r'"((?:ASSIZE|DATABASE)_[A-Z0-9_]*[A-Z0-9])"', path.read_text()):
+            yield f"variable {name}", set()
+    for field in dataclasses.fields(settings.LIMITS):
+        yield f"variable ASSIZE_{field.name.upper()}{'' if isinstance(field.default, int) else '_SECONDS'}", set()
+
+
+def exported():
+    """Yield the names that packages export, the models, the contract's interface and what the manual names."""
+    yield from DOCUMENTED
+    for model in apps.get_models():
+        if model._meta.app_label in OURS:
+            yield f"{model._meta.app_label}.models:{model.__name__}"
+    for path in [*sources("__init__.py"), *sources("models.py"), *filter(Path.exists, map(Path, INTERFACES))]:
+        module = importlib.import_module(module_of(path))
+        body = ast.parse(path.read_text()).body
+        names = [node.name for node in body if isinstance(node, ast.ClassDef | ast.FunctionDef)]
+        names = names or [name.asname or name.name for node in body if isinstance(node, ast.ImportFrom) for name in node.names]
+        for name in getattr(module, "__all__", names):
+            if not name.startswith("_") and name != "annotations" and not inspect.ismodule(getattr(module, name)):
+                yield f"{module.__name__}:{name}"
+
+
+def imports(names):
+    for name in names:
+        try:
+            thing = pkgutil.resolve_name(name)
+        except (ImportError, AttributeError):
+            continue
+        yield f"import {name}", set(_members(thing))
+
+
+def _members(thing):
+    """Yield the arguments of a function as `0:first` and `keyword=`; of a class also `.attribute` and `.method(keyword=)`."""
+    if inspect.isfunction(thing):
+        yield from _arguments(thing)
+    if not inspect.isclass(thing):
+        return
+    if not issubclass(thing, enum.Enum):
+        yield from _arguments(thing.__init__)
+    for base in (base for base in thing.__mro__ if base.__module__.split(".")[0] in OURS):
+        for name in {*vars(base), *inspect.get_annotations(base)}:
+            if not re.match(r"_|test_|get_(next|previous)_by|DoesNotExist|MultipleObjects", name):
+                yield f".{name}"
+                yield from (f".{name}({argument})" for argument in _arguments(vars(base).get(name)))
+
+
+def _arguments(function):
+    parameters = inspect.signature(function).parameters.values() if inspect.isfunction(function) else ()
+    for place, parameter in enumerate(each for each in parameters if each.name != "self"):
+        if parameter.kind is parameter.POSITIONAL_OR_KEYWORD:
+            yield f"{place}:{parameter.name}"
+        elif parameter.kind is parameter.KEYWORD_ONLY:
+            yield f"{parameter.name}="
+
+
+def offered(public_names):
+    found = {}
+    for name, members in (*routes(), *api_fields(), *commands(), *variables(), *imports(public_names)):
+        found.setdefault(name, set()).update(members)
+    return found
+
+
+if __name__ == "__main__":
+    sys.path[0] = str(Path.cwd())
+    os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
+    django.setup()
+    before, now = stored(), offered(exported())
+    merged = {name: " ".join(sorted({*before.get(name, ()), *now.get(name, ())})) for name in sorted(before | now)}
+    STORED.write_text("".join(f"{name}\t{members}".rstrip() + "\n" for name, members in merged.items()))
