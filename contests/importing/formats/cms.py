@@ -86,6 +86,7 @@ def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[G
     tests = _tests(task, count or said, source)
     if subtasks:
         return _subtasks(subtasks, tests)
+    source.notes.append("No subtasks were found in gen/GEN, so all tests weigh the same.")
     return _equal_tests(tests, number(task.get("total_value", 100), "total_value") / len(tests))
 
 
