@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
-from runners.agent.errors import Unavailable
-from runners.agent.sandbox.cgroup import Group2, Hierarchy1, Hierarchy2, mounted, waited_ns
+from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.sandbox.cgroup import Group1, Group2, Hierarchy1, Hierarchy2, mounted, waited_ns
 from runners.agent.sandbox.hierarchy import find_hierarchy
 
 V1 = """30 23 0:26 / {top} ro shared:9 - tmpfs tmpfs ro
@@ -102,6 +102,25 @@ def test_v2_counters_are_read_as_the_kernel_writes_them(tmp_path):
     assert group.cpu_ns() == 1_234_567_000
     assert group.oom_kills() == 2
     assert group.peak_bytes() == 5242880
+    assert group.reached_limit()
+
+
+def test_a_kill_for_the_whole_machine_is_not_the_groups_own_limit(tmp_path):
+    (tmp_path / "memory.events").write_text("max 0\noom 0\noom_kill 1\n")
+    (tmp_path / "memory.max_usage_in_bytes").write_text(str(200 << 20))
+    (tmp_path / "memory.limit_in_bytes").write_text(str(2048 << 20))
+
+    assert not Group2(tmp_path).reached_limit()
+    assert not Group1({"memory": str(tmp_path)}).reached_limit()
+
+
+@pytest.mark.box
+def test_a_run_that_was_killed_below_its_limit_is_the_machines_failure(run, monkeypatch):
+    for group in (Group1, Group2):
+        monkeypatch.setattr(group, "oom_kills", lambda _: 1)
+
+    with pytest.raises(InfrastructureFailure, match="short of memory"):
+        run("pass")
 
 
 def test_what_a_run_waited_for_a_processor_is_the_time_when_none_of_its_threads_had_one(tmp_path):

@@ -179,9 +179,13 @@ class BwrapVessel:
     def usage(self) -> Usage:
         if self._group is None:
             return Usage()
+        oom_kills = self._group.oom_kills()
+        if oom_kills and not self._group.reached_limit():
+            limit = self._command.limits.memory_bytes >> 20
+            raise InfrastructureFailure(f"this machine is short of memory: a run was killed below its limit of {limit} MiB")
         return Usage(
             cpu_ns=self._group.cpu_ns(),
-            oom_kills=self._group.oom_kills(),
+            oom_kills=oom_kills,
             file_bytes=max(self._space() - self._base_bytes, 0),
             memory_bytes=self._group.peak_bytes(),
         )

@@ -23,6 +23,9 @@ PARENT = "assize"
 EMPTY_WITHIN_S = 10.0
 TAKE_OVER_TRIES = 20
 PIECE = 4096
+LARGEST_CHARGE = 2 << 20
+"""A huge page. The peak does not include the request that was refused."""
+
 REMEDY = "run the agent as root, or under systemd with Delegate=yes, or name a group this user may write with --cgroup"
 
 
@@ -37,6 +40,9 @@ class Group(Protocol):
     def cpu_ns(self) -> int: ...
 
     def oom_kills(self) -> int: ...
+
+    def reached_limit(self) -> bool:
+        """Return True if its own memory ran out. `oom_kills` also counts kills for a group above it or for the whole machine."""
 
     def peak_bytes(self) -> int | None: ...
 
@@ -232,6 +238,11 @@ class Group1:
     def oom_kills(self) -> int:
         return read_table(self.folders["memory"], "memory.oom_control").get("oom_kill", 0)
 
+    def reached_limit(self) -> bool:
+        folder = self.folders["memory"]
+        peak = max(self.peak_bytes() or 0, read_number(folder, "memory.memsw.max_usage_in_bytes") or 0)
+        return peak + LARGEST_CHARGE >= int(read(folder, "memory.limit_in_bytes"))
+
     def peak_bytes(self) -> int | None:
         return read_number(self.folders["memory"], "memory.max_usage_in_bytes")
 
@@ -308,6 +319,9 @@ class Group2:
 
     def oom_kills(self) -> int:
         return read_table(self.folder, "memory.events").get("oom_kill", 0)
+
+    def reached_limit(self) -> bool:
+        return read_table(self.folder, "memory.events").get("oom", 0) > 0
 
     def peak_bytes(self) -> int | None:
         """None before Linux 5.19."""
