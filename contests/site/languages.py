@@ -12,7 +12,7 @@ from judging.models import Lane
 from runners.agent import PRODUCT
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import find_language, languages
-from runners.agent.judging.languages import Language
+from runners.agent.judging.languages import Language, memory_sizes
 from runners.agent.packages.output_only import LANGUAGE
 from runners.models import Runner, RunnerState
 
@@ -32,8 +32,8 @@ def name_of(identifier: str) -> str:
 def commands(language: Language) -> tuple[str, str]:
     """Return how a program in this language is compiled and started, as a team would type it."""
     source = pasted_name(b"", language)
-    limit = "MEMORY_LIMIT"
-    given = {"source": source, "program": language.keep or source, "main": PurePath(source).stem, "memory": limit, "mib": limit}
+    sizes = dict.fromkeys(memory_sizes(0), "MEMORY_LIMIT") | {"young": "PART_OF_IT"}
+    given = {"source": source, "program": language.keep or source, "main": PurePath(source).stem, **sizes}
     compiled, started = (" ".join(word.format(**given) for word in words) for words in (language.compile, language.run))
     return compiled, started
 

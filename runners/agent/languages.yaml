@@ -17,6 +17,9 @@
 #   jar            true: `keep` is a folder of Java classes, of which the one with a main method is started
 #   named_by       a regular expression for the name that the compiler demands for the source, without its extension: Java's public class.
 #                  It is looked for outside braces, comments and strings. The source gets that name, whatever its author called it
+#   bad_names      a regular expression with one group, for names without extension that mean something to the language, as `a_test` to Go.
+#                  Such a source is renamed. So is a Python program that is called like a module of the standard library
+#   finds_others   true: of several sources `compile` gets only the first, and finds the others by itself
 #   run            the command that starts the program
 #   entry          of several sources, the file to start with
 #   memory         MiB that the language's own machinery may use beside the program: it is added to the memory limit
@@ -28,13 +31,13 @@
 #   try            a program for `doctor`, which prints the line that it reads
 #
 # In `compile`, `run` and `environ`: {source} is the source; {program} what is to be run; {main} the class to start, or the name of the
-# source without its extension; {memory} the memory limit in bytes, and {mib} in MiB. Programs are looked for in /usr/local/bin, /usr/bin,
-# /bin and /usr/local/go/bin.
+# source without its extension; {memory} the memory limit in bytes, and {mib} in MiB; {stack} and {stack_kib} the same, but at most 1 GiB;
+# {young} the bytes of it for Java's young objects. Programs are looked for in /usr/local/bin, /usr/bin, /bin and /usr/local/go/bin.
 
 c:
   extensions: [.c]
   version: gcc --version
-  compile: gcc -std={standard} -O2 -pipe -fdiagnostics-color=never -o main {source} -lm
+  compile: gcc -std={standard} -O2 -x c -pipe -fdiagnostics-color=never -o main {source} -lm
   keep: main
   run: ./{program}
   try: |
@@ -46,9 +49,9 @@ c:
     c17: {title: C 17, standard: gnu17, names: [c17-gcc, c18, gnu17]}
 
 cpp:
-  extensions: [.cpp, .cc, .cxx, .c++, .cp]
+  extensions: [.cpp, .cc, .cxx, .c++, .cp, .C]
   version: g++ --version
-  compile: g++ -std={standard} -O2 -pipe -fdiagnostics-color=never -o main {source} -lm
+  compile: g++ -std={standard} -O2 -x c++ -pipe -fdiagnostics-color=never -o main {source} -lm
   keep: main
   run: ./{program}
   out_of_memory: std::bad_alloc
@@ -56,7 +59,7 @@ cpp:
     #include <iostream>
     int main() { std::string line; std::getline(std::cin, line); std::cout << line << "\n"; }
   languages:
-    cpp: {title: C++, standard: gnu++17, names: [c++, cxx, g++]}
+    cpp: {title: C++, standard: gnu++20, names: [c++, cxx, g++]}
     cpp11: {title: C++ 11, standard: gnu++11, names: [c++11, cpp11-gcc, gnu++11, g++11]}
     cpp14: {title: C++ 14, standard: gnu++14, names: [c++14, cpp14-gcc, gnu++14, g++14]}
     cpp17: {title: C++ 17, standard: gnu++17, names: [c++17, cpp17-gcc, gnu++17, g++17]}
@@ -65,6 +68,7 @@ cpp:
 
 python:
   extensions: [.py, .py3]
+  bad_names: (numpy|scipy|sympy)
   entry: [__main__.py, main.py]
   out_of_memory: MemoryError
   crash: "Traceback (most recent call last):\n  File"
@@ -91,8 +95,9 @@ java:
   compile: javac -encoding UTF-8 -J-XX:-UsePerfData -J-XX:+UseSerialGC -d classes {source}
   keep: classes
   jar: true
+  bad_names: '(?!(?:package|module)-info)(\d.*|.*[^\w$].*)'
   named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+)*(?:class|interface|enum|record)\s+([\w$]+)'
-  run: java -Xmx{memory} -Xss64m -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
+  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
   entry: [Main.java]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -110,7 +115,7 @@ kotlin:
   version: kotlinc -version
   compile: kotlinc {source} -include-runtime -d main.jar
   keep: main.jar
-  run: java -Xmx{memory} -Xss64m -XX:+UseSerialGC -XX:-UsePerfData -jar {program}
+  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -jar {program}
   entry: [Main.kt, main.kt]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -124,7 +129,7 @@ javascript:
   extensions: [.js, .mjs, .cjs]
   version: node --version
   compile: node --check {source}
-  run: node --max-old-space-size={mib} {program}
+  run: node --max-old-space-size={mib} --stack-size={stack_kib} {program}
   entry: [main.js]
   memory: 64
   out_of_memory: JavaScript heap out of memory
@@ -141,7 +146,7 @@ typescript:
     tsc --target es2022 --module commonjs --skipLibCheck --types node --outDir out
     --typeRoots /usr/local/lib/node_modules/@types,/usr/lib/node_modules/@types,/usr/share/nodejs/@types {source}
   keep: out
-  run: node --max-old-space-size={mib} {program}/{main}.js
+  run: node --max-old-space-size={mib} --stack-size={stack_kib} {program}/{main}.js
   entry: [main.ts]
   memory: 64
   out_of_memory: JavaScript heap out of memory
@@ -169,6 +174,7 @@ csharp:
 #   echo GOCACHE=/usr/local/go/cache >> /usr/local/go/go.env && GOFLAGS=-trimpath go build std && chmod -R a+rX /usr/local/go/cache
 go:
   extensions: [.go]
+  bad_names: '(.*[^A-Za-z0-9].*)'
   version: go version
   compile: go build -trimpath -o main {source}
   keep: main
@@ -191,6 +197,7 @@ rust:
   keep: main
   run: ./{program}
   entry: [main.rs]
+  finds_others: true
   out_of_memory: memory allocation of
   try: fn main() { let mut line = String::new(); std::io::stdin().read_line(&mut line).unwrap(); print!("{}", line); }
   languages:
@@ -212,6 +219,7 @@ haskell:
 
 ocaml:
   extensions: [.ml]
+  bad_names: (?i)(str|unix|stdlib)
   version: ocamlopt -version
   compile: ocamlopt -I +str -I +unix unix.cmxa str.cmxa -o main {source}
   keep: main
@@ -224,6 +232,9 @@ ocaml:
 
 pascal:
   extensions: [.pas, .pp, .dpr]
+  bad_names: (?i)(system|objpas|math|sysutils|strutils|strings|classes|types|crt|matrix)
+  finds_others: true
+  entry: [main.pas, grader.pas]
   version: fpc -iV
   compile: fpc -v0ew -O2 -omain {source}
   keep: main
@@ -239,6 +250,8 @@ ruby:
   version: ruby --version
   compile: ruby -c {source}
   run: ruby {program}
+  environ: {RUBY_THREAD_VM_STACK_SIZE: "{stack}"}
+  memory: 32
   entry: [main.rb]
   out_of_memory: NoMemoryError
   crash: Error)

@@ -1,5 +1,7 @@
 """Text from programs, made safe to store and to send."""
 
+import codecs
+
 CUT = "\n[cut]"
 
 
@@ -16,3 +18,10 @@ def first_line(raw: bytes, limit: int = 200) -> str:
         if line.strip():
             return printable(line.strip(), limit)
     return ""
+
+
+def marked_encoding(raw: bytes) -> str:
+    """Return the encoding that a file's byte order mark names, else UTF-8. Decoding with it drops the mark."""
+    if raw.startswith((codecs.BOM_UTF32_LE, codecs.BOM_UTF32_BE)):
+        return "utf-32"
+    return "utf-16" if raw.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)) else "utf-8-sig"

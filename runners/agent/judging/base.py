@@ -1,7 +1,7 @@
 """The common work of all judges: compile a submission, run it in a sandbox, run the jury's programs beside it."""
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
@@ -9,13 +9,16 @@ from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source, build
 from runners.agent.judging.evidence import Evidence
-from runners.agent.judging.file_names import demanded_name, source_name
+from runners.agent.judging.file_names import compiled_name, source_name
 from runners.agent.judging.judgement import Progress, RunLimits, Submission
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.places import Places
+from runners.agent.judging.source_text import as_utf8
 from runners.agent.sandbox import Box, Cancelled, Command, Limits
 from runners.agent.sandbox.memfd import Blob
+
+HEADERS = (".h", ".hh", ".hpp", ".hxx", ".inc")
 
 
 @dataclass(frozen=True, slots=True)
@@ -30,26 +33,21 @@ class Trial:
     evidence: Evidence = field(default_factory=Evidence)
     places: Places = field(default_factory=Places)
 
-    def compile(self, language: Language, submission: Submission) -> Built:
+    def compile(self, language: Language, submission: Submission, at_least: RunLimits | None = None) -> Built:
         """The program, or none and why. Raises InfrastructureFailure when this machine lacks the language."""
         if language.id not in self.toolchains.languages:
             raise InfrastructureFailure(f"this runner has no toolchain for {language.id!r}")
         name = source_name(submission.file_name or f"main{language.extensions[0]}", language)
         extension = PurePosixPath(name).suffix
-        if extension.lower() not in language.extensions:
+        if not language.takes(name):
             return Built(None, f"{language.id} takes {', '.join(language.extensions)}, not {extension or 'a name without extension'!r}")
-        # Java takes a public class only from the file of its name. Authors need not know that, unless they send several files.
-        demanded = demanded_name(submission.source.read(), language)
-        if demanded and demanded not in submission.others:
-            name = demanded
-        files = {name: submission.source} | dict(submission.others)
-        # An interpreter finds the other files by itself.
-        compiled = [other for other in files if other != name and PurePosixPath(other).suffix.lower() in language.extensions]
-        source = Source(name, files, tuple(compiled) if language.keep else ())
-        built = build(self.box, self.toolchains, language, source, self.cancelled)
+        name = str(PurePosixPath(submission.folder, name))
+        with _readable({name: submission.source, **submission.others}, language) as (files, guesses):
+            source = replace(_named(name, files, language), at_least=at_least)
+            built = build(self.box, self.toolchains, language, source, self.cancelled)
         if built.program is None:
             self.bench.prove(language, self.cancelled)
-        return built
+        return replace(built, log=guesses + built.log)
 
     def start(self, program: Program, limits: RunLimits, *arguments: str) -> Command:
         """How the submission is run."""
@@ -73,6 +71,29 @@ class Trial:
                 if provokes(output, checker.language):
                     return Word(0, str(failure))
                 raise
+
+
+@contextlib.contextmanager
+def _readable(files: Mapping[str, Blob], language: Language) -> Iterator[tuple[dict[str, Blob], str]]:
+    """Give the files with sources and headers in UTF-8, and a line for the log about each encoding that was guessed."""
+    converted, guesses = dict(files), ""
+    with contextlib.ExitStack() as stack:
+        for name, blob in files.items():
+            if language.takes(name) or name.lower().endswith(HEADERS):
+                text, guessed = as_utf8(blob.read())
+                converted[name] = stack.enter_context(contextlib.closing(Blob.of(text)))
+                guesses += f"{name} is not UTF-8 and was read as {guessed}.\n" if guessed else ""
+        yield converted, guesses
+
+
+def _named(main: str, files: dict[str, Blob], language: Language) -> Source:
+    """Rename the sources as their compiler needs it, where the new name is free."""
+    for name in [name for name in files if language.takes(name)]:
+        better = compiled_name(name, files[name].read(), language, is_main=name == main)
+        if better not in files:
+            files[better] = files.pop(name)
+            main = better if name == main else main
+    return Source(main, files, tuple(name for name in files if name != main and language.takes(name)))
 
 
 def _in_box(limits: RunLimits) -> Limits:

@@ -5,7 +5,7 @@ import hashlib
 import re
 import tempfile
 from collections.abc import Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure
@@ -89,7 +89,7 @@ class Bench:
             source = Path(folder, f"main{language.extensions[0]}")
             source.write_text(language.trial)
             try:
-                self.made(Recipe(source.name, language, (source.name,), {source.name: source}), cancelled).close()
+                self.made(Recipe(source.name, language, (source.name,), {source.name: source}, is_of_package=False), cancelled).close()
             except InfrastructureFailure as failure:
                 raise InfrastructureFailure(f"this runner cannot compile {language.id}: {failure}") from failure
 
@@ -110,6 +110,14 @@ class Bench:
         with holding(*blobs.values()):
             source = Source(next(iter(recipe.sources), ""), blobs, recipe.sources[1:])
             built = build(self.box, self.toolchains, recipe.language, source, cancelled)
+            # Packages outlive the default standard, and C++ 20 refuses some older code.
+            if (
+                built.program is None
+                and recipe.language.id == "cpp"
+                and recipe.is_of_package
+                and (older := self.toolchains.languages.get("cpp17"))
+            ):
+                built = replace(build(self.box, self.toolchains, older, source, cancelled), log=built.log)
         if built.program is None:
             raise InfrastructureFailure(f"{recipe.name} does not compile: {built.log[:1500]}")
         built.program.save(target)

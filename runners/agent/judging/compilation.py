@@ -9,7 +9,8 @@ from pathlib import Path, PurePosixPath
 from typing import Self
 
 from runners.agent.judging.details import LOG_CHARACTERS
-from runners.agent.judging.languages import SCRIPT, SEARCHED, Language, Toolchains
+from runners.agent.judging.judgement import RunLimits
+from runners.agent.judging.languages import SCRIPT, SEARCHED, Language, Toolchains, memory_sizes
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
 from runners.agent.sandbox.artefacts import BadArtefact
 from runners.agent.sandbox.memfd import Blob, holding
@@ -20,6 +21,9 @@ COMPILE = Limits(cpu_ms=60_000, memory_bytes=2 << 30, output_bytes=512 << 20)
 PROGRAM_BYTES = 256 << 20
 ENVIRON = {"PATH": SEARCHED, "LC_ALL": "C.UTF-8", "HOME": HOME}
 """Of compilers, submissions and the jury's programs alike."""
+
+JAVA_25 = 69
+"""The version of its class files."""
 
 JAR = "main.jar"
 RUN = "run"
@@ -47,7 +51,7 @@ class Program:
     def started(self, toolchains: Toolchains, limits: Limits, *arguments: str) -> Command:
         """Return the command that runs it. What its language's own machinery needs is added to the memory limit."""
         language, memory = self.language, limits.memory_bytes
-        argv = toolchains.command(language.run, program=self.entry, main=self.main, memory=memory, mib=memory >> 20)
+        argv = toolchains.command(language.run, program=self.entry, main=self.main, **memory_sizes(memory))
         return Command(
             (*argv, *arguments),
             replace(limits, memory_bytes=memory + language.memory_bytes),
@@ -96,22 +100,30 @@ class Source:
     others: tuple[str, ...] = ()
     """Compiled together with it."""
 
+    at_least: RunLimits | None = None
+    """What a package asks for its compiler."""
+
+    @property
+    def limits(self) -> Limits:
+        asked = self.at_least or RunLimits(0, 0)
+        return replace(COMPILE, cpu_ms=max(COMPILE.cpu_ms, asked.time_ms), memory_bytes=max(COMPILE.memory_bytes, asked.memory_bytes))
+
 
 def environ(language: Language, memory: int) -> dict[str, str]:
     """Return the environment of a command of this language that may use so many bytes."""
-    return ENVIRON | {name: value.format(memory=memory, mib=memory >> 20) for name, value in language.environ.items()}
+    return ENVIRON | {name: value.format(**memory_sizes(memory)) for name, value in language.environ.items()}
 
 
 def build(box: Box, toolchains: Toolchains, language: Language, source: Source, cancelled: Cancelled) -> Built:
     """Compile. The program's blobs are the caller's to close."""
     if language == SCRIPT:
         return _build_by_script(box, source, cancelled)
-    argv = toolchains.command(_with_all(language.compile, source), source=f"./{source.name}")
+    argv = toolchains.command(_with_all(language.compile, source) if language.compiles_all else language.compile, source=f"./{source.name}")
     command = Command(
         argv,
-        COMPILE,
+        source.limits,
         files=source.files,
-        environ=environ(language, COMPILE.memory_bytes),
+        environ=environ(language, source.limits.memory_bytes),
         sees=language.sees,
         keep=language.keep,
         keep_bytes=PROGRAM_BYTES,
@@ -187,8 +199,8 @@ def main_class(classes: Mapping[str, bytes], stem: str) -> str | None:
 
 
 def _has_main(code: bytes) -> bool:
-    """Both constants of `main(String[])` are in the class file's pool: a length in two bytes, then the text."""
-    return b"\x00\x04main" in code and b"\x00\x16([Ljava/lang/String;)V" in code
+    """The constants of `main(String[])` are in the class file's pool: a length in two bytes, then the text. Java 25 runs `main()` too."""
+    return b"\x00\x04main" in code and (b"\x00\x16([Ljava/lang/String;)V" in code or int.from_bytes(code[6:8]) >= JAVA_25)
 
 
 def jar(classes: Mapping[str, bytes]) -> bytes:

@@ -1,6 +1,7 @@
 """Name the file of a submission as its compiler wants it."""
 
 import re
+import sys
 from pathlib import PurePosixPath
 
 from runners.agent.judging.languages import Language
@@ -18,6 +19,19 @@ def source_name(said: str, language: Language) -> str:
     if harmless and not re.search(r"[\x00-\x1f\x7f\ud800-\udfff]", name):
         return name
     return f"main{language.extensions[0]}"
+
+
+def compiled_name(name: str, source: bytes, language: Language, *, is_main: bool) -> str:
+    """Return the name under which a source is compiled: its own, unless the language would take that amiss."""
+    path = PurePosixPath(name)
+    if demanded := demanded_name(source, language):
+        return str(path.with_name(demanded))
+    if not is_main and not language.compiles_all:
+        return name  # Other files refer to it by this name.
+    stem = path.stem
+    if re.fullmatch(language.bad_names, stem) or (language.family == "python" and stem in sys.stdlib_module_names):
+        stem = f"submitted{re.sub('[^A-Za-z0-9]', '', stem)[:100]}"
+    return str(path.with_name(stem + (path.suffix if path.suffix in language.extensions else path.suffix.lower())))
 
 
 def pasted_name(source: bytes, language: Language) -> str:

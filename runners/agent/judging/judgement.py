@@ -23,12 +23,14 @@ Progress = Callable[[int, int], None]
 
 @dataclass(frozen=True, slots=True)
 class Submission:
-    """A participant's program. `others` are further files, which only a package's own submissions have."""
+    """A participant's program. `others` are its further files."""
 
     source: Blob
     file_name: str
     language: str
     others: Mapping[str, Blob] = field(default_factory=dict)
+    folder: str = ""
+    """Where `source` lies among them, if a package says so. The folders in a participant's `file_name` are dropped."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -10,7 +10,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid, Unavailable
-from runners.agent.judging.languages import Language
+from runners.agent.judging.languages import Language, memory_sizes
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
 
@@ -18,11 +18,11 @@ SHIPPED = Path(__file__).parents[1] / "languages.yaml"
 VARIABLE = "ASSIZE_LANGUAGES"
 """Names the operator's file."""
 
-TEXTS = frozenset({"title", "standard", "keep", "named_by", "out_of_memory", "crash", "try"})
+TEXTS = frozenset({"title", "standard", "keep", "named_by", "bad_names", "out_of_memory", "crash", "try"})
 LISTS = frozenset({"names", "extensions", "entry", "sees"})
 COMMANDS = frozenset({"version", "compile", "run"})
 REQUIRED = frozenset({"extensions", "version", "compile", "run"})
-KNOWN = TEXTS | LISTS | COMMANDS | {"jar", "memory", "environ"}
+KNOWN = TEXTS | LISTS | COMMANDS | {"jar", "finds_others", "memory", "environ"}
 MOST_MIB = 1 << 16
 
 
@@ -88,11 +88,13 @@ def _language(family: str, name: str, said: Mapping[str, Any], reading: Reading)
         family=family,
         title=texts.get("title", name),
         names=tuple(name.lower() for name in lists.get("names", ())),
-        extensions=tuple(extension.lower() for extension in lists.get("extensions", ())) or (".",),
+        extensions=tuple(extension if extension == ".C" else extension.lower() for extension in lists.get("extensions", ())) or (".",),
         version=commands.get("version", ("?",)),
         compile=tuple(word.replace("{standard}", texts.get("standard", "")) for word in commands.get("compile", ("?",))),
         keep=texts.get("keep"),
         named_by=_pattern(texts.get("named_by", ""), f"{where}.named_by", reading),
+        bad_names=_pattern(texts.get("bad_names", ""), f"{where}.bad_names", reading),
+        finds_others=reading.flag(members.get("finds_others", False), f"{where}.finds_others"),
         jar=reading.flag(members.get("jar", False), f"{where}.jar"),
         run=commands.get("run", ("?",)),
         entry=lists.get("entry", ()),
@@ -121,7 +123,7 @@ def _words(value: Any, where: str, reading: Reading) -> tuple[str, ...]:
     try:
         words = tuple(shlex.split(reading.text(value, where)))
         for word in words:
-            word.format(source="", program="", main="", memory=0, mib=0, standard="")
+            word.format(source="", program="", main="", standard="", **memory_sizes(0))
     except (ValueError, LookupError) as error:
         reading.fault(where, f"is no command: {error}")
         words = ()
@@ -140,5 +142,5 @@ def names_of_family(family: str) -> set[str]:
 
 def language_of(file_name: str) -> Language | None:
     """Return the language that a file without one is taken for."""
-    suffix = Path(file_name).suffix.lower()
-    return next((language for language in languages() if suffix in language.extensions), None)
+    able = [language for language in languages() if language.takes(file_name)]
+    return min(able, key=lambda language: Path(file_name).suffix not in language.extensions, default=None)

@@ -36,6 +36,18 @@ class Language:
     environ: Mapping[str, str] = field(default_factory=dict)
     sees: tuple[str, ...] = ()
     trial: str = ""
+    bad_names: str = ""
+    finds_others: bool = False
+
+    @property
+    def compiles_all(self) -> bool:
+        """True if all sources are named to the compiler, and not only the first."""
+        return self.keep is not None and not self.finds_others
+
+    def takes(self, file_name: str) -> bool:
+        """Return True if the name has one of its extensions."""
+        suffix = Path(file_name).suffix
+        return suffix in self.extensions or suffix.lower() in self.extensions
 
     @property
     def tools(self) -> tuple[str, ...]:
@@ -80,6 +92,8 @@ class Recipe:
     files: Mapping[str, Path]
     """All that lies beside each other when it is."""
 
+    is_of_package: bool = True
+
 
 @dataclass(frozen=True, slots=True)
 class Toolchains:
@@ -93,6 +107,16 @@ class Toolchains:
         """Return a command of the table with its placeholders filled and its tool found."""
         first, *rest = words
         return tuple(word.format(**values) for word in (self.paths.get(first, first), *rest))
+
+
+def memory_sizes(memory: int) -> dict[str, int]:
+    """Return the values of the table's placeholders for a memory limit in bytes.
+
+    Java and Node.js take no stack over 1 GiB. One Java array cannot use the part of the heap that is for young objects, so that part
+    is small. Only from the finals' 2 GiB on is there room for a large one, which saves time.
+    """
+    stack, young = min(memory, 1 << 30), memory // (4 if memory >= 2 << 30 else 16)
+    return {"memory": memory, "mib": memory >> 20, "stack": stack, "stack_kib": stack >> 10, "young": max(young, 1 << 20)}
 
 
 def find_toolchains(table: Iterable[Language], searched: str = SEARCHED) -> Toolchains:
