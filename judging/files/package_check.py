@@ -5,9 +5,7 @@ should hear of a damaged one before a contest does.
 """
 
 import json
-import lzma
 import zipfile
-import zlib
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import dataclass
@@ -16,11 +14,12 @@ from typing import IO
 
 import yaml
 
-MOST_ENTRIES = 20_000
-MOST_UNPACKED = 4 * 1024**3
+from runners.agent.packages.archive import BROKEN, MAX_ENTRIES, hidden_part, pieces
+from runners.agent.packages.sizes import size_fault
+from runners.agent.packages.yaml_documents import MAX_DEPTH, TOO_DEEP
+
 MOST_DOCUMENT = 1024**2
 MOST_FAULTS = 200
-BROKEN = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, NotImplementedError, RuntimeError, OSError, ValueError)
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,19 +55,17 @@ def faults(stream: IO[bytes]) -> list[Fault]:
 
 
 def _all(archive: zipfile.ZipFile) -> Iterator[Fault]:
-    entries = archive.infolist()
-    if all(_is_folder(entry) for entry in entries):
+    entries = [entry for entry in archive.infolist() if not hidden_part(entry.filename)]
+    files = [entry for entry in entries if not _is_folder(entry)]
+    if not files:
         yield Fault("", 0, "There is no file in it.")
-    if len(entries) > MOST_ENTRIES:
-        yield Fault("", 0, f"It has {len(entries)} entries; at most {MOST_ENTRIES} are looked at.")
-        return
-    unpacked = sum(entry.file_size for entry in entries)
-    if unpacked > MOST_UNPACKED:
-        yield Fault("", 0, f"Unpacked it would have {unpacked} bytes, more than {MOST_UNPACKED}.")
-        return
-    yield from _names(entries)
-    for entry in entries:
-        if not _is_folder(entry):
+    elif len(files) > MAX_ENTRIES:
+        yield Fault("", 0, f"It has {len(files)} entries; at most {MAX_ENTRIES} are looked at.")
+    elif too_large := size_fault((entry.filename, entry.file_size) for entry in files):
+        yield Fault("", 0, f"{too_large}.")
+    else:
+        yield from _names(entries)
+        for entry in files:
             yield from _content(archive, entry)
 
 
@@ -97,12 +94,11 @@ def _content(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[Fault
         return
     suffix = PurePosixPath(entry.filename).suffix.lower()
     try:
-        with archive.open(entry) as member:
-            if suffix in READERS and entry.file_size <= MOST_DOCUMENT:
-                yield from READERS[suffix](entry.filename, member.read())
-            else:
-                while member.read(1024 * 1024):
-                    pass
+        if suffix in READERS and entry.file_size <= MOST_DOCUMENT:
+            yield from READERS[suffix](entry.filename, b"".join(pieces(archive, entry)))
+        else:
+            for _ in pieces(archive, entry):
+                pass
     except BROKEN as error:
         yield Fault(entry.filename, 0, f"It is damaged: {error}")
 
@@ -118,9 +114,13 @@ def _json(name: str, raw: bytes) -> Iterator[Fault]:
 
 def _yaml(name: str, raw: bytes) -> Iterator[Fault]:
     """Parsed into events only: an alias is not followed, so no document grows."""
+    depth = 0
     try:
-        for _ in yaml.parse(raw, Loader=yaml.SafeLoader):
-            pass
+        for event in yaml.parse(raw, Loader=yaml.SafeLoader):
+            depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
+            if depth > MAX_DEPTH:
+                yield Fault(name, event.start_mark.line + 1, f"It is {TOO_DEEP}.")
+                return
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 0
         yield Fault(name, line, f"It is not YAML: {error.problem}.")

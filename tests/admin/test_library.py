@@ -215,7 +215,7 @@ def test_a_bomb_is_not_unpacked():
         archive.infolist()[0].file_size = 5 * 1024**3
     content = raw.getvalue()
 
-    assert any("bytes" in fault.words for fault in faults(io.BytesIO(content)))
+    assert any("limit of 1024 MB" in fault.words for fault in faults(io.BytesIO(content)))
 
 
 @pytest.mark.parametrize(

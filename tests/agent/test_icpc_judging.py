@@ -405,3 +405,62 @@ def test_descriptors_do_not_leak(judge, box):
             judge(files, source)
 
     until(lambda: open_now() <= before)
+
+
+def test_a_folder_without_settings_is_not_a_group(judge):
+    files = {name: text for name, text in new("type: scoring\n").items() if "secret" not in name}
+    files["data/secret/g/test_group.yaml"] = "max_score: 100\nscore_aggregation: sum\n"
+    for name, answer in {"a/1": "3", "a/2": "0", "a/3": "3", "b": "3"}.items():
+        files |= {f"data/secret/g/{name}.in": "1 2", f"data/secret/g/{name}.ans": answer}
+
+    assert judge(files, ADD).score == 75
+
+
+def test_the_limit_on_source_code_is_enforced_without_the_included_files(judge):
+    files = legacy("limits: {code: 1}") | {"include/default/table.txt": "x" * 5000}
+    refused = judge(files, ADD.ljust(1025, "#"))
+
+    assert (refused.verdict, refused.reason) == ("PolicyViolation", "the source code is larger than this problem's limit of 1 KiB")
+    assert judge(files, ADD.ljust(1024, "#")).verdict == "Accepted"
+
+
+@pytest.mark.slow
+@pytest.mark.languages("java")
+def test_an_included_main_class_is_started_and_not_the_teams(judge):
+    driver = """public class Main { public static void main(String[] a) {
+        var in = new java.util.Scanner(System.in); System.out.println(Sol.add(in.nextInt(), in.nextInt())); } }"""
+    source = "public class Sol { static int add(int a, int b) { return a + b; } public static void main(String[] a) {} }"
+
+    assert judge(new() | {"include/java/Main.java": driver}, source, "java", "Sol (1).java").verdict == "Accepted"
+
+
+def test_a_legacy_driver_is_started_in_its_subfolder(judge):
+    driver = "import os\nexec(open(os.path.dirname(__file__) + '/../a.py').read())\nprint(add(*map(int, input().split())))"
+
+    assert judge(legacy() | {"include/python3/jury/main.py": driver}, "def add(a, b): return a + b").verdict == "Accepted"
+
+
+@pytest.mark.languages("c")
+def test_a_compiled_program_finds_the_included_files(judge):
+    source = '#include <stdio.h>\nint main() { int a, b; scanf("%d %d", &a, &b); printf("%d", a + b); return !fopen("d.txt", "r"); }'
+
+    assert judge(new() | {"include/default/d.txt": "7"}, source, "c", "a.c").verdict == "Accepted"
+
+
+@pytest.mark.slow
+@pytest.mark.languages("cpp")
+@pytest.mark.parametrize("code", ["consteval int f() { return 42; }", "int f() { int concept = 42; return concept; }"])
+def test_a_validator_may_be_of_cpp_20_or_of_17(judge, code):
+    assert judge(new() | {"output_validator/v.cpp": code + " int main() { return f(); }"}, "").verdict == "Accepted"
+
+
+def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge, monkeypatch):
+    monkeypatch.setattr("runners.agent.sandbox.memfd.MOST_IN_MEMORY", 1)
+    validator = "import os, sys\nsys.exit(42 if int(input()) == os.fstat(os.open(sys.argv[1], os.O_RDONLY)).st_size else 43)"
+    files = new() | {"data/secret/1.in": bytes(48 << 20), "output_validator/v.py": validator}
+    counts = "import os\nprint(sum(map(len, iter(lambda: os.read(0, 65536), b''))))"
+
+    judgement = judge(files, counts, config={"limits": {"memoryBytes": 40 << 20}})
+
+    assert judgement.verdict == "Accepted"
+    assert (judgement.tests[1].memory_bytes or 0) < 32 << 20

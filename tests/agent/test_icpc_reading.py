@@ -284,7 +284,7 @@ def test_a_zip_is_looked_over_without_judging_and_its_hidden_time_limit_is_found
     assert said_of(packed(legacy(), "sum/"), "icpc@1").faults == ()
     assert "stripped the outer folder 'sum'" in said_of(packed(legacy(), "sum/"), "icpc@1").notes
     assert not any("time limit" in note for note in said_of(packed(legacy(), "sum/"), "icpc@1").notes)
-    assert said_of(packed({"a": "b"}), "icpc@1").faults == ("problem.yaml: is missing", "data: there are no tests")
+    assert said_of(packed({"a": "b"}), "icpc@1").faults == ("data: there are no tests",)
     assert said_of(io.BytesIO(b"PK"), "icpc@1").faults[0].startswith("not a zip")
     assert said_of(packed(legacy()), "standard-io@1").faults == ("config.yml is missing",)
     assert look_over(packed(legacy()), "fun@1") is None

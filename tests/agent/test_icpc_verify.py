@@ -1,6 +1,7 @@
 """`verify` of ICPC packages: what folders, tags, submissions.yaml and submissions.json promise, and whether it is kept."""
 
 import io
+import os
 import time
 from dataclasses import replace
 
@@ -281,3 +282,34 @@ def test_a_package_that_cannot_be_read_is_refused_with_every_fault(verified):
 
     assert code == 1
     assert len(said.splitlines()) == 2
+
+
+def report_on(files, tmp_path):
+    out = io.StringIO()
+    code = verify(written(tmp_path / "package", files), BoxSettings(tmp_path / "state" / "scratch", f"m{os.getpid()}"), out)
+    assert code == 0, out.getvalue()
+    return out.getvalue()
+
+
+@pytest.mark.box
+@pytest.mark.slow
+def test_submissions_too_close_to_the_time_limit_are_reported(tmp_path):
+    limits = "limits: {time_limit: 0.4, time_multipliers: {ac_to_time_limit: 1000, time_limit_to_tle: 10}}"
+    slow = "import time\nn = sum(map(int, input().split()))\nwhile n == 3 and time.process_time() < 0.8: pass\nprint(n)"
+    files = {"problem.yaml": f"problem_format_version: 2025-09\n{limits}", "submissions/time_limit_exceeded/b.py": slow}
+
+    report = report_on(new() | files, tmp_path)
+
+    assert "no margin of 1000 below the time limit of 400 ms" in report
+    assert "time_limit_exceeded/b.py: ends within 4000 ms, which leaves no margin of 10 above" in report
+
+
+@pytest.mark.box
+def test_an_input_validator_sees_the_files_of_a_test(tmp_path):
+    validator = "import os, sys\nsys.exit(42 if os.path.exists('d.txt') == (input() == '5 5') else 43)"
+
+    assert "BAD" not in report_on(new() | {"input_validators/takes.py": validator, "data/secret/2.files/d.txt": ""}, tmp_path)
+
+
+def test_a_capital_c_is_cpp(promised):
+    assert promised(new() | {"submissions/accepted/big.C": ""}, "accepted/big.C").language == "cpp"

@@ -11,11 +11,11 @@ from typing import Any
 from runners.agent.client.http import SILENCE_S, Cancelled, Http
 from runners.agent.client.identity import Identity
 from runners.agent.client.responses import Answer, NotEnrolled, Unreachable, read
+from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.worker.job import Claim, File, granted_s
 
 CLAIM_MARGIN_S = 15
 SHORT_SILENCE_S = 5
-MAX_DOWNLOAD_BYTES = 1 << 30
 PACKAGES = "runner/packages"
 
 
@@ -164,9 +164,8 @@ class Api:
         Raises LeaseLost for a 404: files are shown only to the holder of their job.
         """
         path = f"{below}/{file.file_id}"
-        answer = self._authorized(
-            lambda token: self._http.download(path, target, token=token, max_bytes=MAX_DOWNLOAD_BYTES, cancelled=cancelled)
-        )
+        most = 2 * max_package_bytes()  # A ZIP also holds hidden files, which are not unpacked.
+        answer = self._authorized(lambda token: self._http.download(path, target, token=token, max_bytes=most, cancelled=cancelled))
         if answer.status != 200:
             read(answer, about_job=True)
             raise Unreachable(f"unexpected status {answer.status}")

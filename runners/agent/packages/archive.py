@@ -1,7 +1,6 @@
 """ZIP archives from strangers, unpacked under bounds.
 
-Names are all checked before the first byte is written; sizes are counted on the bytes written, since
-what an archive says of itself proves nothing.
+Names and sizes are all checked before the first byte is written. zipfile reads no more of an entry than its stated size.
 """
 
 import errno
@@ -13,19 +12,21 @@ import tempfile
 import unicodedata
 import zipfile
 import zlib
-from collections.abc import Iterable, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 from typing import IO
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.sizes import megabytes, size_fault
 
-MAX_ENTRIES = 10_000
-MAX_ENTRY_BYTES = 256 << 20
-MAX_TOTAL_BYTES = 1 << 30
-MAX_RATIO = 1000
-RATIO_FROM_BYTES = 1 << 20
-"""A smaller entry may have any compression ratio: a test of 100,000 equal letters is not an attack."""
+MAX_ENTRIES = 20_000
+MAX_AT_ONCE = 32 << 20
+"""The most that is held in memory of one file."""
+
+SETTINGS = re.compile(r"config\.yml|problem\.yaml|domjudge-problem\.ini|\.timelimit|data/(?!.*\.files/).*\.(?:yaml|args)")
+AT_ROOT = re.compile(r"config\.yml|problem\.yaml|domjudge-problem\.ini|data/(?:sample|secret)/.*\.in")
+"""The names by which a package's own folder is known."""
 
 WANTED = frozenset({".timelimit"})
 """A hidden file that says something: where DOMjudge keeps a problem's time limit."""
@@ -46,6 +47,10 @@ BROKEN = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, NotImplement
 
 OF_THE_MACHINE = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EROFS, errno.EMFILE, errno.ENFILE})
 """Errors that are not the archive's fault."""
+
+
+class OverLimit(Invalid):
+    """An archive is larger than this machine's settings allow."""
 
 
 @dataclass
@@ -72,6 +77,7 @@ def unpack(source: Path | IO[bytes], target: Path) -> tuple[str, ...]:
         _resolve_links(archive, listing)
         if listing.faults:
             raise Invalid("archive", listing.faults)
+        _check_sizes(listing.files)
         _write_all(archive, listing, target)
     return tuple(listing.notes)
 
@@ -86,11 +92,12 @@ def damaged(what: str, error: Exception) -> Exception:
 def survey(entries: Iterable[zipfile.ZipInfo]) -> Listing:
     """Sort the entries into files and links, and list every fault of their names."""
     listing = Listing()
-    for number, entry in enumerate(entries):
-        if number >= MAX_ENTRIES:
+    for entry in entries:
+        _place(entry, listing)
+        if len(listing.files) + len(listing.links) + len(listing.faults) > MAX_ENTRIES:
             listing.faults.append(f"more than {MAX_ENTRIES} entries")
             break
-        _place(entry, listing)
+    listing.notes = list(dict.fromkeys(listing.notes))
     _strip_outer_folder(listing)
     listing.faults += clashes([*listing.files, *listing.links])
     return listing
@@ -102,8 +109,8 @@ def _place(entry: zipfile.ZipInfo, listing: Listing) -> None:
         listing.faults.append(f"{raw[:200]!r}: {fault}")
         return
     name = PurePosixPath(raw)
-    if any((part.startswith(".") and part not in WANTED) or part == "__MACOSX" for part in name.parts):
-        listing.notes.append(f"ignored {raw[:200]!r}: hidden")
+    if hidden := hidden_part(raw):
+        listing.notes.append(f"ignored {hidden[:200]!r}: hidden")
         return
     kind = stat.S_IFMT(entry.external_attr >> 16)
     if raw.endswith("/") or kind == stat.S_IFDIR:
@@ -115,6 +122,15 @@ def _place(entry: zipfile.ZipInfo, listing: Listing) -> None:
     if str(name) in listing.files or str(name) in listing.links:
         listing.faults.append(f"{raw[:200]!r}: occurs twice")
     where[str(name)] = entry
+
+
+def hidden_part(name: str) -> str | None:
+    """Return a path up to its first hidden file or folder, such as `.git` or a Mac's `__MACOSX`; None if it has none."""
+    parts = PurePosixPath(name.replace("\\", "/")).parts
+    for depth, part in enumerate(parts, start=1):
+        if (part.startswith(".") and part not in WANTED and ".." not in parts) or part == "__MACOSX":
+            return "/".join(parts[:depth])
+    return None
 
 
 def name_fault(raw: str) -> str | None:
@@ -134,12 +150,14 @@ def name_fault(raw: str) -> str | None:
 
 
 def _strip_outer_folder(listing: Listing) -> None:
-    """Many tools wrap everything into one folder; its name says nothing."""
-    names = [PurePosixPath(name) for name in (*listing.files, *listing.links)]
-    tops = {name.parts[0] for name in names}
-    if len(tops) != 1 or any(len(name.parts) == 1 for name in names):
+    """Many tools wrap everything into a folder. More than one is stripped only to reach a package."""
+    names = [*listing.files, *listing.links]
+    common = PurePosixPath(os.path.commonpath([PurePosixPath(name).parent for name in names] or [""])).parts
+    prefixes = ("".join(f"{part}/" for part in common[:depth]) for depth in range(len(common) + 1))
+    roots = (prefix for prefix in prefixes if any(AT_ROOT.fullmatch(name, len(prefix)) for name in names))
+    top = next(roots, "".join(common[:1])).rstrip("/")
+    if not top:
         return
-    top = tops.pop()
     listing.notes.append(f"stripped the outer folder {top!r}")
     listing.files = {name[len(top) + 1 :]: entry for name, entry in listing.files.items()}
     listing.links = {name[len(top) + 1 :]: entry for name, entry in listing.links.items()}
@@ -223,35 +241,34 @@ def packed(folder: Path) -> IO[bytes]:
     return file
 
 
+def _check_sizes(files: Mapping[str, zipfile.ZipInfo]) -> None:
+    if fault := size_fault((name, entry.file_size) for name, entry in files.items()):
+        raise OverLimit("archive", [fault])
+    for name, entry in files.items():
+        if entry.file_size > MAX_AT_ONCE and SETTINGS.fullmatch(name):
+            raise Invalid("archive", [f"{name[:200]!r}: more than {megabytes(MAX_AT_ONCE)} of settings"])
+
+
 def _write_all(archive: zipfile.ZipFile, listing: Listing, target: Path) -> None:
-    total = 0
+    flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     for name, entry in listing.files.items():
         path = target / name
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         try:
-            total = _write(archive, entry, path, total)
+            with os.fdopen(os.open(path, flags, 0o600), "wb") as file:
+                file.writelines(pieces(archive, entry))
         except BROKEN as error:
             raise damaged(f"{name!r}: unreadable", error) from error
 
 
-def _write(archive: zipfile.ZipFile, entry: zipfile.ZipInfo, path: Path, total: int) -> int:
-    """One entry, counted while it is written. Answers the new total."""
-    written = 0
-    flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
-    with os.fdopen(os.open(path, flags, 0o600), "wb") as file, archive.open(entry) as packed:
-        while piece := packed.read(PIECE):
-            written += len(piece)
-            if fault := _too_much(written, total + written, entry.compress_size):
-                raise Invalid("archive", [f"{entry.filename[:200]!r}: {fault}"])
-            file.write(piece)
-    return total + written
+def pieces(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[bytes]:
+    """Yield an entry's bytes. Raises one of BROKEN.
 
-
-def _too_much(written: int, total: int, packed: int) -> str | None:
-    if written > MAX_ENTRY_BYTES:
-        return f"more than {MAX_ENTRY_BYTES >> 20} MiB"
-    if total > MAX_TOTAL_BYTES:
-        return f"more than {MAX_TOTAL_BYTES >> 30} GiB in all"
-    if written > RATIO_FROM_BYTES and written > MAX_RATIO * max(packed, 1):
-        return f"compressed more than {MAX_RATIO} times"
-    return None
+    Of LZMA and bzip2, zipfile unpacks all that it has read at once. Small reads bound that, except for long runs in bzip2.
+    """
+    if entry.compress_type == zipfile.ZIP_BZIP2 and entry.file_size > max(MAX_AT_ONCE, 1000 * entry.compress_size):
+        raise ValueError(f"bzip2 would take more than {megabytes(MAX_AT_ONCE)} of memory for it; make an ordinary ZIP (Deflate)")
+    size = PIECE if entry.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED} else 4096
+    with archive.open(entry) as member:
+        while piece := member.read(size):
+            yield piece

@@ -160,6 +160,9 @@ class Promised:
     accepted: bool = False
     """True for a submission that must stay within the time limit."""
 
+    too_slow: bool = False
+    """True for a submission that must be well over it."""
+
     @property
     def is_about_tests(self) -> bool:
         """Return True if the whole verdict or the score does not say whether the promise is kept."""

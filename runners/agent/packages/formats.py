@@ -15,6 +15,7 @@ from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package as read_icpc
+from runners.agent.packages.line_ends import saved_on_windows
 from runners.agent.packages.output_only.package import read_package as read_answers
 from runners.agent.packages.standard_io.package import read_package as read_standard
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -57,7 +58,7 @@ def unpacked(source: Path | IO[bytes], folder: Path) -> tuple[str, ...]:
     """Unpack a package into the empty folder, ready to be read. Return notes for its author. Raises as `unpack` does."""
     notes = unpack(source, folder)
     fill_in(folder)
-    return notes
+    return (*saved_on_windows(folder), *notes)
 
 
 def type_of(folder: Path) -> str:

@@ -8,6 +8,7 @@ After a release, raise GENERATION and VERSION, add a function, and empty the ser
 
 import re
 import tempfile
+import zipfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import IO, Any
@@ -16,8 +17,12 @@ from runners.agent import GENERATION
 from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import find_language
 from runners.agent.packages import icpc
-from runners.agent.packages.archive import unpack
-from runners.agent.packages.validation import overlay
+from runners.agent.packages.archive import survey, unpack
+from runners.agent.packages.icpc.data import DataReader
+from runners.agent.packages.icpc.domjudge import INI
+from runners.agent.packages.icpc.metadata import Version, read_metadata
+from runners.agent.packages.standard_io.config import Jury
+from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
 
 LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
@@ -32,6 +37,9 @@ TEST_1 = re.compile(r"[0-9]+[A-Za-z]*\.(in|out)")
 VERDICT_WORD = re.compile(rb"""WRONG|OK\b|(?i:["'](?:ok|wrong)(?:["']|\\n))""")
 WRITES = re.compile(rb"(?i)print|put[sc]|cout|stdout|console|open|stream|(?<!stderr\.)write")
 LATER_ARGUMENT = re.compile(rb"\barg[sv]\b(?!\s*\[1?\])")
+PARTIALLY_CORRECT = re.compile(rb"\b_pc\b|\b_partially\b|partially correct")
+ALIAS_OR_UTF_16 = re.compile(rb"[\s\[{,]\*[\w-]|\0")
+NEWER_INI = re.compile(rb"""special_\w+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.*;|\r[^\n]""")
 EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
 
 
@@ -41,6 +49,8 @@ def generation_needed(package: Path | IO[bytes], problem_type: str, over: Mappin
         root = Path(folder)
         try:
             unpack(package, root)
+            if any(_archive_signs_of_3(package, root)):
+                return 3
             is_icpc = problem_type == icpc.TYPE
             config = overlay({} if is_icpc else _document(root / "config.yml"), over)
             problem = _document(root / "problem.yaml") if is_icpc else None
@@ -57,6 +67,50 @@ def _signs_of_3(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any
     yield any(not group.keys() <= GROUP_2 for group in config.get("groups", []))
     yield "checker" in config and "interactor" in config
     yield problem is None and not (root / "config.yml").is_file()
+    settings = ("config.yml", "problem.yaml", "data/**/*.yaml")
+    yield any(ALIAS_OR_UTF_16.search(_beginning(path)) for pattern in settings for path in root.glob(pattern))
+    if problem is not None:
+        yield from _icpc_signs_of_3(root, problem)
+        return
+    for role in config.keys() & {"checker", "interactor"}:
+        source = Jury(role, config[role]["source"], "").path(root)
+        beside = [] if source is None else [source] if source.parent == root else source.parent.rglob("*")
+        yield any(PARTIALLY_CORRECT.search(_beginning(path)) for path in beside if path.name != "testlib.h")
+
+
+def _archive_signs_of_3(package: Path | IO[bytes], root: Path) -> Iterator[bool]:
+    """Yield True for each of generation 2's limits on archives that is exceeded."""
+    with zipfile.ZipFile(package) as archive:
+        entries = archive.infolist()
+    sizes = [path.stat().st_size for path in root.rglob("*") if path.is_file()]
+    yield max(len(entries), len(sizes)) > 10_000 or max(sizes, default=0) > 256 << 20
+    yield max(sum(sizes), sum(entry.compress_size for entry in entries)) > 1000 << 20
+    yield any(entry.file_size > max(1 << 20, 1000 * entry.compress_size) for entry in entries)
+    yield all(len(Path(entry.filename.replace("\\", "/")).parts) > 2 for entry in survey(entries).files.values())
+
+
+def _icpc_signs_of_3(root: Path, problem: Mapping[str, Any]) -> Iterator[bool]:
+    yield not (root / "problem.yaml").exists() and not (root / INI).exists()
+    yield bool((problem.get("limits") or {}).keys() & {"timeout", "code", "compilation_time", "compilation_memory"})
+    yield "constants" in problem or (root / "include").exists()
+    yield any(NEWER_INI.search(_beginning(root / name)) for name in (INI, ".timelimit"))
+    for folder in (root / name for name in ("output_validator", "output_validators", "static_validator", "graders")):
+        yield any(folder.glob("**/*.C")) or any(folder.glob("*/*/*")) or (any(folder.glob("*/*")) and len(list(folder.iterdir())) > 1)
+    reading = Reading()
+    metadata = read_metadata(problem, reading)
+    data = DataReader(root, metadata, reading)
+    for case in data.cases():
+        flags = [flag for flag in case.flags if flag.endswith(("_tolerance", "_sensitive"))]
+        yield len(set(flags)) < len(flags) or ("float_tolerance" in flags and sum("float" in flag for flag in flags) > 1)
+        yield case.answer is None and not case.is_static
+    yield metadata.scoring and metadata.version is Version.NEW and not data.plans.keys() <= data.groups()
+
+
+def _beginning(path: Path) -> bytes:
+    if not path.is_file():
+        return b""
+    with path.open("rb") as file:
+        return file.read(1 << 20)
 
 
 def _signs_of_2(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any] | None) -> Iterator[bool]:

@@ -15,6 +15,8 @@ from runners.agent.judging.checkers import Bench
 from runners.agent.judging.judgement import Judgement, Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import find_toolchains
+from runners.agent.judging.limits import MAX_TIME_MS
+from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import output_only, rude_programs
 from runners.agent.packages.archive import packed
 from runners.agent.packages.cache import Cache
@@ -126,13 +128,31 @@ class Verification:
             self.skipped += 1
             return True
         try:
-            judgement = self._judged(promise, thoroughly(self.problem_type, over) if self.all_tests else over)
-            if promise.is_open(judgement):
-                judgement = self._judged(promise, thoroughly(self.problem_type, over))
+            judgement = self._decided(promise, over)
+            self.out.writelines(f"warning: {promise.name}: {sentence}\n" for sentence in self._margins(promise, judgement))
         except InfrastructureFailure as failure:
             self.out.write(f"BAD  {promise.name}: {failure}\n")
             return False
         return self._say(promise, judgement)
+
+    def _decided(self, promise: Promised, over: Mapping[str, Any]) -> Judgement:
+        """Judge as many tests as the promise needs."""
+        judgement = self._judged(promise, thoroughly(self.problem_type, over) if self.all_tests else over)
+        return self._judged(promise, thoroughly(self.problem_type, over)) if promise.is_open(judgement) else judgement
+
+    def _margins(self, promise: Promised, judgement: Judgement) -> Iterator[str]:
+        """Say if a submission is closer to the time limit than 2025-09 allows. A too slow one is judged again with more time."""
+        if not isinstance(self.package, IcpcPackage) or not self.package.metadata.version.is_new or promise.check(judgement):
+            return
+        limits, limit_ms = self.package.limits, judgement.limits.time_ms
+        slowest = max((one.time_ms for one in judgement.tests if one.verdict is not Verdict.TIME_LIMIT), default=0)
+        if promise.accepted and slowest * limits.multiplier > limit_ms:
+            yield f"takes {slowest} ms, which leaves no margin of {limits.multiplier:g} below the time limit of {limit_ms} ms"
+        longer_ms = min(round(limit_ms * limits.slow_multiplier), MAX_TIME_MS)
+        if promise.too_slow and longer_ms > limit_ms:
+            again = self._decided(promise, {"limits": {"timeMs": longer_ms}})
+            if all(one.verdict is not Verdict.TIME_LIMIT for one in again.tests):
+                yield f"ends within {longer_ms} ms, which leaves no margin of {limits.slow_multiplier:g} above the limit of {limit_ms} ms"
 
     def _judged(self, promise: Promised, over: Mapping[str, Any]) -> Judgement:
         blobs = {name: Blob.of_file(path) for name, path in promise.files.items()}

@@ -7,34 +7,65 @@ from typing import Any
 import yaml
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.sizes import megabytes
+from runners.agent.text import marked_encoding
 
 MAX_BYTES = 1 << 20
+MAX_DEPTH = 100
+TOO_DEEP = f"nested too deeply: more than {MAX_DEPTH} levels"
 UNREADABLE = (yaml.YAMLError, RecursionError, ValueError, LookupError, ArithmeticError, TypeError, AttributeError)
 """PyYAML's exceptions for a document. For a tag that does not fit its text (`!!bool x`, `!!int ''`) it raises Python's own."""
 
 
 class _PlainLoader(yaml.SafeLoader):
-    """YAML without aliases, whose expansion has no bound, and without silently lost duplicate keys."""
+    """YAML of bounded depth and size, also with its aliases written out, and without silently lost duplicate keys."""
+
+    def __init__(self, stream: str) -> None:
+        super().__init__(stream)
+        self._depth = 0
+        self._sizes: dict[yaml.Node, int] = {}
+        self._heights: dict[yaml.Node, int] = {}
 
     def compose_node(self, parent: Any, index: Any) -> Any:
-        if self.check_event(yaml.events.AliasEvent):
-            raise yaml.YAMLError("aliases are not allowed")
-        return super().compose_node(parent, index)
+        if self._depth > MAX_DEPTH:
+            raise yaml.YAMLError(TOO_DEEP)
+        is_alias = self.check_event(yaml.events.AliasEvent)
+        self._depth += 1
+        node: Any = super().compose_node(parent, index)
+        self._depth -= 1
+        if not is_alias:
+            self._measure(node)
+        elif node not in self._sizes:
+            raise yaml.YAMLError("an alias contains itself")
+        return node
 
-    def construct_mapping(self, node: Any, deep: bool = False) -> Any:  # noqa: FBT001, FBT002 - the library's own signature
-        pairs = node.value if isinstance(node, yaml.MappingNode) else []
-        met = Counter(key.value for key, _ in pairs if isinstance(key, yaml.ScalarNode))
-        if (twice := next((key for key, times in met.items() if times > 1), None)) is not None:
-            raise yaml.YAMLError(f"the key {twice!r} occurs twice")
-        return super().construct_mapping(node, deep=deep)
+    def _measure(self, node: yaml.Node) -> None:
+        children = node.value if isinstance(node, yaml.SequenceNode) else []
+        if isinstance(node, yaml.MappingNode):
+            _check_keys(node)
+            children = [child for pair in node.value for child in pair]
+        self._sizes[node] = 1 + len(node.value) + sum(self._sizes[child] for child in children)
+        self._heights[node] = max((1 + self._heights[child] for child in children), default=0)
+        if self._heights[node] > MAX_DEPTH:
+            raise yaml.YAMLError(TOO_DEEP)
+        if self._sizes[node] > 2 * MAX_BYTES:
+            raise yaml.YAMLError(f"larger than {megabytes(2 * MAX_BYTES)} with its aliases written out")
+
+
+def _check_keys(node: yaml.MappingNode) -> None:
+    met = Counter(key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode))
+    if (twice := next((key for key, times in met.items() if times > 1), None)) is not None:
+        raise yaml.YAMLError(f"the key {twice!r} occurs twice")
 
 
 def parse_yaml(raw: bytes, name: str) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
     if len(raw) > MAX_BYTES:
-        raise Invalid("package", [f"{name}: larger than {MAX_BYTES} bytes"])
+        raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
     try:
-        return yaml.load(raw.decode("utf-8-sig"), Loader=_PlainLoader)
+        return yaml.load(raw.decode(marked_encoding(raw)), Loader=_PlainLoader)
+    except UnicodeDecodeError as error:
+        raise Invalid("package", [f"{name}: not readable YAML: its encoding is unknown; save it as UTF-8"]) from error
     except UNREADABLE as error:
         raise Invalid("package", [f"{name}: not readable YAML: {' '.join(str(error).split())[:500]}"]) from error
 

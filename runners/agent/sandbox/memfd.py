@@ -11,10 +11,12 @@ import contextlib
 import ctypes
 import fcntl
 import os
+import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
 PIECE = 1 << 20
+MOST_IN_MEMORY = 256 << 20
 
 # Linux's own numbers and the C library's function: some builds of Python, such as conda-forge's, lack them.
 MFD_CLOEXEC, MFD_ALLOW_SEALING = 1, 2
@@ -78,7 +80,9 @@ class Blob:
 
     @classmethod
     def of_file(cls, path: Path) -> Blob:
-        """The content of a file of ours, copied by the kernel."""
+        """The content of a file of ours, copied by the kernel. A large one stays on the disk."""
+        if path.stat().st_size > MOST_IN_MEMORY:
+            return DiskBlob(path)
         capture = Capture()
         with path.open("rb", buffering=0) as file:
             while os.sendfile(capture._fd, file.fileno(), None, 1 << 30):
@@ -112,6 +116,28 @@ class Blob:
         if self.fd >= 0:
             os.close(self.fd)
             self.fd = -1
+
+
+class DiskBlob(Blob):
+    """A file that is too large to hold in memory.
+
+    Files on a disk cannot be sealed, so each run gets a nameless copy of its own. The kernel charges the copy's cached pages to the
+    runner, which wrote them, and drops them when memory is short.
+    """
+
+    def __init__(self, path: Path) -> None:
+        super().__init__(os.open(path, os.O_RDONLY | os.O_CLOEXEC), path.stat().st_size)
+        self._path = path
+
+    def reopened(self) -> int:
+        with tempfile.TemporaryFile(dir=self._path.parent) as copy:
+            offset = 0
+            while sent := os.sendfile(copy.fileno(), self.fd, offset, 1 << 30):
+                offset += sent
+            return Blob(copy.fileno(), offset).reopened()
+
+    def again(self) -> Blob:
+        return DiskBlob(self._path)
 
 
 class Blank(Blob):

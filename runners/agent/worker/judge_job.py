@@ -9,7 +9,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import Any
 
-from runners.agent import VERSION
+from runners.agent import GENERATION, VERSION
 from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
@@ -17,6 +17,7 @@ from runners.agent.judging.details import compilation, details, log
 from runners.agent.judging.judgement import Judgement, Progress, Submission
 from runners.agent.judging.languages import Toolchains
 from runners.agent.judging.places import Places
+from runners.agent.packages.archive import OverLimit
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.examples import thoroughly
 from runners.agent.packages.expected import Demand
@@ -117,7 +118,8 @@ class Workshop:
             (folder / "notes.json").write_text(json.dumps(notes))
             zipped.unlink()
 
-        with self.cache.entry(f"package-{file.sha256.lower()}", make) as folder:
+        # An older runner may have unpacked it differently.
+        with self.cache.entry(f"package-{file.sha256.lower()}-{GENERATION}", make) as folder:
             yield kind.read(folder / "content", tuple(json.loads((folder / "notes.json").read_text())))
 
     @contextlib.contextmanager
@@ -152,6 +154,8 @@ def _no_machine_can(sentence: str) -> Iterator[None]:
     """Raise Unjudgeable for what is Invalid. Its faults are for the jury: they may quote what participants must not read."""
     try:
         yield
+    except OverLimit:
+        raise  # Another machine may allow more.
     except Invalid as error:
         raise Unjudgeable(f"{sentence} The jury finds the reasons in the log.", "\n".join(error.faults)) from error
 

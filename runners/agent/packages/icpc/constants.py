@@ -1,13 +1,14 @@
-"""The constants of `problem.yaml`: `{{name}}` in a package's programs, settings and statements stands for their values."""
+"""The constants of `problem.yaml`: `{{name}}` or `{{name.variant}}` in programs, settings and statements stands for a value."""
 
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.archive import MAX_AT_ONCE
 from runners.agent.packages.yaml_documents import parse_yaml
 
-USED = re.compile(rb"\{\{([a-zA-Z_][a-zA-Z0-9_]*)\}\}")
+USED = re.compile(rb"\{\{([a-zA-Z_][a-zA-Z0-9_]*(?:\.[a-zA-Z0-9_]+)?)\}\}")
 FOLDERS = ("input_validators", "output_validators", "output_validator", "static_validator", "include", "submissions")
 OTHERS = ("data/**/test_group.yaml", "data/**/testdata.yaml", "statement/*.md")
 """The format excludes the test data and `problem.yaml` itself."""
@@ -29,9 +30,15 @@ def _constants(path: Path) -> Mapping[str, bytes]:
     except (OSError, Invalid):
         return {}
     said = document.get("constants") if isinstance(document, Mapping) else None
-    return {str(name): str(value).encode() for name, value in said.items()} if isinstance(said, Mapping) else {}
+    values = {}
+    for name, constant in said.items() if isinstance(said, Mapping) else ():
+        variants = constant if isinstance(constant, Mapping) else {"value": constant}
+        values |= {f"{name}.{variant}": str(value).encode() for variant, value in variants.items()}
+        if "value" in variants:
+            values[str(name)] = values[f"{name}.value"]
+    return values
 
 
 def _files(root: Path) -> Iterator[Path]:
     for pattern in (*(f"{folder}/**/*" for folder in FOLDERS), *OTHERS):
-        yield from (path for path in sorted(root.glob(pattern)) if path.is_file())
+        yield from (path for path in sorted(root.glob(pattern)) if path.is_file() and path.stat().st_size <= MAX_AT_ONCE)

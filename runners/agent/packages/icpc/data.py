@@ -53,6 +53,7 @@ class DataReader:
         self._data = root / "data"
         self._version = metadata.version
         self._general = metadata.flags
+        self._needs_answers = not (metadata.interactive or metadata.multi_pass)
         self._reading = reading
         self._settings = SettingsReader(self._data, metadata, reading)
         self._top = Settings(grading=read_grading(metadata.grading, FILE, DEFAULT, reading))
@@ -75,6 +76,11 @@ class DataReader:
         elif not any(case.group == SECRET for case in found):
             self._reading.note("data/secret", "there are no tests, so the samples decide")
         return tuple(replace(case, number=number) for number, case in enumerate(found, start=1))
+
+    def groups(self) -> set[str]:
+        """Return the folders that are groups in 2025-09: those with settings, and those that another requires. Call `cases` first."""
+        with_settings = {name for name in self.plans if any((self._data / name / file).is_file() for file in FILES)}
+        return {SAMPLE, SECRET, *with_settings, *(need for plan in self.plans.values() for need in plan.needs)}
 
     def _folder(self, folder: Path, group: str, above: Settings) -> Iterator[Case]:
         """Tests and folders together in the order of their names."""
@@ -112,7 +118,7 @@ class DataReader:
     def _case(self, path: Path, group: str, settings: Settings) -> Case:
         stem = path.with_suffix("")
         answer = stem.with_name(f"{stem.name}.ans")
-        if not answer.is_file():
+        if self._needs_answers and not answer.is_file():
             self._reading.fault(self._name(path), "has no .ans beside it")
         own = stem.with_name(f"{stem.name}.yaml")
         if self._version.is_new and own.is_file():
@@ -125,7 +131,7 @@ class DataReader:
             name=str(stem.relative_to(self._data)),
             group=group,
             input=path,
-            answer=answer,
+            answer=answer if answer.is_file() else None,
             args=tuple(args.read_text(errors="replace").split()) if args.is_file() else settings.args,
             flags=(*self._general, *settings.flags),
             input_flags=settings.input_flags,

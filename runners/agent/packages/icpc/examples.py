@@ -54,7 +54,7 @@ def _described(root: Path) -> dict[str, Mapping[str, Any]]:
 
 def _domjudges(path: Path, name: str) -> dict[str, Any]:
     try:
-        said = json.loads(path.read_text())
+        said = json.loads(path.read_bytes())
     except (ValueError, RecursionError) as error:
         raise Invalid("package", [f"{name}: not readable JSON: {error}"]) from error
     items = said.items() if isinstance(said, dict) else ()
@@ -80,6 +80,8 @@ def _example(package: Package, root: Path, path: Path, described: Mapping[str, M
         language=LANGUAGE if package.metadata.answers else language.id if language else None,
         demands=promised,
         accepted=_bounds_time(promised, matching) if package.metadata.version.is_new else name.startswith("accepted/"),
+        too_slow=any(demand.required == {TLE} for demand in promised)
+        and all(item.get("use_for_time_limit", True) for item in matching.values()),
     )
 
 
@@ -101,7 +103,12 @@ def demands(package: Package, name: str, files: Mapping[str, Path], matching: Ma
         of_tests = {glob(key): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
         found += [by_map(said, base), *(by_map(item, Demand(), tests) for tests, item in of_tests.items() if OF_VERDICTS & item.keys())]
         found += [score for score in (by_score(said), *(by_score(item, tests) for tests, item in of_tests.items())) if score]
-    return found + [tag for path in files.values() for tag in by_tags(path.read_bytes()[:SOURCE_BYTES])]
+    return found + [tag for path in files.values() for tag in by_tags(_beginning(path))]
+
+
+def _beginning(path: Path) -> bytes:
+    with path.open("rb") as file:
+        return file.read(SOURCE_BYTES)
 
 
 def _language(files: Mapping[str, Path], matching: Mapping[str, Mapping[str, Any]]) -> Language | None:
@@ -118,6 +125,6 @@ def _source(files: Mapping[str, Path], language: Language | None, matching: Mapp
         for name in (str(said.get("entrypoint") or ""), f"{said.get('entrypoint')}.java"):
             if name in files:
                 return name
-    sources = [name for name in files if language and Path(name).suffix.lower() in language.extensions]
+    sources = [name for name in files if language and language.takes(name)]
     ordered = entry_first(language, sources) if language and sources else ()
     return next(iter(ordered or sorted(sources) or sorted(files)), "")

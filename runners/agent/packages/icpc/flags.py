@@ -38,12 +38,12 @@ class Flags:
         return self.relative is not None and apart <= self.relative * abs(wanted)
 
 
-def read_flags(words: Sequence[str]) -> Flags:
-    """Raises BadFlags for an unknown argument, a tolerance without a number, or the same said twice."""
+def read_flags(words: Sequence[str], *, last_wins: bool = False) -> Flags:
+    """Raises BadFlags for an unknown argument, a tolerance without a number, or a second tolerance unless the `last_wins`."""
     flags, left, said = Flags(), list(words), set[str]()
     while left:
         word = left.pop(0)
-        if word in said:
+        if word in said & {BOTH, ABSOLUTE, RELATIVE} and not last_wins:
             raise BadFlags(f"{word} is said twice")
         said.add(word)
         if word == "case_sensitive":
@@ -59,7 +59,7 @@ def read_flags(words: Sequence[str]) -> Flags:
             )
         else:
             raise BadFlags(f"the default output validator has no argument {word[:100]!r}")
-    if BOTH in said and {ABSOLUTE, RELATIVE} & said:
+    if BOTH in said and {ABSOLUTE, RELATIVE} & said and not last_wins:
         raise BadFlags(f"{BOTH} beside another tolerance")
     return flags
 

@@ -12,7 +12,7 @@ from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import Validator
 from runners.agent.packages.icpc.verdicts import ACCEPT
 from runners.agent.sandbox import Ended
-from runners.agent.sandbox.memfd import holding
+from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import first_line
 
 
@@ -21,7 +21,7 @@ def refused_inputs(trial: Trial, package: Package) -> Iterator[str]:
     for validator in package.input_validators:
         with contextlib.closing(trial.bench.made(validator.recipe, trial.cancelled)) as program:
             for case in package.cases:
-                said = _refusal(trial, package, validator, program, case)
+                said = None if case.is_static else _refusal(trial, package, validator, program, case)
                 if said is not None:
                     yield f"{case.name}.in: not accepted by the input validator {validator.name}: {said}"
 
@@ -29,9 +29,10 @@ def refused_inputs(trial: Trial, package: Package) -> Iterator[str]:
 def _refusal(trial: Trial, package: Package, validator: Validator, program: Program, case: Case) -> str | None:
     given = open_input(case)
     flags = case.input_flags.get(validator.name, ()) if isinstance(case.input_flags, Mapping) else case.input_flags
-    with holding(given):
+    files = {name: Blob.of_file(path) for name, path in case.files.items()}
+    with holding(given, *files.values()):
         command = trial.jury_command(program, {}, *flags, *case.args, limits=package.limits.validation)
-        outcome = trial.box.run(replace(command, stdin=given), trial.cancelled)
+        outcome = trial.box.run(replace(command, stdin=given, files={**files, **command.files}), trial.cancelled)
     with contextlib.closing(outcome):
         if outcome.ended is Ended.EXITED and outcome.status == ACCEPT:
             return None

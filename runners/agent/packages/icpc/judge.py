@@ -6,11 +6,13 @@ import contextlib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from pathlib import PurePosixPath
 from typing import Any
 
 from runners.agent.errors import InfrastructureFailure, Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.compilation import Program
+from runners.agent.judging.file_names import source_name
 from runners.agent.judging.judgement import Group, GroupScore, Judged, Judgement, RunLimits, Submission
 from runners.agent.judging.languages import Language
 from runners.agent.judging.scoring import overall, score_group
@@ -53,9 +55,12 @@ class Judge(Trial):
         judgement = Judgement(TYPE, Verdict.ACCEPTED, 1, limits)
         if not allowance.allows(language):
             return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=f"{language.id} is not allowed here")
+        if 0 < package.limits.code_bytes < sum(blob.size for blob in (submission.source, *submission.others.values())):
+            reason = f"the source code is larger than this problem's limit of {package.limits.code_bytes / 1024:g} KiB"
+            return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=reason)
         source = self._source(package, language, submission)
         with holding(*source.included):
-            built = self.compile(language, source.submission)
+            built = self.compile(language, source.submission, package.limits.compilation)
             judgement = replace(judgement, compiled=built.program is not None, compiler_log=built.log)
             if built.program is None:
                 return replace(judgement, verdict=Verdict.COMPILATION_ERROR)
@@ -149,11 +154,14 @@ class Judge(Trial):
     def _source(self, package: Package, language: Language, submission: Submission) -> Source:
         """Return the submission together with what the package includes, which may be what is started."""
         included = {name: Blob.of_file(path) for name, path in package.included(language).items()}
-        files = dict(submission.others) | {submission.file_name: submission.source} | included
-        name = submission.file_name
-        if language.keep is None:
-            name = next((entry for entry in language.entry if entry in included), name)
-        return Source(Submission(files.pop(name), name, submission.language, files), tuple(included.values()))
+        name = source_name(submission.file_name, language)
+        files = dict(submission.others) | {name: submission.source} | included
+        drivers = [entry for entry in language.entry if entry in included]
+        if not package.metadata.version.is_new:  # Kattis finds a driver in a subfolder too.
+            drivers += [path for path in included if PurePosixPath(path).name in set(language.entry) - {"__main__.py"}]
+        name = next(iter(drivers), name)
+        folder = name.rpartition("/")[0]
+        return Source(Submission(files.pop(name), name, submission.language, files, folder), tuple(included.values()))
 
     def _bout(self, package: Package, limits: RunLimits, stack: contextlib.ExitStack) -> Bout:
         validators = {one.name: self._made(one, stack) for one in package.validators}

@@ -8,6 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.judging.judgement import RunLimits
+from runners.agent.packages.icpc.domjudge import INI, read_ini, read_text
 from runners.agent.packages.icpc.metadata import FILE, Version
 from runners.agent.packages.validation import Reading
 
@@ -23,9 +24,8 @@ NEW_LIMITS = frozenset({"time_multipliers", "time_limit", "time_resolution", "va
 SHARED_LIMITS = frozenset(
     {"memory", "output", "code", "compilation_time", "compilation_memory", "validation_time", "validation_memory", "validation_output"}
 )
-INI, TIMELIMIT = "domjudge-problem.ini", ".timelimit"
-FOREIGN_PROGRAMS = frozenset({"special_run", "special_compare"})
-MOST_SMALL = 1 << 16
+PC2_TIME_LIMIT = "timeout"
+TIMELIMIT = ".timelimit"
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +43,14 @@ class PackageLimits:
     """From the slowest accepted submission to the time limit, where that must be found out."""
 
     resolution_s: float = 1.0
+    slow_multiplier: float = 1.5
+    """From the time limit to the least that a too slow submission should take."""
+
+    code_bytes: int = 0
+    """Of a submission's files together; 0 for no limit."""
+
+    compilation: RunLimits | None = None
+    """What a compiler gets at least."""
 
     def inferred_ms(self, slowest_ms: int) -> int:
         """The time limit by the format's own rule: the slowest accepted submission's time, multiplied, in whole units."""
@@ -53,10 +61,8 @@ class PackageLimits:
 def read_limits(said: Mapping[str, Any], version: Version, root: Path, reading: Reading) -> PackageLimits:
     """Of `limits` in problem.yaml and of what DOMjudge keeps beside it."""
     numbers = _Numbers(said, reading)
-    numbers.known(SHARED_LIMITS | NEW_LIMITS | (frozenset() if version.is_new else LEGACY_LIMITS))
-    multipliers = said.get("time_multipliers")
-    margin = multipliers.get("ac_to_time_limit", 2.0) if isinstance(multipliers, Mapping) else 2.0
-    seconds = _time_limit(numbers.seconds("time_limit"), root, reading)
+    numbers.known(SHARED_LIMITS | NEW_LIMITS | {PC2_TIME_LIMIT} | (frozenset() if version.is_new else LEGACY_LIMITS))
+    seconds = _time_limit(numbers.seconds("time_limit"), root, reading) or numbers.seconds(PC2_TIME_LIMIT)
     return PackageLimits(
         time_ms=None if seconds is None else math.ceil(seconds * 1000 - 1e-6),
         memory_bytes=numbers.whole("memory", MEMORY_MIB, most=1 << 16) * MIB,
@@ -67,8 +73,11 @@ def read_limits(said: Mapping[str, Any], version: Version, root: Path, reading: 
             output_bytes=max(numbers.whole("validation_output", 0, least=0, most=1024), VALIDATION_OUTPUT_MIB) * MIB,
         ),
         passes=numbers.whole("validation_passes", 2, least=2, most=1000),
-        multiplier=float(margin) if version.is_new and _is_number(margin) else numbers.seconds("time_multiplier") or 5.0,
+        multiplier=numbers.margin("ac_to_time_limit", 2.0) if version.is_new else numbers.seconds("time_multiplier") or 5.0,
         resolution_s=numbers.seconds("time_resolution") or 1.0,
+        slow_multiplier=numbers.margin("time_limit_to_tle", 1.5),
+        code_bytes=numbers.optional("code", 1024),
+        compilation=RunLimits(numbers.optional("compilation_time", 1000), numbers.optional("compilation_memory", MIB)),
     )
 
 
@@ -91,6 +100,18 @@ class _Numbers:
             return int(value)
         self._reading.fault(f"{FILE}: limits.{name}", f"must be a whole number from {least} to {most}")
         return default
+
+    def optional(self, name: str, unit: int) -> int:
+        """Return a limit that judging can do without; 0 if there is none."""
+        value = self._said.get(name, 0)
+        if _is_number(value) and 0 <= value <= 1 << 20:
+            return int(value * unit)
+        self._reading.note(f"{FILE}: limits.{name}", f"not a number from 0 to {1 << 20}, ignored")
+        return 0
+
+    def margin(self, name: str, default: float) -> float:
+        margins = self._said.get("time_multipliers")
+        return float(margins[name]) if isinstance(margins, Mapping) and _is_number(margins.get(name)) else default
 
     def seconds(self, name: str) -> float | None:
         value = self._said.get(name)
@@ -115,19 +136,11 @@ def _time_limit(in_yaml: float | None, root: Path, reading: Reading) -> float | 
 
 def _timelimit_file(root: Path, reading: Reading) -> float | None:
     path = root / TIMELIMIT
-    return _seconds(path.read_text(errors="replace"), TIMELIMIT, reading) if path.is_file() else None
+    return _seconds(read_text(path), TIMELIMIT, reading) if path.is_file() else None
 
 
 def _ini(root: Path, reading: Reading) -> float | None:
-    """DOMjudge's own file. Programs it names are of that system, not of the package, so they cannot be run."""
-    path = root / INI
-    if not path.is_file():
-        return None
-    lines = re.findall(r"^[ \t]*([a-z_-]+)[ \t]*=[ \t]*(.*?)[ \t\r]*$", path.read_text(errors="replace")[:MOST_SMALL], re.MULTILINE)
-    members = {name: value.strip("'\"") for name, value in lines}
-    for name in sorted(FOREIGN_PROGRAMS & set(members)):
-        if members[name]:
-            reading.fault(INI, f"{name} names a program that is not in the package: {members[name][:100]!r}")
+    members = read_ini(root)
     return _seconds(members["timelimit"], INI, reading) if members.get("timelimit") else None
 
 

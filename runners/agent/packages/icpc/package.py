@@ -12,8 +12,9 @@ from runners.agent.judging.languages import Language
 from runners.agent.judging.limits import MEMBERS, Allowance, read_allowance
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
+from runners.agent.packages.icpc.domjudge import INI, with_named_programs
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
-from runners.agent.packages.icpc.limits import INI, PackageLimits, read_limits
+from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.points import Points, share_out
 from runners.agent.packages.icpc.scoring import Folder, folders
@@ -114,15 +115,16 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     """Read the package unpacked at `root`; `notes` are those of the unpacking. Raises Invalid with every fault found."""
     reading = Reading()
     metadata = read_metadata(_problem_yaml(root, reading), reading, partial(at_line, FILE, root / FILE))
+    metadata = with_named_programs(metadata, root, reading)
     limits = read_limits(metadata.limits, metadata.version, root, reading)
     data = DataReader(root, metadata, reading)
     cases = data.cases()
     validators = _output_validators(root, metadata, reading)
     inputs = tuple(found for name in INPUT_FOLDERS for found in read_validators(root / name, _notes_only(reading), one_only=False))
     if not validators:
-        _check_flags(cases, reading)
-    tree = folders(cases, data.gradings)
+        _check_flags(cases, metadata.version, reading)
     scored = metadata.scoring and not data.has_graders
+    tree = folders(cases, data.gradings, data.groups() if scored and metadata.version is Version.NEW else None)
     points = (
         share_out(tree, data.plans, reading, is_draft=metadata.version is Version.DRAFT, is_validated=bool(validators)) if scored else None
     )
@@ -136,7 +138,7 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
 
 def default_flags(case: Case) -> Flags:
     """The default validator's arguments for a test that was read."""
-    return read_flags(case.flags)
+    return read_flags(case.flags, last_wins=True)
 
 
 def _problem_yaml(root: Path, reading: Reading) -> Any:
@@ -147,9 +149,22 @@ def _problem_yaml(root: Path, reading: Reading) -> Any:
         except Invalid as error:
             reading.faults += error.faults
             return None
-    # DOMjudge makes do with its own file.
-    (reading.note if (root / INI).is_file() else reading.fault)(FILE, "is missing")
-    return None
+    if (root / INI).is_file():
+        reading.note(FILE, "is missing")
+        return None
+    return {"validation": _guessed_validation(root, reading)}
+
+
+def _guessed_validation(root: Path, reading: Reading) -> str:
+    """Published archives often have nothing but tests and programs."""
+    if any(root.glob("data/sample/*.interaction")):
+        reading.note(f"warning: {FILE}", "is missing; the problem is taken as interactive, since its samples are dialogues")
+        return "custom interactive"
+    if _filled(root / OLD_FOLDER) or _filled(root / NEW_FOLDER):
+        reading.note(f"warning: {FILE}", "is missing; the package's output validator is used, and taken as not interactive")
+        return "custom"
+    reading.note(f"warning: {FILE}", "is missing, and no checker came with the tests: outputs must equal the answers, word by word")
+    return "default"
 
 
 def _notes_only(reading: Reading) -> Reading:
@@ -197,14 +212,14 @@ def _filled(folder: Path) -> bool:
     return folder.is_dir() and any(not path.name.startswith(".") for path in folder.iterdir())
 
 
-def _check_flags(cases: tuple[Case, ...], reading: Reading) -> None:
+def _check_flags(cases: tuple[Case, ...], version: Version, reading: Reading) -> None:
     seen: dict[tuple[str, ...], str] = {}
     for case in cases:
         if not case.is_static:
             seen.setdefault(case.flags, case.name)
     for flags, name in seen.items():
         try:
-            read_flags(flags)
+            read_flags(flags, last_wins=version is not Version.NEW)
         except BadFlags as error:
             reading.fault(f"data/{name}", str(error))
 

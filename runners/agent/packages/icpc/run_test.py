@@ -135,7 +135,9 @@ class Bout:
             if self.program is None:
                 raise InfrastructureFailure("there is no program to run")
             command = self.trial.start(self.program, self.limits, *case.args)
-            command = replace(command, files={**command.files, **files})
+            # An interpreted program has the included files already.
+            beside = self.source.others if self.source and self.program.language.keep else {}
+            command = replace(command, files={**beside, **command.files, **files})
             play = self._dialogue if self.package.metadata.interactive else self._run
             kept = play(case, turn, command, answer)
         if turn.bad is None and turn.word and turn.word.again:

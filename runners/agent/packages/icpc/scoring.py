@@ -86,12 +86,14 @@ class Folder:
         return (-math.inf, math.inf) if by_validator else (min(ends), max(ends))
 
 
-def folders(cases: Sequence[Case], gradings: Mapping[str, Grading]) -> Folder:
-    """All of them from the root on; each test's group is the folder it lies in."""
+def folders(cases: Sequence[Case], gradings: Mapping[str, Grading], groups: set[str] | None = None) -> Folder:
+    """All of them from the root on. A test's group is the folder it lies in, or the nearest of `groups` around it."""
     root = Folder("", gradings[""])
     made = {"": root}
     for case in cases:
         path = case.name.rpartition("/")[0]
+        while groups and path and path not in groups:
+            path = path.rpartition("/")[0]
         _folder(path, made, gradings).items.append(replace(case, group=path))
     return root
 

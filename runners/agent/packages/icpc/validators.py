@@ -25,16 +25,21 @@ class Validator:
 def read_validators(folder: Path, reading: Reading, *, one_only: bool) -> tuple[Validator, ...]:
     """The programs of a validators' folder, in order; every file or folder in it is one.
 
-    Files that are not sources, such as headers, belong to all. With `one_only` several sources are one program.
+    Files that are not sources, such as headers, belong to all. With `one_only` several sources and their folders are one program.
     """
     if not folder.is_dir():
         return ()
     entries = sorted(path for path in folder.iterdir() if not path.name.startswith("."))
     folders = [path for path in entries if path.is_dir() and path.name != "__pycache__"]
     files = {path.name: path for path in entries if path.is_file()}
-    found = [_program(path.name, _below(path), f"{folder.name}/{path.name}", reading) for path in folders]
     sources = [name for name in files if language_of(name)]
-    if {"build", "run"} & files.keys() or (one_only and len(sources) > 1):
+    has_script = bool({"build", "run"} & files.keys())
+    has_library = len(folders) > 1 and not all(any(map(language_of, _below(path))) for path in folders)
+    if one_only and folders and (sources or has_script or has_library):
+        whole = _program(folder.name, _below(folder), folder.name, reading)
+        return (whole,) if whole else ()
+    found = [_program(path.name, _below(path), f"{folder.name}/{path.name}", reading) for path in folders]
+    if has_script or (one_only and len(sources) > 1):
         found.append(_program(folder.name, files, folder.name, reading))
     else:
         passive = {name: path for name, path in files.items() if name not in sources}
@@ -72,9 +77,9 @@ def _program(name: str, files: Mapping[str, Path], where: str, reading: Reading)
 
 def entry_first(language: Language, names: Iterable[str]) -> tuple[str, ...]:
     """The sources, the one to start from first; empty when it is not known which that is. Only compiled languages take several."""
-    names = sorted(names)
+    names = sorted(names, key=lambda name: ("/" in name, name))
     wanted = language.entry
     first = next((name for name in wanted if name in names), names[0])
     if language.keep is not None:
         return (first, *(name for name in names if name != first))
-    return (first,) if len(names) == 1 or first in wanted else ()
+    return (first,) if len(names) == 1 or sum("/" not in name for name in names) == 1 or first in wanted else ()
