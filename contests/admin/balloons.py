@@ -33,7 +33,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         .order_by("-delivered_at")
         .defer("text")[:MOST_DELIVERED],
     }
-    return shown(request, "jury/balloons.html", viewer, "Balloons and printing", **facts)
+    return shown(request, "operators/onsite/balloons.html", viewer, "Balloons and printing", **facts)
 
 
 @contest_page(DELIVER)
@@ -58,7 +58,9 @@ def printout(request: HttpRequest, viewer: Viewer, printout: UUID) -> HttpRespon
         found = printing.printouts_of(viewer.contest).filter(id=printout).first()
         if found is None:
             raise Http404
-        return render(request, "jury/printout.html", {"contest": viewer.contest, "printout": found, "lines": found.text.split("\n")})
+        return render(
+            request, "operators/onsite/printout.html", {"contest": viewer.contest, "printout": found, "lines": found.text.split("\n")}
+        )
     if "print" in request.POST:
         printing.take_to_print(viewer.contest, printout)
         return redirect("jury_printout", viewer.contest.slug, printout)

@@ -20,7 +20,7 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
     form = Times(request.POST or None, request=request, row=None)
     if not form.is_valid():
         frame = admin.site.each_context(request)
-        return TemplateResponse(request, "jury/new.html", {**frame, "title": "New contest", "form": form})
+        return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest", "form": form})
     with signed(actor(request)):
         made = prepare.create(form.cleaned_data, organization=organization, time_zone=timezone.get_current_timezone_name())
     admin.site.get_model_admin(Activity).log_addition(request, made, "Made")

@@ -111,7 +111,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     # Its ids differ from those of the dialogs that this page opens.
     form = SettingsForm(request.POST or None, instance=row, auto_id="setting_%s", has_started=viewer.phase != "before")
     if not form.is_valid():
-        return shown(request, "jury/settings.html", viewer, "Settings", form=form, may_change=may_change)
+        return shown(request, "operators/contest/settings.html", viewer, "Settings", form=form, may_change=may_change)
     changed = [name for name in form.changed_data if name != "reason"]
     with one_transaction():
         form.instance.save(update_fields=changed)

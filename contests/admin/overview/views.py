@@ -41,9 +41,11 @@ MOST_WAITS = 200
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show what its director needs now: the steps until the contest is set up and starts, then the contest, at last what is left to do."""
     if viewer.phase == "before" or not _is_set_up(viewer.contest):
-        return shown(request, "jury/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
+        return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     checks = allowed(after_end(viewer), request.user) if viewer.phase == "ended" else []
-    return shown(request, "jury/overview.html", viewer, viewer.contest.title, checks=checks, **facts(viewer, public=is_public(request)))
+    return shown(
+        request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **facts(viewer, public=is_public(request))
+    )
 
 
 def _is_set_up(contest: Activity) -> bool:

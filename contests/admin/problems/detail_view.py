@@ -44,7 +44,7 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
         "versions": ProblemVersion.objects.filter(problem=row.task.problem_id).select_related("package")[:MOST_VERSIONS],
         "rows": rows_of(viewer.contest, sent[:LATEST], board.balloons, now=viewer.now),
     }
-    return shown(request, "jury/problem.html", viewer, f"{row.balloon.letter} {row.balloon.title}", **facts)
+    return shown(request, "operators/problems/detail.html", viewer, f"{row.balloon.letter} {row.balloon.title}", **facts)
 
 
 @contest_page(CHANGE_PACKAGES)

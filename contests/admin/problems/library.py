@@ -225,7 +225,7 @@ class ProblemPages(Page):
 class VersionPages(Verifying, Watched):
     """Versions, which never change."""
 
-    change_form_template = "operators/version.html"
+    change_form_template = "operators/problems/version.html"
     list_display: Any = ["name", "size", "made"]
     list_filter: Any = [("problem", SeenSelectFilter)]
     list_filter_submit = True

@@ -87,7 +87,7 @@ def rows_of(contest: Activity) -> list[Row]:
 @contest_page("contests.view_assignment")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show the problems with the place to drop more."""
-    return shown(request, "jury/problems.html", viewer, "Problems", **facts(request, viewer))
+    return shown(request, "operators/problems/list.html", viewer, "Problems", **facts(request, viewer))
 
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:

@@ -133,7 +133,7 @@ class Verifying:
 class VerificationPages(FoundById):
     """Every time a version was judged against its own submissions."""
 
-    change_form_template = "operators/verification.html"
+    change_form_template = "operators/problems/verification.html"
     list_display: Any = ["name", "now", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), ("version__problem", SeenSelectFilter)]
     list_filter_submit = True

@@ -54,12 +54,12 @@ def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
 
 def live(request: HttpRequest) -> HttpResponse:
     """The part that is fetched every two seconds."""
-    return _part(request, "operators/live.html", _live)
+    return _part(request, "operators/queue/live.html", _live)
 
 
 def tempo(request: HttpRequest) -> HttpResponse:
     """The charts, fetched less often: they read a whole hour."""
-    return _part(request, "operators/tempo.html", _tempo)
+    return _part(request, "operators/queue/tempo.html", _tempo)
 
 
 def _may_see(request: HttpRequest) -> bool:

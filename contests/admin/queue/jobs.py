@@ -74,7 +74,7 @@ class EndNow(Reason):
 class JobPages(Prioritising):
     """Every attempt at judging a submission."""
 
-    change_form_template = "operators/job.html"
+    change_form_template = "operators/queue/job.html"
     list_display: Any = ["name", "now", "from_whom", "pools", "deliveries", "since"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),
@@ -89,7 +89,7 @@ class JobPages(Prioritising):
     also_found_by = ("submission", "thread")
     organization_path = "thread__organization"
     when_empty = "They appear here as soon as somebody submits. Reset the filters to see them all."
-    list_before_template = "operators/listed_jobs.html"
+    list_before_template = "operators/queue/listed_jobs.html"
     actions = ["rejudge_many", "prioritise_many", "cancel_many"]
     actions_detail = ["rejudge", "give_back", "prioritise", "cancel", "void"]
 

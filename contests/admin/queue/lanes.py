@@ -35,7 +35,7 @@ def _paused(lane: Lane) -> bool:
 class LanePages(FoundById):
     """Every stream of work, those where something waits first."""
 
-    change_form_template = "operators/lane.html"
+    change_form_template = "operators/queue/lane.html"
     list_display: Any = ["name", "waiting", "oldest", "in_pools", "able"]
     list_filter: Any = [("active", BooleanRadioFilter), ("problem", SeenSelectFilter), (ACTIVITY, SeenSelectFilter)]
     list_filter_submit = True

@@ -41,7 +41,7 @@ class OpenOrEnded(admin.SimpleListFilter):
 class DeliveryPages(FoundById):
     """Every time that a job was given to a runner."""
 
-    change_form_template = "operators/delivery.html"
+    change_form_template = "operators/queue/delivery.html"
     organization_path = "job__thread__organization"
     list_display: Any = ["number", "holder", "claimed", "ended", "how"]
     list_filter: Any = [OpenOrEnded, ("runner", SeenSelectFilter)]
@@ -84,7 +84,7 @@ class DeliveryPages(FoundById):
 class LedgerPages(FoundById):
     """Every accepted move, newest first."""
 
-    change_form_template = "operators/record.html"
+    change_form_template = "operators/queue/record.html"
     list_display: Any = ["what", "when", "who", "about"]
     list_filter: Any = [("type", ChoicesDropdownFilter), ("at", MomentFilter)]
     list_filter_submit = True

@@ -73,7 +73,7 @@ class InstallationPages(Watched):
             "drain": settings.LIMITS.drain.total_seconds(),
             "actions_list": self._get_actions_navigation(self.actions_list, self.get_actions_list(request)),
         }
-        return TemplateResponse(request, "operators/maintenance.html", context)
+        return TemplateResponse(request, "operators/queue/maintenance.html", context)
 
     def change_view(
         self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: dict[str, Any] | None = None

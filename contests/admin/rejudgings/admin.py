@@ -64,7 +64,7 @@ class Applying(Seen, Reason):
 class RejudgingPages(FoundById):
     """Every decision to judge many again."""
 
-    change_form_template = "operators/rejudging.html"
+    change_form_template = "operators/rejudgings/admin.html"
     list_display: Any = ["name", "now", "how", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter)]
     list_filter_submit = True

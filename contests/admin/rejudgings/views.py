@@ -82,7 +82,7 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             refused = refusal.detail
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
-    return TemplateResponse(request, "operators/dialog.html", {"dialog": dialog, "form": form, "row": ids})
+    return TemplateResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids})
 
 
 def rejudgings_of(contest: Activity) -> Any:
@@ -97,7 +97,7 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     found = list(rejudgings_of(viewer.contest).annotate(size=opened).order_by("-created_at", "-id")[:MOST_LISTED])
     names = actors(each.by for each in found)
     rows = [(each, STATES[RejudgingState(each.state)], names[each.by].name) for each in found]
-    return shown(request, "jury/rejudgings.html", viewer, "Rejudgings", rows=rows)
+    return shown(request, "operators/rejudgings/list.html", viewer, "Rejudgings", rows=rows)
 
 
 STATES = {
@@ -167,7 +167,7 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
         "effects": list(_effects(board.balloons, before, after)),
         "board": board,
     }
-    return shown(request, "jury/rejudging.html", viewer, f"Rejudging: {found.reason}"[:120], **facts)
+    return shown(request, "operators/rejudgings/detail.html", viewer, f"Rejudging: {found.reason}"[:120], **facts)
 
 
 def _attempts(batch: Rejudging) -> tuple[Mapping[UUID, UUID | None], Mapping[UUID, UUID | None]]:

@@ -15,7 +15,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     public = is_public(request)
     board = board_for(viewer, public=public)
     facts = {"board": board, "lines": lines_of(board), "public": public, "published": viewer.contest.publications.first()}
-    return shown(request, "jury/scoreboard.html", viewer, "Scoreboard", **facts)
+    return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 
 
 def is_public(request: HttpRequest) -> bool:

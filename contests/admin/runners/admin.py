@@ -80,7 +80,7 @@ class InPool(DropdownFilter):
 class RunnerPages(Keys):
     """Every key that ever introduced itself and was not forgotten."""
 
-    change_form_template = "operators/runner.html"
+    change_form_template = "operators/runners/detail.html"
     list_display: Any = ["name_and_key", "standing", "judges", "pools", "seen", "holds", "done"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, ("external", BooleanRadioFilter)]
     list_filter_submit = True

@@ -154,10 +154,10 @@ def _ask_or_do(verb: Act, page: Any, request: HttpRequest, row: Model | None, *,
         except Refusal as refusal:
             said.add_error(None, refusal.detail)
     if done is None:
-        return TemplateResponse(request, "operators/dialog.html", {"dialog": asking.words, "form": said, "row": row})
+        return TemplateResponse(request, "operators/shared/dialog.html", {"dialog": asking.words, "form": said, "row": row})
     address = _back(request, row) or _next(page, row, then)
     if isinstance(done, Secret):
-        return TemplateResponse(request, "operators/secret.html", {"secret": done, "next": address})
+        return TemplateResponse(request, "operators/shared/secret.html", {"secret": done, "next": address})
     return go(request, address)
 
 

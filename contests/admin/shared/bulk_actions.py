@@ -46,7 +46,7 @@ def back_to(page: Any, request: HttpRequest) -> str:
 def ask_about_all(page: Any, request: HttpRequest, form: Any, *, asked: Mapping[str, str], **more: Any) -> HttpResponse:
     """The page that says how many there are and what would be done, and asks for the reason."""
     context = {"dialog": asked, "form": form, "title": asked["title"], "back": back_to(page, request), **more}
-    return TemplateResponse(request, "operators/all.html", page.admin_site.each_context(request) | context)
+    return TemplateResponse(request, "operators/shared/all.html", page.admin_site.each_context(request) | context)
 
 
 OnRows = Callable[[Any, HttpRequest, list[Any], Said], Done]
@@ -150,4 +150,4 @@ def _ask(page: Any, request: HttpRequest, rows: list[Any], form: Dialog, *, aski
         "title": asking.title,
         "checkbox": ACTION_CHECKBOX_NAME,
     }
-    return TemplateResponse(request, "operators/many.html", page.admin_site.each_context(request) | context | more)
+    return TemplateResponse(request, "operators/shared/many.html", page.admin_site.each_context(request) | context | more)

@@ -88,7 +88,7 @@ def _can_be_rejudged(row: Submission) -> bool:
 class SubmissionPages(Downloads):
     """Everything that was sent in."""
 
-    change_form_template = "operators/submission.html"
+    change_form_template = "operators/submissions/admin.html"
     list_display: Any = ["name", "from_whom", "attempt", "sent"]
     list_filter: Any = [
         State,
@@ -107,7 +107,7 @@ class SubmissionPages(Downloads):
     also_found_by = ("author", "thread")
     organization_path = "organization"
     when_empty = "Submissions appear here as teams send them. Reset the filters to see them all."
-    list_before_template = "operators/listed.html"
+    list_before_template = "operators/submissions/listed.html"
     actions = ["rejudge_many", "download_many"]
     actions_detail = ["rejudge", "leave_out", "count_again", "withdraw"]
 

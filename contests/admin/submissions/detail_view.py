@@ -65,7 +65,7 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
     }
     if request.user.has_perm(READ_SOURCE):
         facts |= _tests(job, request) | _program(request, sent, found, tries)
-    return shown(request, "jury/submission.html", viewer, f"{row.name}, {row.team}", **facts)
+    return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
 
 
 @contest_page(READ_SOURCE)

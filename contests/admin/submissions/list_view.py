@@ -50,7 +50,7 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "before": rows[-1].id if len(rows) == PAGE else None,
         "rejudge": f"Rejudge {chosen['problem']}" if set(chosen) == {"problem"} else "Rejudge these",
     }
-    return shown(request, "jury/submissions.html", viewer, "Submissions", **facts)
+    return shown(request, "operators/submissions/list.html", viewer, "Submissions", **facts)
 
 
 def filters(request: HttpRequest) -> dict[str, str]:

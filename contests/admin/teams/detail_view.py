@@ -31,4 +31,4 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
         "rows": rows_of(viewer.contest, sent, board.balloons, now=viewer.now),
         "asked": found.questions.select_related("about"),
     }
-    return shown(request, "jury/team.html", viewer, found.called, **facts)
+    return shown(request, "operators/teams/detail.html", viewer, found.called, **facts)

@@ -12,7 +12,7 @@ from contests.site.viewer import Viewer
 @contest_page("contests.view_participant")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show every team."""
-    return shown(request, "jury/teams.html", viewer, "Teams", **facts(request, viewer))
+    return shown(request, "operators/teams/list.html", viewer, "Teams", **facts(request, viewer))
 
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:

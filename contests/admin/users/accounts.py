@@ -140,7 +140,7 @@ class RolePages(GroupAdmin, Page):  # type: ignore[misc]
 class SecondFactorPages(Watched):
     """List the operators with a second factor. No page shows the secrets."""
 
-    change_form_template = "operators/factor.html"
+    change_form_template = "operators/users/factor.html"
     list_display: Any = ["user", "name", "since", "used"]
     list_select_related = ["user"]
     search_fields = ("user__username",)
