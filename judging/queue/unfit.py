@@ -1,7 +1,7 @@
 """Work that the runners of its lane cannot take, because they lack its language or are too old for its package."""
 
 from collections.abc import Iterable, Sequence
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
@@ -14,7 +14,7 @@ MOST_NAMES = 5
 _FITS = """
 SELECT w.key, substr(w.needs, 38), json_agg(json_build_array(
     u.name, judge_fits(w.needs, l.config, u.generation, u.languages, u.missing_languages),
-    u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %s) ORDER BY u.name)
+    u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %s::interval) ORDER BY u.name)
 FROM ({}) w (key, lane, needs) JOIN judging_lane l ON l.id = w.lane
 JOIN runners_runner u ON u.state = 'approved' AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
     AND l.pools && CASE WHEN cardinality(u.tags) = 0 THEN ARRAY['default']::varchar[] ELSE u.tags END
@@ -57,9 +57,9 @@ def all_lack(language: str, *, lane: UUID, version: UUID) -> bool:
     return {machine.fits for *_, machines in found for machine in machines} == {"language"}
 
 
-def _machines(work: str, *values: object) -> list[tuple[UUID, str, list[Machine]]]:
+def _machines(work: str, *values: Any) -> list[tuple[UUID, str, list[Machine]]]:
     with connection.cursor() as cursor:
-        cursor.execute(_FITS.format(work), [settings.LIMITS.connected_within, *values])
+        cursor.execute(_FITS.format(work), [str(settings.LIMITS.connected_within), *values])
         return [(key, language, [Machine(*row) for row in rows]) for key, language, rows in cursor.fetchall()]
 
 
