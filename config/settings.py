@@ -378,6 +378,8 @@ IPWARE_META_PRECEDENCE_ORDER = ("REMOTE_ADDR",)
 JSON_BODY_BYTES = number("ASSIZE_JSON_BODY_BYTES", 4 * 1024 * 1024)
 
 
+# How long a page waits for a statement's conversion before it says that one is under way.
+STATEMENT_WAIT_SECONDS = 300 if TESTING else 2
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
 TICKER_SECONDS = number("ASSIZE_TICKER_SECONDS", 5)
 # ASSIZE_THREADS_<NAME>: the threads of a server process, each holding at most one connection while it works. None of them

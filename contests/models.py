@@ -405,3 +405,19 @@ class PublicationWithdrawal(models.Model):
 
 
 HEX = r"^#[0-9a-fA-F]{6}$"
+
+
+class StatementPdf(models.Model):
+    """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty."""
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    assignment = models.ForeignKey(Assignment, on_delete=models.CASCADE, related_name="statement_pdfs", db_index=False)
+    language = models.CharField(max_length=12, blank=True)
+    file = models.ForeignKey("judging.StoredFile", on_delete=models.PROTECT, related_name="+")
+
+    class Meta:
+        default_permissions = ()
+        constraints = [models.UniqueConstraint(name="statement_pdf_once", fields=["assignment", "language"])]
+
+    def __str__(self) -> str:
+        return f"statement of {self.assignment}"

@@ -32,6 +32,7 @@ TURN_SECONDS = 0.0005
 a runner changes between loop, thread and database half a dozen times; each time it would wait that long for a page that is being
 rendered, or for a sweep."""
 
+STATEMENTS_SECONDS = 60
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 
@@ -52,6 +53,7 @@ class ServerProcess:
             undo=lambda job, token: run_verb(undo, job, token=token),
         )
         self._ticker = self.hub.loop.create_task(self._tick())
+        self._statements = self.hub.loop.create_task(self._prepare_statements())
 
     def begin(self) -> None:
         """Listen to the other processes and to the signals that end this one."""
@@ -65,6 +67,7 @@ class ServerProcess:
         """Let go of everything; waits have been answered by now."""
         self.hub.stop()
         self._ticker.cancel()
+        self._statements.cancel()
         await self.listener.close()
         attach(None)
         self.pools.stop()
@@ -76,6 +79,12 @@ class ServerProcess:
             # The processes of a machine start together and need not sweep together.
             await asyncio.sleep(random.uniform(0.75, 1.25) * period)
             await self.hub.loop.run_in_executor(self.pools.ticks, run_verb, self._sweep, timedelta(seconds=period))
+
+    async def _prepare_statements(self) -> None:
+        """Have statements converted before their first reader comes, however their packages arrived."""
+        while settings.TICKER_SECONDS:
+            await asyncio.sleep(random.uniform(0.75, 1.25) * STATEMENTS_SECONDS)
+            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "contests.problems.statements.upkeep.prepare_statements")
 
 
 def take_turns() -> None:

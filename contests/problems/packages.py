@@ -21,6 +21,7 @@ from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign, configure, pin
+from contests.problems.statements import oversized
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.package_check import faults, is_archive
@@ -112,6 +113,8 @@ def read(content: IO[bytes], *, name: str) -> Package:
             KINDS[kind].read(root, notes)
         except Invalid as error:
             _refuse(error.faults)
+        if heavy := oversized(root):
+            _refuse(heavy)
         content.seek(0)
         return Package(kind, cut(_title(root) or _from_name(name), TITLE_LENGTH))
 

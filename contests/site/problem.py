@@ -1,26 +1,33 @@
 """A problem as a team reads it, with the form beside it."""
 
-from typing import Any
+from collections.abc import Iterable
+from typing import IO, Any
 
-from django.http import Http404, HttpRequest, HttpResponse
+from django.core.files.storage import default_storage
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
-from django.utils.translation import get_language
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from contests.clarifications import seen_by
 from contests.models import Assignment
 from contests.problems.joined_pdf import joined
-from contests.problems.statements import Statement, Text, statement_of
+from contests.problems.statements.background import convert_again
+from contests.problems.statements.cache import ROOT, Download
+from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.clarifications import unread
 from contests.site.contest import SHOWN, tasks
+from contests.site.statement import StatementView, layout_of, statement_view
 from contests.site.submission import program_of
 from contests.site.submissions import entries, refresh_every
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.visibility import submissions_in
-from judging.models import ProblemVersion
+
+FILE_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:"
+"""An SVG runs no script and loads nothing, also when it is opened by itself."""
+PICTURE_TYPES = {"jpg": "jpeg", "svg": "svg+xml"}
 
 
 @require_safe
@@ -37,18 +44,19 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
     """Show a problem. Nobody but the jury sees it before the start, at any address."""
     viewer = _viewer(request, slug)
     task = _task(viewer, letter)
-    statement = _statement(task)
+    view = statement_view(request, task)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
-    text, in_pdf = _forms(statement)
     context: dict[str, Any] = {
         "viewer": viewer,
         "contest": viewer.contest,
         "balloon": next(balloon for balloon in board.balloons if balloon.id == str(task.lane_id)),
         "solvers": board.solvers[str(task.lane_id)],
         "teams": board.teams,
-        "statement": statement,
-        "text": text,
-        "pdf": in_pdf,
+        "statement": view.statement,
+        "translations": view.translations,
+        "translation": view.translation,
+        "language_query": f"?language={view.translation.language}" if view.translation and len(view.translations) > 1 else "",
+        "layout": layout_of(view, slug, letter),
         "tab": "contest" if viewer.team else "problems",
     }
     # A team that edits an old program finds it in the form.
@@ -64,24 +72,72 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
     balloons = {balloon.id: balloon for balloon in board.balloons}
     readable = [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)]
-    found = [(balloons[str(task.lane_id)], _statement(task)) for task in readable]
-    pdfs = [(balloon, in_pdf.content) for balloon, one in found if (in_pdf := _forms(one)[1])]
+    found = [(balloons[str(task.lane_id)], statement_view(request, task)) for task in readable]
+    pdfs = [(balloon, view) for balloon, view in found if view.translation and view.translation.pdf]
     if found and len(pdfs) == len(found):
         instead = _("The PDF of problem %(letter)s cannot be joined to the others. Open it on the page of the problem.")
-        parts = [(f"{balloon.letter} {balloon.title}", content, instead % {"letter": balloon.letter}) for balloon, content in pdfs]
+        parts = [(f"{balloon.letter} {balloon.title}", _pdf_of(view), instead % {"letter": balloon.letter}) for balloon, view in pdfs]
         return _as_pdf(joined(tuple(parts)))
-    shown = [(balloon, one, *_forms(one)) for balloon, one in found]
+    shown = [(balloon, view.statement, view.translation, layout_of(view, slug, balloon.letter)) for balloon, view in found]
     context = {"viewer": viewer, "contest": viewer.contest, "shown": shown, "tab": "contest" if viewer.team else "problems"}
     return render(request, "site/statements.html", context | unread(viewer))
 
 
 @require_safe
 def pdf(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
-    """Return the statement as the package has it."""
-    _text, in_pdf = _forms(_statement(_task(_viewer(request, slug), letter)))
-    if in_pdf is None:
+    """Return the statement as the package has it, or as the director uploaded it."""
+    return _as_pdf(_pdf_of(_view(request, slug, letter)))
+
+
+@require_safe
+def picture(request: HttpRequest, slug: str, letter: str, name: str) -> FileResponse:
+    """Return a picture of the statement. Its name changes with its content."""
+    view = _view(request, slug, letter)
+    found = _named((file for one in view.translations if one.page for file in one.page.pictures), name)
+    ending = name.rpartition(".")[2]
+    headers = {"Content-Security-Policy": FILE_POLICY, "Cache-Control": "private, max-age=86400, immutable"}
+    return FileResponse(_open(view, found), filename=name, content_type=f"image/{PICTURE_TYPES.get(ending, ending)}", headers=headers)
+
+
+@require_safe
+def attachment(request: HttpRequest, slug: str, letter: str, name: str) -> FileResponse:
+    """Return a file of the package's folder `attachments`."""
+    view = _view(request, slug, letter)
+    return _saved(_open(view, _named(view.statement.attachments, name)), name, "application/octet-stream")
+
+
+@require_safe
+def samples(request: HttpRequest, slug: str, letter: str) -> FileResponse:
+    """Return all samples as a ZIP."""
+    view = _view(request, slug, letter)
+    return _saved(_open(view, view.statement.samples_zip), f"samples-{letter}.zip", "application/zip")
+
+
+def _named(files: Iterable[Download], name: str) -> Download | None:
+    return next((file for file in files if file.name == name), None)
+
+
+def _open(view: StatementView, file: Download | None) -> IO[bytes]:
+    if file is None:
         raise Http404
-    return _as_pdf(in_pdf.content)
+    if file.path.startswith(ROOT) and not default_storage.exists(file.path):
+        extract_again(view.statement)
+        convert_again(view.statement)
+    try:
+        return default_storage.open(file.path)
+    except FileNotFoundError as error:
+        raise Http404 from error
+
+
+def _saved(content: IO[bytes], name: str, content_type: str) -> FileResponse:
+    headers = {"Content-Security-Policy": FILE_POLICY, "Cache-Control": "private, no-cache"}
+    return FileResponse(content, as_attachment=True, filename=name, content_type=content_type, headers=headers)
+
+
+def _pdf_of(view: StatementView) -> bytes:
+    """Return the PDF in the reader's language, else another."""
+    with _open(view, next((one.pdf for one in (view.translation, *view.translations) if one and one.pdf), None)) as content:
+        return content.read()
 
 
 def _as_pdf(content: bytes) -> HttpResponse:
@@ -106,17 +162,8 @@ def _task(viewer: Viewer, letter: str) -> Assignment:
     return found
 
 
-def _statement(task: Assignment) -> Statement:
-    newest = ProblemVersion.objects.filter(problem=task.problem_id).order_by("-number").select_related("problem")
-    version = ProblemVersion.objects.select_related("problem").get(id=task.version_id) if task.version_id else newest.first()
-    return statement_of(version, task.lane.config) if version else Statement()
-
-
-def _forms(statement: Statement) -> tuple[Text | None, Text | None]:
-    """Return the statement as text for a page, and as PDF. The source of a PDF is shown only where the PDF is missing."""
-    language = get_language() or "en"
-    in_pdf = statement.text(language, kinds=("pdf",))
-    return statement.text(language, kinds=("html", "htm", "md") if in_pdf else ("html", "htm", "md", "txt", "tex")), in_pdf
+def _view(request: HttpRequest, slug: str, letter: str) -> StatementView:
+    return statement_view(request, _task(_viewer(request, slug), letter))
 
 
 def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str]) -> dict[str, Any]:

@@ -34,7 +34,8 @@ def sample_runs(job: Job, config: str) -> dict[int, SampleRun]:
     only if its input is that of a sample in the package.
     """
     version = ProblemVersion.objects.select_related("problem").get(id=job.version_id)
-    samples = {printable(one.input, MOST_SAMPLE): (number, one) for number, one in enumerate(statement_of(version, config).samples, 1)}
+    numbered = enumerate(statement_of(version, config).samples, 1)
+    samples = {printable(one.input, MOST_SAMPLE): (number, one) for number, one in numbered if one.is_test}
     return dict(_found(failed_tests(job), samples)) if samples else {}
 
 

@@ -100,7 +100,7 @@ ACTS = {
         "reset": "A",
         "remove": "AC",
     },
-    "contests.Assignment": {"adjust": "AC", "replace": "AC", "remove": "AC"},
+    "contests.Assignment": {"adjust": "AC", "replace": "AC", "upload_pdf": "AC", "remove": "AC"},
     "contests.Round": {"retag": "AC", "remove": "AC"},
     "contests.Participant": {"message": "ACJ", "adjust": "AC", "new_password": "AC", "remove": "AC", "erase": "A"},
     "contests.Publication": {"withdraw": "AC"},

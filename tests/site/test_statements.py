@@ -65,18 +65,6 @@ def test_a_pdf_that_cannot_be_read_says_so_on_its_page_and_the_others_come(cup, 
     assert "The PDF of problem A cannot be joined" in whole.pages[0].extract_text()
 
 
-@pytest.mark.parametrize(("files", "shown"), [(["pdf", "tex"], "<iframe"), (["tex"], "\\section"), (["pdf", "md"], "In words")])
-def test_the_form_that_reads_best_is_shown_on_the_page_of_a_problem(cup, files, shown):
-    cup.at("running")
-    texts = {"pdf": pdf("A"), "tex": b"\\section{Sums}", "md": b"In words"}
-    cup.new_version({f"statement.{kind}": texts[kind] for kind in files})
-
-    page = cup.browser(Role.TEAM).get("/contests/cup/problems/A").content.decode()
-
-    assert [one for one in ("<iframe", "\\section", "In words") if one in page] == [shown]
-    assert ("The jury wrote this statement in TeX. This is its source." in page) is (files == ["tex"])
-
-
 def test_problems_of_a_later_part_are_not_among_them(cup, add):
     add({}, title="Harbour", into=RoundFactory(activity=cup.activity, title="Second", position=2, opens_at=cup.activity.closes_at))
 

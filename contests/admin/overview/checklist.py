@@ -13,6 +13,7 @@ from contests.admin.shared import html
 from contests.admin.shared.html import page_of
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.models import Activity, Clarification, Participant
+from contests.problems.statements import State
 from contests.publishing import held_rejudgings, newest, readiness
 from contests.site.languages import missing
 from contests.site.viewer import Viewer
@@ -69,7 +70,9 @@ def _problems(rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> It
     for row in rows:
         if row.fault:
             yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
-    if without := [row.balloon.letter for row in rows if not row.statement.texts]:
+        if row.readability.state is State.INCOMPLETE:
+            yield Check(WARNING, f"The statement of {row.balloon.letter} is incomplete. {' '.join(row.readability.notes[:3])}", *show)
+    if without := [row.balloon.letter for row in rows if row.readability.state is State.MISSING]:
         yield Check(WARNING, f"No statement in the package of {', '.join(without)}: teams need it on paper", *show)
     yield Check(DONE, many(len(rows), "problem")) if rows else Check(TO_DO, "No problems yet", *show)
 

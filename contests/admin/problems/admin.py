@@ -12,6 +12,7 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.problems.adjusting import Adjusting, Replacing, already
+from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
 from contests.admin.shared.actions import Said, act
@@ -76,7 +77,7 @@ class AssignmentPages(Page):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config", "judged_by"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "replace", "remove"]
+    actions_detail = ["adjust", "replace", "upload_pdf", "remove"]
 
     def complete(self, rows: list[Any]) -> None:
         fleet = queries.squads()
@@ -132,6 +133,18 @@ class AssignmentPages(Page):
     def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
         problem_packages.replace(row, said["read"], said["package"].file, name=said["package"].name or "package.zip")
         return f"Problem {row.slug} has a new package. Rejudge it if earlier verdicts may be wrong."
+
+    @act(
+        "Upload statement",
+        permission="contests.change_assignment",
+        text="Teams of this contest read this PDF in place of the package's statement, also after you replace the ZIP.",
+        submit="Save",
+        form=StatementPdfForm,
+        icon="picture_as_pdf",
+    )
+    def upload_pdf(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        save_pdf(row, said)
+        return f"The statement of problem {row.slug} was changed."
 
     @act(
         "Remove from the contest",

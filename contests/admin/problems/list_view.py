@@ -15,7 +15,8 @@ from contests.admin.shared.actions import actor
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity, Assignment
 from contests.problems import packages as problem_packages
-from contests.problems.statements import Statement, statement_of
+from contests.problems.statements import Readability, State, Statement, readability, statement_of
+from contests.problems.statements.translations import translations_of
 from contests.scoreboard.board import Balloon, assignments_of, balloon
 from contests.site.viewer import Viewer
 from judging import verification
@@ -28,6 +29,7 @@ ADD, ORDER, TRY = "contests.add_assignment", "contests.change_assignment", "judg
 REFUSED = "refused packages"
 """In the session, by contest: files that could not be used, with the reason, until they are dropped again or left out."""
 MOST_REFUSED = 30
+STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
 
 
 @dataclass(frozen=True, slots=True)
@@ -39,6 +41,7 @@ class Row:
     statement: Statement
     trial: Verification | None
     tally: Tally | None
+    readability: Readability
 
     @property
     def fault(self) -> str:
@@ -50,7 +53,7 @@ class Row:
         """Return what to look at before the start; empty if it is ready."""
         if self.tally and not self.tally.open and self.tally.kept < self.tally.total:
             return "look at the jury solutions"
-        return "" if self.statement.texts else "no statement"
+        return STATEMENT_WARNINGS.get(self.readability.state, "")
 
     @property
     def change(self) -> str:
@@ -65,7 +68,8 @@ class Row:
     @property
     def kinds(self) -> str:
         """Return in which forms there is a statement: as PDF, as a page, or both."""
-        return ", ".join(sorted({"PDF" if text.kind == "pdf" else "page" for text in self.statement.texts}))
+        found = translations_of(self.statement, self.task)
+        return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * any(one.page for one in found))
 
 
 def rows_of(contest: Activity) -> list[Row]:
@@ -80,7 +84,7 @@ def rows_of(contest: Activity) -> list[Row]:
         version = versions[task.id]
         trial = trials.get(version.id) if version else None
         statement = statement_of(version, task.lane.config) if version else Statement()
-        rows.append(Row(task, balloon(task, place), statement, trial, tallies[trial.id] if trial else None))
+        rows.append(Row(task, balloon(task, place), statement, trial, tallies[trial.id] if trial else None, readability(version, task)))
     return rows
 
 

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError
 
+from contests.problems.statements.upkeep import remove_unused_statements
 from contests.submissions import retention
 from judging.files import collect_unattached
 from runners.authentication import drop_expired
@@ -38,6 +39,7 @@ class Command(BaseCommand):
         keep = None if keep_days is None else timedelta(days=keep_days)
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
+        remove_unused_statements()
         self.stdout.write(f"{jobs} jobs, {drop_expired()} expired secrets and {collect_unattached()} unattached files removed")
         if delete_evidence:
             self.stdout.write(f"{evidence} files of evidence deleted")

@@ -1,0 +1,178 @@
+"""Take the parts for teams out of a package. A package can have gigabytes, so it is unpacked only once."""
+
+import shutil
+import threading
+import zipfile
+from collections.abc import Mapping
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from functools import lru_cache
+from pathlib import Path
+from typing import Any
+
+from django.core.files.storage import default_storage
+from django.utils.text import slugify
+
+from contests.problems.statements import cache
+from contests.problems.statements.cache import Download
+from contests.problems.statements.pdf import pdf_fault
+from contests.problems.statements.samples import Sample, has_dialogues, read_samples, sample_files
+from contests.problems.statements.sources import Text, fill_in_constants, texts_in, usable_files
+from judging.files import blob_name
+from judging.json_documents import read_object
+from judging.models import ProblemVersion
+from runners.agent.errors import AgentError, Invalid
+from runners.agent.packages.examples import promised_by
+from runners.agent.packages.formats import KINDS, unpacked
+from runners.agent.packages.validation import overlay
+
+KEPT = 256
+"""A process remembers this many versions."""
+NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add a dialogue as a file such as 1.interaction beside them."
+
+_locks: dict[str, threading.Lock] = {}
+
+
+@dataclass(frozen=True)
+class Statement:
+    """Everything a team may read of a problem. What a package does not say is None or empty."""
+
+    texts: tuple[Text, ...] = ()
+    samples: tuple[Sample, ...] = ()
+    time_ms: int | None = None
+    memory_bytes: int | None = None
+    languages: tuple[str, ...] = ()
+    tests: int = 0
+    solutions: int = 0
+    """The number of the jury's submissions in the package, by the verdicts that they must get."""
+
+    attachments: tuple[Download, ...] = ()
+    samples_zip: Download | None = None
+    pdfs: dict[str, Download] = field(default_factory=dict)
+    pdf_faults: dict[str, str] = field(default_factory=dict)
+    """Both by language."""
+
+    sources: Download | None = None
+    """A ZIP for the converter. Never for teams: it has the jury's comments."""
+
+    notes: tuple[str, ...] = ()
+    package: tuple[str, str] = ("", "")
+    """Its digest and its problem type."""
+
+    @property
+    def seconds(self) -> str:
+        """Return the time limit in seconds, without idle digits."""
+        return "" if self.time_ms is None else f"{self.time_ms / 1000:g}"
+
+    @property
+    def megabytes(self) -> str:
+        """Return the memory limit in megabytes."""
+        return "" if self.memory_bytes is None else f"{self.memory_bytes / 2**20:g}"
+
+
+def statement_of(version: ProblemVersion, config: str = "") -> Statement:
+    """Return what a version's package says, with an assignment's configuration laid over its limits."""
+    statement = _contents(version)
+    if not config or not statement.tests:
+        return statement
+    own = {"limits": {"timeMs": statement.time_ms, "memoryBytes": statement.memory_bytes}, "languages": list(statement.languages)}
+    merged = overlay(own, read_object(config))
+    limits = merged["limits"] if isinstance(merged.get("limits"), Mapping) else {}
+    valid = {name: value for name, value in limits.items() if isinstance(value, int) and value > 0}
+    languages = tuple(map(str, merged["languages"])) if isinstance(merged.get("languages"), list) else ()
+    return replace(statement, time_ms=valid.get("timeMs"), memory_bytes=valid.get("memoryBytes"), languages=languages)
+
+
+def contents_folder(sha256: str, problem_type: str) -> str:
+    return cache.folder_of(f"{sha256}-{slugify(problem_type)}")
+
+
+def extract_again(statement: Statement) -> None:
+    """Restore files that the storage has lost."""
+    cache.remove_index(contents_folder(*statement.package))
+    extracted(*statement.package)
+
+
+@lru_cache(maxsize=KEPT)
+def _contents(version: ProblemVersion) -> Statement:
+    return extracted(version.package.sha256, version.problem.problem_type) if version.package else Statement()
+
+
+def extracted(sha256: str, problem_type: str) -> Statement:
+    """Return the contents of a stored package. Needs no database."""
+    if problem_type not in KINDS:
+        return Statement()
+    folder = contents_folder(sha256, problem_type)
+    with _locks.setdefault(folder, threading.Lock()):
+        if known := cache.read_index(folder, Statement):
+            return known
+        with cache.scratch() as scratch, default_storage.open(blob_name(sha256)) as stream:
+            root = scratch / "package"
+            root.mkdir()
+            try:
+                unpacked(stream, root)
+            except AgentError:
+                return Statement()
+            statement = replace(_read(root, problem_type, folder), package=(sha256, problem_type))
+        cache.write_index(folder, statement)
+        return statement
+
+
+def _read(root: Path, problem_type: str, folder: str) -> Statement:
+    try:
+        package = KINDS[problem_type].read(root, ())
+    except (Invalid, ValueError):
+        return _with_texts(Statement(), root, folder, [])
+    files = sample_files(package)
+    offered = {f"{number}.{ending}": path for number, one in enumerate(files, 1) for ending, path in one.offered.items()}
+    samples = tuple(read_samples(files))
+    notes = [f"Sample {number} is too large for the page. Teams download it." for number, one in enumerate(samples, 1) if one.too_large]
+    attached = [path for path in sorted(root.glob("attachments/**/*")) if path.is_file()]
+    statement = replace(
+        _limits(package),
+        samples=samples,
+        samples_zip=_keep_zip(folder, offered, root.with_name("samples.zip")),
+        attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
+        notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),
+    )
+    return _with_texts(statement, root, folder, list(offered.values()))
+
+
+def _limits(package: Any) -> Statement:
+    statement = Statement(tests=len(getattr(package, "cases", None) or package.tests))
+    with suppress(Invalid):
+        statement = replace(statement, solutions=len(promised_by(package)))
+    # A package without a time limit tells its other limits only when it is given one.
+    for config in ({}, {"limits": {"timeMs": 1000}}):
+        with suppress(Invalid):
+            configured = package.configured(config)
+            allowance = getattr(configured, "allowance", configured)
+            time_ms = None if config else allowance.limits.time_ms
+            return replace(statement, time_ms=time_ms, memory_bytes=allowance.limits.memory_bytes, languages=allowance.languages)
+    return statement
+
+
+def _with_texts(statement: Statement, root: Path, folder: str, samples: list[Path]) -> Statement:
+    texts = texts_in(root)
+    pdfs, faults = {}, {}
+    for text in texts:
+        if text.kind == "pdf":
+            pdfs[text.language] = cache.keep(folder, root / text.name, text.name)
+            with (root / text.name).open("rb") as content:
+                faults[text.language] = pdf_fault(content)
+    files = usable_files(root, texts, samples)
+    fill_in_constants(root, files)
+    return replace(statement, texts=texts, pdfs=pdfs, pdf_faults=faults, sources=_keep_zip(folder, files, root.with_name("sources.zip")))
+
+
+def _keep_zip(folder: str, files: dict[str, Path], draft: Path) -> Download | None:
+    """Store files as a ZIP without dates or compression, so that the same files always have the same digest."""
+    if not files:
+        return None
+    with zipfile.ZipFile(draft, "w") as archive:
+        for name, path in files.items():
+            entry = zipfile.ZipInfo(name)
+            entry.file_size, entry.external_attr = path.stat().st_size, 0o100644 << 16
+            with path.open("rb") as content, archive.open(entry, "w") as packed:
+                shutil.copyfileobj(content, packed)
+    return cache.keep(folder, draft)

@@ -1,0 +1,97 @@
+"""Run the converter on a package's statements and store the pages. Packages with the same statements share them."""
+
+import fcntl
+import os
+import signal
+import subprocess
+import sys
+import zipfile
+from dataclasses import dataclass, replace
+from pathlib import Path, PurePosixPath
+
+import msgspec
+import structlog
+from django.conf import settings
+from django.core.files.storage import default_storage
+
+from contests.problems.statements import cache
+from contests.problems.statements.cache import Download
+from contests.problems.statements.converter.source import MAX_MEMORY_MB, MAX_SECONDS
+from contests.problems.statements.pandoc import OLDEST, find_pandoc
+from contests.problems.statements.sources import Text
+from runners.conda_forge import Unavailable
+
+log = structlog.get_logger()
+WALL_SECONDS = 4 * MAX_SECONDS
+
+
+@dataclass(frozen=True, slots=True)
+class Page:
+    """A converted statement. `html` is empty if none could be made; `retry` says that the machine may be to blame."""
+
+    html: str = ""
+    losses: tuple[str, ...] = ()
+    notes: tuple[str, ...] = ()
+    pictures: tuple[Download, ...] = ()
+    retry: bool = False
+
+
+Pages = dict[str, Page]
+"""By the name of the source."""
+
+
+def pages_folder(sources: Download) -> str:
+    return cache.folder_of(PurePosixPath(sources.path).name)
+
+
+def convert(sources: Download, texts: tuple[Text, ...]) -> Pages:
+    """Return the pages. The processes of a machine take turns, so only the first does the work."""
+    folder = pages_folder(sources)
+    pandoc, failure = _pandoc() if any(text.kind == "tex" for text in texts) else ("", None)
+    with cache.scratch() as root, Path(settings.FILE_UPLOAD_TEMP_DIR, "statements.lock").open("a") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if known := cache.read_index(folder, Pages):
+            return known
+        with default_storage.open(sources.path) as stream, zipfile.ZipFile(stream) as archive:
+            archive.extractall(root)
+        pages = {
+            text.name: failure if failure and text.kind == "tex" else _page(root, text.name, pandoc, folder)
+            for text in texts
+            if text.kind != "pdf"
+        }
+        if not any(page.retry for page in pages.values()):
+            cache.write_index(folder, pages)
+        return pages
+
+
+def _pandoc() -> tuple[str, Page | None]:
+    try:
+        return find_pandoc(), None
+    except Unavailable as error:
+        remedy = f"Install pandoc {'.'.join(map(str, OLDEST))} or newer on the server, or upload a PDF."
+        return "", Page(losses=(f"LaTeX needs pandoc. {remedy} {error!s:.200}",), retry=True)
+
+
+def _page(root: Path, name: str, pandoc: str, folder: str) -> Page:
+    with cache.scratch() as output:
+        page = _run([sys.executable, "-X", "utf8", "-m", "converter", str(root), name, str(output), pandoc])
+        return replace(page, pictures=tuple(cache.keep(folder, path) for path in sorted(output.iterdir()) if path.name in page.html))
+
+
+def _run(command: list[str]) -> Page:
+    """Run the converter without the server's environment, which has secrets."""
+    environment = {name: value for name, value in os.environ.items() if name.startswith(("PYTHON", "LD_LIBRARY_PATH"))}
+    with subprocess.Popen(
+        command, cwd=Path(__file__).parent, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
+    ) as process:
+        try:
+            output, errors = process.communicate(timeout=WALL_SECONDS)
+        except subprocess.TimeoutExpired:
+            os.killpg(process.pid, signal.SIGKILL)
+            return Page(losses=(f"Its conversion took more than {WALL_SECONDS} s.",), retry=True)
+    if process.returncode == 0:
+        return msgspec.json.decode(output, type=Page)
+    if -process.returncode in (signal.SIGKILL, signal.SIGXCPU, signal.SIGABRT):
+        return Page(losses=(f"Its conversion needs more than {MAX_SECONDS} s or {MAX_MEMORY_MB} MB.",))
+    log.error("statement_converter_failed", code=process.returncode, errors=errors.decode(errors="replace")[-2000:])
+    return Page(losses=("The converter failed. The server's log says why.",), retry=True)

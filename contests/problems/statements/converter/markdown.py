@@ -1,0 +1,40 @@
+"""Statements in Markdown, with tables, footnotes, formulas and places for samples."""
+
+import re
+from html import escape
+from typing import Any
+
+from markdown_it import MarkdownIt
+from mdit_py_plugins.dollarmath import dollarmath_plugin
+from mdit_py_plugins.footnote import footnote_plugin
+
+from .cleaning import HIDDEN, TAGS
+from .formulas import to_mathml
+from .source import Source
+
+SAMPLE_MARK = re.compile(r"<code\b.*?</code>|(<p>)?\{\{(nextsample|remainingsamples)\}\}(?(1)</p>)", re.DOTALL)
+TAG = re.compile(r"</?([A-Za-z][\w-]*)")
+
+
+def to_html(source: Source) -> str:
+    def formula(tex: str, options: dict[str, Any]) -> str:
+        return to_mathml(tex, source, block=bool(options.get("display_mode")))
+
+    parser = MarkdownIt("commonmark").enable(["table", "strikethrough"]).use(footnote_plugin)
+    parser.use(dollarmath_plugin, renderer=formula, double_inline=True)
+    for rule in ("html_inline", "html_block"):
+        parser.add_render_rule(rule, _raw_html)
+    page = parser.render(source.read(source.path))
+    return SAMPLE_MARK.sub(lambda found: f'<hr class="{found[2]}">' if found[2] else found[0], page)
+
+
+def _raw_html(_renderer: Any, tokens: Any, index: int, *_: Any) -> str:
+    """Keep as text what only looks like a tag: `vector<int>`, or `<a>` and `<b>` as placeholders that nothing closes."""
+    later = "".join(token.content for token in tokens[index:]).lower()
+
+    def tag_or_text(found: re.Match[str]) -> str:
+        name = found[1].lower()
+        is_placeholder = len(name) == 1 and f"</{name}>" not in later
+        return found[0] if (name in TAGS or name in HIDDEN) and not is_placeholder else escape(found[0])
+
+    return TAG.sub(tag_or_text, tokens[index].content)

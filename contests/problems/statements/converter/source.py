@@ -1,0 +1,69 @@
+"""The files that a statement may use, and the record of what its conversion lost."""
+
+import codecs
+import os
+import re
+import unicodedata
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path
+
+MAX_SECONDS = 30
+"""Of processor time."""
+MAX_MEMORY_MB = 1024
+NEXT_SAMPLE, REMAINING_SAMPLES = '<hr class="nextsample">', '<hr class="remainingsamples">'
+PICTURE_ENDINGS = (".pdf", ".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".bmp", ".tif", ".tiff", ".eps")
+"""In the order in which they are tried for a name without an ending."""
+DECLARED_ENCODING = re.compile(rb"""<meta[^<>]{0,200}charset=["']?([\w-]+)|\\usepackage\[([\w-]+)\]\{inputenc\}""", re.IGNORECASE)
+
+
+class Unconvertible(Exception):
+    """No page can be made. The message is for the director."""
+
+
+@dataclass
+class Source:
+    """A statement at `path` below `root`. A loss makes its page incomplete; a note does not."""
+
+    root: Path
+    path: Path
+    output: Path
+    search_path: list[str] = field(default_factory=list)
+    losses: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+    @cached_property
+    def _files(self) -> dict[str, Path]:
+        return {_folded(path): path for path in self.root.rglob("*") if path.is_file()}
+
+    def find(self, name: str, endings: tuple[str, ...]) -> Path | None:
+        """Look a name up in the list of the package's files, so that no name can lead out of it."""
+        name, folder = name.strip().strip('"').replace("\\", "/"), self.path.parent
+        places = [folder / name, *(folder / more / name for more in self.search_path), self.root / name, folder / Path(name).name]
+        found = (self._files.get(_folded(place) + ending) for place in places for ending in ("", *endings))
+        return next(filter(None, found), None)
+
+    def read(self, path: Path) -> str:
+        """Return a file's text with Unix line ends."""
+        return re.sub(r"\r\n?", "\n", self._decode(path.read_bytes(), path.name))
+
+    def _decode(self, content: bytes, name: str) -> str:
+        if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):
+            return content.decode("utf-16", errors="replace")
+        declared = [(found[1] or found[2]).decode()] if (found := DECLARED_ENCODING.search(content)) else []
+        if b"\0" in content:
+            raise Unconvertible(f"{name} is not a text. Save it as UTF-8.")
+        for encoding in ("utf-8-sig", *declared):
+            try:
+                return content.decode(encoding)
+            except (ValueError, LookupError):
+                continue
+        # Whole words outside ASCII do not occur in the languages of Western Europe.
+        encoding = "Windows-1251" if re.search(rb"[\xe0-\xff]{5}", content) else "Windows-1252"
+        self.notes.append(f"{name} is not UTF-8 and was read as {encoding}. Check its letters.")
+        return content.decode(encoding, errors="replace")
+
+
+def _folded(path: Path) -> str:
+    """Compare names as macOS and Windows do, where the statement may have been written."""
+    return unicodedata.normalize("NFC", os.path.normpath(path)).casefold()

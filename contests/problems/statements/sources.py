@@ -1,0 +1,100 @@
+"""Find the statements of an unpacked package, and the files that they may use."""
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+
+from contests.problems.statements.converter.source import PICTURE_ENDINGS
+from runners.agent.errors import Invalid
+from runners.agent.packages.yaml_documents import parse_yaml
+
+FOLDERS = ("statement", "problem_statement", "")
+KINDS = ("html", "htm", "md", "tex", "txt", "pdf")
+"""The best for a page first."""
+NAME = re.compile(
+    rf"(?:problem|statement)(?:[._-](?P<language>[a-z]{{2,3}}(?:[-_][a-z0-9]+)?))?\.(?P<kind>{'|'.join(KINDS)})", re.IGNORECASE
+)
+SECRET = re.compile(
+    r"(?:data/(?!sample/)|tests/|submissions/|solutions?/|problem_slide/).*"
+    r"|(?:.*/)?(?:(?:solution|problem-slide|tutorial|editorial)[^/]*\.(?:tex|md|html)|solution(?:\.[\w-]+)?\.pdf)",
+    re.IGNORECASE,
+)
+CONSTANT = re.compile(rb"\\constant\{([\w.]+)\}|\{\{([\w.]+)\}\}")
+EMBEDDED_PICTURE = re.compile(rb";base64,[\w+/=\r\n]+")
+MAX_TEXT_KB = 256
+MAX_FILE_MB = 32
+
+
+@dataclass(frozen=True, slots=True)
+class Text:
+    """A statement in one language. `kind` is the ending of its file, `name` the file's path in the package."""
+
+    language: str
+    kind: str
+    name: str
+
+
+def texts_in(root: Path) -> tuple[Text, ...]:
+    """Return each language's PDF and its best source for a page."""
+    found = sorted(_named(root), key=lambda text: (KINDS.index(text.kind), not text.language))
+    languages = {text.language or "en" for text in found if text.kind != "pdf"}
+    # A file without a language is English, but the PDF beside the only source was made of that.
+    of_pdf = min(languages) if len(languages) == 1 else "en"
+    best: dict[tuple[str, bool], Text] = {}
+    for text in found:
+        language = text.language or (of_pdf if text.kind == "pdf" else "en")
+        best.setdefault((language, text.kind == "pdf"), replace(text, language=language))
+    return tuple(best.values())
+
+
+def _named(root: Path) -> Iterator[Text]:
+    for folder in FOLDERS:
+        for path in sorted((root / folder).glob("*")):
+            if (named := NAME.fullmatch(path.name)) and path.is_file():
+                yield Text((named["language"] or "").lower().replace("_", "-"), named["kind"].lower(), str(path.relative_to(root)))
+
+
+def oversized(root: Path) -> list[str]:
+    """Return a fault for each statement that would make too heavy a page."""
+    limits = f"{MAX_TEXT_KB} KB of text, and {MAX_FILE_MB} MB with embedded pictures or as a PDF"
+    return [f"{text.name}: a statement may have {limits}" for text in texts_in(root) if _is_oversized(root / text.name, text.kind)]
+
+
+def _is_oversized(path: Path, kind: str) -> bool:
+    if path.stat().st_size > MAX_FILE_MB << 20:
+        return True
+    return kind != "pdf" and len(EMBEDDED_PICTURE.sub(b"", path.read_bytes())) > MAX_TEXT_KB << 10
+
+
+def usable_files(root: Path, texts: tuple[Text, ...], samples: list[Path]) -> dict[str, Path]:
+    """Return all that the converter gets to see: no solution and no secret test is among it."""
+    found = {text.name: root / text.name for text in texts if text.kind != "pdf"}
+    can_include = any(text.kind == "tex" for text in texts)
+    for path in sorted(root.rglob("*")) if found else ():
+        name = str(path.relative_to(root))
+        includable = path.suffix == ".tex" or path in samples or name.partition("/")[0] in (*FOLDERS, "attachments")
+        wanted = path.suffix.lower() in PICTURE_ENDINGS or (can_include and includable)
+        if wanted and path.is_file() and not SECRET.fullmatch(name) and path.stat().st_size <= MAX_FILE_MB << 20:
+            found[name] = path
+    return found
+
+
+def fill_in_constants(root: Path, files: Mapping[str, Path]) -> None:
+    """Write the constants of problem.yaml into the LaTeX files. Unpacking does it for Markdown."""
+    values = dict(_constants(root / "problem.yaml"))
+    for path in files.values() if values else ():
+        if path.suffix == ".tex":
+            path.write_bytes(CONSTANT.sub(lambda found: values.get((found[1] or found[2]).decode(), found[0]), path.read_bytes()))
+
+
+def _constants(path: Path) -> Iterator[tuple[str, bytes]]:
+    try:
+        document = parse_yaml(path.read_bytes(), path.name)
+    except (OSError, Invalid):
+        return
+    constants = document.get("constants") if isinstance(document, Mapping) else None
+    for name, value in constants.items() if isinstance(constants, Mapping) else ():
+        variants = value if isinstance(value, Mapping) else {"value": value}
+        yield str(name), str(variants.get("value")).encode()
+        yield from ((f"{name}.{variant}", str(text).encode()) for variant, text in variants.items())

@@ -1,0 +1,38 @@
+"""Convert the statements of stored problems before anybody asks for them, and remove what deleted problems left."""
+
+import structlog
+
+from contests.models import Assignment
+from contests.problems.packages import newest_version
+from contests.problems.statements import cache
+from contests.problems.statements.background import pages_of
+from contests.problems.statements.contents import KEPT, Statement, contents_folder, statement_of
+from contests.problems.statements.conversion import pages_folder
+from judging.models import ProblemVersion
+from judging.transactions import let_go
+from runners.database import Clock
+
+log = structlog.get_logger()
+
+
+def prepare_statements() -> None:
+    """Start the conversions for the latest contests that have not ended."""
+    tasks = Assignment.objects.exclude(round__activity__closes_at__lt=Clock()).order_by("-round__activity__opens_at")[: KEPT // 2]
+    versions = list(filter(None, map(newest_version, tasks)))
+    let_go()
+    for version in versions:
+        try:
+            pages_of(statement_of(version), wait=False)
+        except OSError as error:
+            log.warning("statement_not_prepared", version=str(version.id), error=str(error))
+
+
+def remove_unused_statements() -> None:
+    """Remove the pages and files of packages that no problem has any more."""
+    unused = cache.folders()
+    for sha256, problem_type in ProblemVersion.objects.exclude(package=None).values_list("package__sha256", "problem__problem_type"):
+        folder = contents_folder(sha256, problem_type)
+        statement = cache.read_index(folder, Statement)
+        unused -= {folder, pages_folder(statement.sources)} if statement and statement.sources else {folder}
+    for folder in unused:
+        cache.remove_if_old(folder)

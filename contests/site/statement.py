@@ -1,0 +1,54 @@
+"""A statement laid out for one reader: in the chosen language, with its samples where the author put them."""
+
+import re
+from dataclasses import dataclass
+from itertools import islice
+
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.translation import get_language
+
+from contests.models import Assignment
+from contests.problems.packages import newest_version
+from contests.problems.statements import Sample, Statement, statement_of
+from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
+from contests.problems.statements.translations import Translation, choose, translations_of
+
+Numbered = list[tuple[int, Sample]]
+
+
+@dataclass(frozen=True, slots=True)
+class StatementView:
+    """A problem's statement in all languages, and the one that this reader gets."""
+
+    statement: Statement
+    translations: list[Translation]
+    translation: Translation | None
+
+
+def statement_view(request: HttpRequest, task: Assignment) -> StatementView:
+    version = newest_version(task)
+    statement = statement_of(version, task.lane.config) if version else Statement()
+    translations = translations_of(statement, task)
+    return StatementView(statement, translations, choose(translations, request.GET.get("language", ""), get_language()))
+
+
+@dataclass(frozen=True, slots=True)
+class Layout:
+    """The pieces of the text, each with the samples that follow it, and the samples that are left for the end."""
+
+    pieces: list[tuple[SafeString, Numbered]]
+    samples: Numbered
+
+
+def layout_of(view: StatementView, slug: str, letter: str) -> Layout:
+    samples = enumerate(view.statement.samples, 1)
+    if not (view.translation and view.translation.page):
+        return Layout([], list(samples))
+    pictures = reverse("statement_picture", args=[slug, letter, "-"]).removesuffix("-")
+    html = view.translation.page.html.replace('<img src="', f'<img src="{pictures}')
+    parts = re.split(f"({NEXT_SAMPLE}|{REMAINING_SAMPLES})", html)
+    counts = [1 if mark == NEXT_SAMPLE else None for mark in parts[1::2]]
+    pieces = [(mark_safe(text), list(islice(samples, count))) for text, count in zip(parts[::2], [*counts, 0], strict=True)]
+    return Layout(pieces, list(samples))
