@@ -47,7 +47,7 @@ def upgrade() -> list[str]:
     if not set(loader.applied_migrations) >= LAST_OF_FORMAT_1:
         raise CommandError("This database is older than release 03d1a3d. Run `manage.py migrate` of that release first.")
     others = [key for key in loader.applied_migrations if key[0] not in APPS and key in loader.graph.nodes]
-    apps = loader.project_state([*FORMAT_2, *others]).apps  # type: ignore[arg-type] # Django takes a list too
+    apps = loader.project_state([*FORMAT_2, *others]).apps
     notes = list(_check_pools())
     _run("tables.sql")
     _complete_tables(apps)

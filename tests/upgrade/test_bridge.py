@@ -51,6 +51,13 @@ def test_a_failure_at_the_last_step_changes_nothing(monkeypatch, capsys):
     assert "The database was not changed." in capsys.readouterr().err
 
 
+def test_an_audit_before_the_upgrade_says_what_to_do(capsys):
+    with pytest.raises(SystemExit, match="2"):
+        call_command("audit")
+
+    assert "run `manage.py migrate`" in capsys.readouterr().err
+
+
 def test_questions_change_nothing():
     before = schema(), rows()
 

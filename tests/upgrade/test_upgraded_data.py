@@ -24,6 +24,7 @@ from runners import channel_keys
 from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
+from tests.support.reading import words
 from tests.support.releases import FIRST, new_database, restored, rows, schema, using
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -129,6 +130,7 @@ def test_the_pages_show_old_data(release):
 
     assert [page for page in of_teams if team.get(page, follow=True).status_code != 200] == []
     assert [page for page in of_jury if director.get(page, follow=True).status_code != 200] == []
+    assert ("without a ranking" in words(director.get(of_jury[1], follow=True))) is (release.name == FIRST)
     history = " ".join(history_of(Submission.objects.filter(author=None).first().thread_id))
     assert "The delivery was undone" in history
     assert "Its deliveries are used up" in history

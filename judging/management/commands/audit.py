@@ -14,7 +14,8 @@ from typing import Any, NoReturn, TextIO
 from uuid import UUID
 
 from django.core.management.base import BaseCommand
-from django.db import Error
+from django.db import Error, connection
+from psycopg.errors import UndefinedColumn, UndefinedFunction, UndefinedTable
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
@@ -50,7 +51,8 @@ class Command(BaseCommand):
     def handle(self, **options: Any) -> None:
         """Run one audit, or tell one history; the process ends with its exit code."""
         try:
-            code = self._explain(options["explain"]) if options["explain"] else self._audit(options)
+            with connection.wrap_database_errors:  # the snapshot reads through psycopg's own cursors
+                code = self._explain(options["explain"]) if options["explain"] else self._audit(options)
         except (Error, OSError, Unreadable, Unknown) as error:
             self._give_up(error, as_json=options["json"])
         if code:
@@ -109,10 +111,12 @@ class Command(BaseCommand):
         return 0
 
     def _give_up(self, error: Exception, *, as_json: bool) -> NoReturn:
+        outdated = isinstance(error.__cause__, UndefinedColumn | UndefinedFunction | UndefinedTable)
+        words = "the database lacks tables or columns of this version; run `manage.py migrate`" if outdated else str(error)
         if as_json:
-            self.stdout.write(json.dumps({"result": "could not run", "exit": COULD_NOT_RUN, "words": str(error)}))
+            self.stdout.write(json.dumps({"result": "could not run", "exit": COULD_NOT_RUN, "words": words}))
         else:
-            self.stderr.write(f"could not run: {error}")
+            self.stderr.write(f"could not run: {words}")
         sys.exit(COULD_NOT_RUN)
 
 
