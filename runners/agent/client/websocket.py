@@ -41,7 +41,8 @@ class ChannelApi(Api):
         self._server = server.rstrip("/").replace("http", "ws", 1)
         self._key = key
         self._machine: Mapping[str, Any] = {}
-        self._one = threading.Lock()
+        self._one = threading.RLock()
+        self._running: Claim | None = None
         self._open = contextlib.ExitStack()
         self._line: ClientConnection | None = None
 
@@ -56,7 +57,8 @@ class ChannelApi(Api):
         answer = self._ask("ready", silence_s=wait_s + ANSWER_S, poll_timeout=max(wait_s, 1), runner=machine)
         match answer.get("event"):
             case "job":
-                return Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
+                self._running = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
+                return self._running
             case "no_job":
                 return None
             case "update":
@@ -68,7 +70,10 @@ class ChannelApi(Api):
 
     def renew(self, claim: Claim, *, lease_s: int) -> float:
         """A heartbeat. Raises LeaseLost when it is answered by a cancel, which is confirmed."""
-        self._live("heartbeat", claim)
+        with self._one:
+            # The report may have gone first. The server does not answer a heartbeat after it.
+            if claim == self._running:
+                self._live("heartbeat", claim)
         return HELD_S
 
     def progress(self, claim: Claim) -> None:
@@ -91,11 +96,17 @@ class ChannelApi(Api):
         if body.get("infrastructureFailure"):
             taken = super().report(job_id, body)
             with contextlib.suppress(Unreachable):
-                self._ask("canceled", job=job_id)
+                self._end("canceled", job_id)
             return taken
         verdict = {name: body[name] for name in REPORTED if name in body}
-        self._ask("completed", job=job_id, results=[{"exit_code": 0, "stdout": json.dumps(verdict)}])
+        self._end("completed", job_id, results=[{"exit_code": 0, "stdout": json.dumps(verdict)}])
         return {}
+
+    def _end(self, event: str, job_id: str, **members: Any) -> None:
+        with self._one:
+            self._ask(event, job=job_id, **members)
+            if self._running and self._running.job_id == job_id:
+                self._running = None
 
     def heartbeat(self) -> None:
         """The connection itself shows that this runner is there."""
