@@ -1,6 +1,10 @@
 """The operators' pieces of HTML, for templates."""
 
+from typing import Any
+
 from django import template
+from django.contrib import admin
+from django.db.models import Model
 from django.utils.html import format_html, format_html_join
 
 from contests.admin.shared import html
@@ -22,3 +26,10 @@ def with_warnings(pieces: tuple[Piece, ...]) -> str:
     """Return a line of a user's text with its invisible characters marked. A template would add white space to it."""
     marked = (format_html('<mark title="{}">{}</mark>', one.warning, one.text) if one.warning else one.text for one in pieces)
     return format_html_join("", "{}", zip(marked))
+
+
+@register.inclusion_tag("operators/shared/acts.html", takes_context=True)
+def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str, Any]:
+    """Show the buttons that this account may press for a row: those named, or all of `actions_detail` and the history."""
+    page: Any = admin.site.get_model_admin(type(row))
+    return {"row": row, "opts": page.opts, "acts": page.buttons(context.request, row, names), "with_history": not names}

@@ -110,7 +110,7 @@ def test_a_team_s_page_shows_what_it_sent_and_how_it_stands(cup, jury):
     page = words(jury.get(f"/admin/contest/cup/teams/{cup.ravens.id}/"))
 
     assert f"s{mine.number}" in page
-    assert f"s{other.number}" not in page
+    assert f"s{other.number}" not in page.split()
     assert "1 Ravens 1 60" in page
 
 

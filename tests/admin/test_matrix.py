@@ -192,7 +192,7 @@ def test_pages_open_to_those_who_are_in_the_table(scene, client, role):
         asked = {"list": (see, route(label, "changelist")), "add": (add, route(label, "add"))}
         asked |= {"one": (see, route(label, "change", row.pk)), "history": (see, route(label, "history", row.pk))} if row else {}
         for name, (who, address) in asked.items():
-            status = client.get(address).status_code
+            status = client.get(address, follow=name == "one").status_code
             if (status == 200) is not (role in who) or status not in {200, 403}:
                 wrong[label, name] = status
 
@@ -276,7 +276,7 @@ def test_buttons_are_shown_to_those_alone_who_may_press_them(scene, client, role
         row = row_of(label)
         if row is None or role not in PAGES[label][0]:
             continue
-        page = client.get(route(label, "change", row.pk)).content.decode()
+        page = client.get(route(label, "change", row.pk), follow=True).content.decode()
         for act, who in acts.items():
             if act_address(label, act) in page and role not in who:
                 wrong[label, act] = role

@@ -35,7 +35,7 @@ def test_lists_and_pages_show_ours_and_nothing_of_theirs(houses, role):
     for label, name in OWNED.items():
         own, foreign = (getattr(house, name) for house in houses)
         listed = client.get(route(label, "changelist"))
-        own_page = client.get(route(label, "change", own.pk))
+        own_page = client.get(route(label, "change", own.pk), follow=True)
         foreign_page = client.get(route(label, "change", foreign.pk))
         history = client.get(route(label, "history", foreign.pk))
 

@@ -6,13 +6,14 @@ from typing import Any
 from django import forms
 from django.contrib import admin
 from django.http import HttpRequest
+from django.urls import reverse
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
 
 from contests import clarifications
 from contests.admin.menu import current_contest
 from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog, Said, act, actor
-from contests.admin.shared.base import Watched, column
+from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Activity, Clarification
 
@@ -61,7 +62,7 @@ class Announcement(Dialog):
 
 
 @admin.register(Clarification)
-class ClarificationPages(Watched):
+class ClarificationPages(WithJuryPage, Watched):
     """Questions, those without an answer first."""
 
     organization_path = "activity__organization"
@@ -74,6 +75,9 @@ class ClarificationPages(Watched):
     actions_detail: Any = ["answer"]
     actions_row: Any = ["answer"]
     when_empty = "Nobody has asked anything yet."
+
+    def jury_page(self, row: Clarification) -> str:
+        return reverse("jury_clarifications", args=[row.activity.slug], query={"all": 1}, fragment=f"question-{row.id}")
 
     @act(
         "Answer",

@@ -15,7 +15,7 @@ MOST_ANSWERED = 200
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """List the questions. The page fetches itself again every few seconds."""
     found = Clarification.objects.filter(activity=viewer.contest).select_related("team", "about")
-    told = list(found.exclude(answered_at=None).order_by("-answered_at")[:MOST_ANSWERED])
+    told = list(found.exclude(answered_at=None).order_by("-answered_at")[: None if "all" in request.GET else MOST_ANSWERED])
     names, taken = actors(one.answered_by for one in told), takers(viewer.contest, now=viewer.now)
     facts = {
         "questions": [(one, matter_of(one), taken.get(matter_of(one))) for one in found.filter(answered_at=None).order_by("asked_at")],

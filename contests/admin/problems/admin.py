@@ -6,9 +6,8 @@ from typing import Any
 from django import forms
 from django.contrib import admin
 from django.http import HttpRequest
+from django.urls import reverse
 from django.utils.html import format_html
-from django.utils.safestring import SafeString
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.problems.adjusting import Adjusting, Replacing, already
@@ -16,7 +15,7 @@ from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
 from contests.admin.shared.actions import Said, act
-from contests.admin.shared.base import Page, column
+from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
 from contests.models import Assignment
@@ -60,7 +59,7 @@ def indented(config: str) -> str:
 
 
 @admin.register(Assignment)
-class AssignmentPages(Page):
+class AssignmentPages(WithJuryPage):
     """The problems of all contests."""
 
     form = AssignmentForm
@@ -75,9 +74,12 @@ class AssignmentPages(Page):
     autocomplete_fields = [ROUND, PROBLEM, "version"]
     organization_path = "round__activity__organization"
     search_fields = ("slug", "problem__slug", "round__activity__slug")
-    fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config", "judged_by"]
+    fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
     actions_detail = ["adjust", "replace", "upload_pdf", "remove"]
+
+    def jury_page(self, row: Assignment) -> str:
+        return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
 
     def complete(self, rows: list[Any]) -> None:
         fleet = queries.squads()
@@ -85,7 +87,7 @@ class AssignmentPages(Page):
             row.fleet = fleet
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        return [ROUND, PROBLEM, "judged_by"] if obj else ["judged_by"]
+        return [ROUND, PROBLEM] if obj else []
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
         """Make a new one with its lane, or write what was edited; both by routing."""
@@ -102,13 +104,8 @@ class AssignmentPages(Page):
     name = column("Letter", lambda row: format_html("<strong>{}</strong>", row.slug))
     of_problem = column("Problem", lambda row: html.link(row.problem, row.problem.slug))
     in_round = column("Part", lambda row: html.link(row.round, str(row.round)))
-
-    @display(description="Version")
-    def pinned(self, row: Assignment) -> SafeString:
-        """The pinned one, or the newest."""
-        return html.badge(f"pinned to v{row.version.number}", "info") if row.version else html.badge("newest", "off")
-
-    judged_by = column("Judged by", lambda row: ability([row.lane], getattr(row, "fleet", None)) if row.lane_id else html.NOTHING)
+    pinned = column("Version", lambda row: html.badge(f"pinned to v{row.version.number}", "info") if row.version else html.badge("newest"))
+    judged_by = column("Judged by", lambda row: ability([row.lane], row.fleet))
 
     @act(
         "Change",

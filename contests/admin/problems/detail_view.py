@@ -8,6 +8,8 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
 from contests.admin.problems import list_view as problems
+from contests.admin.runners.pool_fields import ability
+from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.problems.packages import newest_version
@@ -36,6 +38,8 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     judged, failing = failing_tests(row.task.lane_id)
     facts = {
         "row": row,
+        "judged_by": ability([row.task.lane]),
+        "config": document(row.task.lane.config),
         "tried": sum(cell.judged > 0 for cell in cells),
         "solved": sum(cell.solved for cell in cells),
         "judged": judged,

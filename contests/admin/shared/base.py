@@ -1,6 +1,6 @@
 """The base of the operators' pages. They do not edit fields that a verb owns, and they do not count large tables."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from datetime import datetime
 from functools import reduce
 from operator import or_
@@ -232,7 +232,30 @@ class Page(ModelAdmin):
 
     def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
         """The acts this account may do on this row as it stands."""
-        return offered(super().get_actions_detail(request, object_id), request, self.get_object(request, str(object_id)))
+        return self.buttons(request, self.get_object(request, str(object_id)))
+
+    def buttons(self, request: HttpRequest, row: Any, names: Sequence[str] = ()) -> list[Any]:
+        return offered([self.get_unfold_action(name) for name in names or self.actions_detail], request, row)
+
+
+class WithJuryPage(Page):
+    """Rows that are shown on a page of their contest, with `{% acts %}` for the buttons. Their form opens with `?edit`."""
+
+    def jury_page(self, row: Any) -> str:
+        """Return the address of a row's page; empty for a row outside any one contest."""
+        raise NotImplementedError
+
+    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        """Redirect to the row's page."""
+        wants_form = request.method == "POST" or request.GET.keys() & {"edit", "_popup"}
+        if not wants_form and request.user.has_perm(f"{self.opts.app_label}.view_{self.opts.model_name}"):
+            row = self.get_object(request, object_id)
+            if row and (address := self.jury_page(row)):
+                return HttpResponseRedirect(address)
+        return super().change_view(request, object_id, *args, **kwargs)
+
+    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
+        return []
 
 
 class Watched(Page):

@@ -2,9 +2,11 @@
 
 from typing import Any
 
+from django import forms
 from django.contrib import admin
 from django.db.models import F
 from django.http import HttpRequest
+from django.urls import reverse
 from unfold.enums import ActionVariant
 
 from contests import clarifications
@@ -12,13 +14,12 @@ from contests.accounts import team_passwords
 from contests.admin.clarifications.admin import Message
 from contests.admin.shared import html
 from contests.admin.shared.actions import Done, Said, act, actor
-from contests.admin.shared.base import Page, column
+from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.teams.changing_team import Changing
 from contests.admin.teams.erasing import Erasing
 from contests.admin.teams.team_sheet import Renewing, sheet
 from contests.models import Participant
-from contests.scoreboard.board import POINTS
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound, StillUsed
 from judging.models import Submission
@@ -26,10 +27,21 @@ from judging.text import many
 from judging.transactions import remove_unused
 
 
+class TeamForm(forms.ModelForm):
+    def clean_number(self) -> int | None:
+        """Refuse another team's number. Django checks that only where the contest is a field of the form."""
+        number: int | None = self.cleaned_data["number"]
+        others = Participant.objects.filter(activity=self.instance.activity_id).exclude(id=self.instance.id)
+        if number is not None and others.filter(number=number).exists():
+            raise forms.ValidationError("Another team has this number.")
+        return number
+
+
 @admin.register(Participant)
-class ParticipantPages(Page):
+class ParticipantPages(WithJuryPage):
     """Each team with its account."""
 
+    form = TeamForm
     list_display: Any = ["team", "affiliation", "account", "seat", "in_activity"]
     list_filter: Any = [("activity", SeenSelectFilter)]
     list_filter_submit = True
@@ -48,16 +60,14 @@ class ParticipantPages(Page):
     ]
     ordering = [F("number").asc(nulls_last=True), "name"]
     when_empty = "Teams are added from a table on the contest's page Teams."
-    actions_detail = ["adjust", "new_password", "message", "remove", "erase"]
+    actions_detail = ["message", "adjust", "new_password", "remove", "erase"]
 
-    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Leave to *Change* what needs a reason once the contest has started."""
-        return ["activity", "user", *Changing.base_fields.keys() - {"reason"}] if obj else []
+    def jury_page(self, row: Participant) -> str:
+        return reverse("jury_team", args=[row.activity.slug, row.id])
 
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Leave the penalty out where points alone decide: it would change no place."""
-        in_vain = obj is not None and obj.activity.scoring in POINTS
-        return self.fields[:-1] if in_vain else self.fields
+        """Leave to *Change* what needs a reason once the contest has started."""
+        return ["number", "groups"] if obj else self.fields
 
     account = column("Account", lambda row: row.user.get_username())
     team = column("Team", lambda row: row.called)
@@ -96,6 +106,7 @@ class ParticipantPages(Page):
         submit="Send",
         form=Message,
         icon="chat",
+        variant=ActionVariant.PRIMARY,
     )
     def message(self, request: HttpRequest, row: Participant, said: Said) -> str:
         """Tell one team something."""
