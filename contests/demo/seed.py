@@ -17,7 +17,7 @@ from contests.problems.packages import is_judged_by, library_problem
 from judging import queue
 from judging.errors import JobStateWrong
 from judging.files import store
-from judging.models import Job, Problem, Submission
+from judging.models import Job, Lane, Problem, Submission
 from judging.rules.states import OPEN
 
 ACTIVITY = "DEV-2026"
@@ -47,6 +47,8 @@ PARTS = (
     Part("B", "change", "Change", 1),
     Part("C", "guess", "Guess", 2),
 )
+OUTDATED_CONFIG = '{"type":"standard-io@1","languages":["cpp","java"]}'
+"""The first release's demo set this for C. The package says it now, so that a runner and not the server refuses Python."""
 
 
 def seed() -> Activity:
@@ -59,6 +61,7 @@ def seed() -> Activity:
         problem = make_problem(organization, part)
         if not Assignment.objects.filter(round__activity=activity, slug=part.letter).exists():
             assign(rounds[part.round], problem, slug=part.letter)
+    Lane.objects.filter(assignment__round__activity=activity, config=OUTDATED_CONFIG).update(config="")
     _account(*OPERATOR, is_staff=True, is_superuser=True)
     for name, password in STUDENTS:
         student = _account(name, password)

@@ -13,7 +13,7 @@ from contests.demo.packages import PROBLEMS
 from contests.demo.solutions import PATIENT, SOLUTIONS, in_languages
 from contests.models import Activity, Assignment, Participant, Round
 from judging import files
-from judging.models import Job, Problem, ProblemVersion, StoredFile, Submission
+from judging.models import Job, Lane, Problem, ProblemVersion, StoredFile, Submission
 from runners.agent.packages.yaml_documents import parse_yaml
 from tests.factories import ActivityFactory, logged_in
 from tests.support.contests import account, program
@@ -56,6 +56,14 @@ def test_seeding_again_changes_nothing(seeded):
     assert [
         model.objects.count() for model in (Activity, Round, Assignment, Problem, ProblemVersion, StoredFile, User, Participant)
     ] == before
+
+
+def test_the_demo_of_the_first_release_takes_the_programs_of_this_one(seeded):
+    Lane.objects.filter(assignment__slug="C").update(config='{"type":"standard-io@1","languages":["cpp","java"]}')
+
+    seed.seed()
+
+    assert login(*seed.STUDENTS[0]).post(f"{API}/activities/DEV-2026/problems/C/submissions", **program()).status_code == 201
 
 
 def test_a_changed_package_is_a_new_version(seeded, monkeypatch):
