@@ -5,14 +5,17 @@ format 2's migrations and its own SQL, never today's models. judging/ledger/repl
 """
 
 from collections.abc import Iterator
+from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from typing import Any
+from zipfile import BadZipFile, ZipFile
 
 from django.apps.registry import Apps
 from django.conf import settings
 from django.contrib.auth import BACKEND_SESSION_KEY
 from django.contrib.sessions.backends.db import SessionStore
+from django.core.files.storage import default_storage
 from django.core.management import CommandError
 from django.db import connection
 from django.db.migrations.loader import MigrationLoader
@@ -21,6 +24,7 @@ from django.db.models.functions import Now
 
 from contests.apps import SQL
 from judging import sql
+from judging.files.blobs import blob_name
 
 LAST_OF_FORMAT_1 = {("contests", "0013_publication"), ("judging", "0023_held_tokens"), ("runners", "0004_channel")}
 FORMAT_2 = [
@@ -48,7 +52,7 @@ def upgrade() -> list[str]:
         raise CommandError("This database is older than release 03d1a3d. Run `manage.py migrate` of that release first.")
     others = [key for key in loader.applied_migrations if key[0] not in APPS and key in loader.graph.nodes]
     apps = loader.project_state([*FORMAT_2, *others]).apps
-    notes = list(_check_pools())
+    notes = [*_check_pools(), *_check_interactors(apps)]
     _run("tables.sql")
     _complete_tables(apps)
     sql.install()
@@ -81,6 +85,15 @@ def _check_pools() -> Iterator[str]:
             yield f"The pool {name} no longer names a system ({system}) and a sandbox ({sandbox})."
         if any(size % MIB for size in sizes):
             yield f"Memory and disk of the pool {name} are rounded up to whole MiB."
+
+
+def _check_interactors(apps: Apps) -> Iterator[str]:
+    """Yield a warning for each package with an interactor: its arguments changed, and only its author knows which it reads."""
+    versions = apps.get_model("judging", "ProblemVersion").objects.filter(problem__problem_type="standard-io@1", package__isnull=False)
+    for slug, number, sha256 in versions.values_list("problem__slug", "number", "package__sha256"):
+        with suppress(OSError, BadZipFile, ValueError), default_storage.open(blob_name(sha256)) as file, ZipFile(file) as package:
+            if any("interactor" in name.split("/") for name in package.namelist()):
+                yield f"Check the interactor of {slug}, version {number}: the answer file is now its third argument, not its second."
 
 
 def _complete_tables(apps: Apps) -> None:

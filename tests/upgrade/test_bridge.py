@@ -1,10 +1,14 @@
 """`migrate` upgrades a database of the first release completely, or changes nothing."""
 
+import zipfile
+
 import pytest
 from django.contrib.auth.models import Group
 from django.core.management import CommandError, call_command
 from django.db import connection
 
+from judging.files.blobs import blob_name
+from judging.models import ProblemVersion
 from tests.support.ledger import equal
 from tests.support.releases import FIRST, restored, rows, schema, using
 
@@ -96,3 +100,15 @@ def test_the_choices_of_operators_are_kept_or_named(capsys):
         "The pool large no longer names a system (linux) and a sandbox (gvisor).",
         "Memory and disk of the pool large are rounded up to whole MiB.",
     ]
+
+
+def test_a_package_with_an_interactor_is_named(settings, tmp_path, capsys):
+    settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": tmp_path}}}
+    stored = tmp_path / blob_name(ProblemVersion.objects.values_list("package__sha256", flat=True).get(problem__slug="final"))
+    stored.parent.mkdir(parents=True)
+    with zipfile.ZipFile(stored, "w") as package:
+        package.writestr("interactor/guess.py", "")
+
+    call_command("migrate", verbosity=0)
+
+    assert "Check the interactor of final, version 1" in capsys.readouterr().out
