@@ -47,4 +47,6 @@ def copy_problems(contest: UUID, *, source: Activity) -> int:
             made = assign(part, task.problem, slug=letter, position=place + 1, version=task.version, config=task.lane.config)
             more = {"submission_limit": task.submission_limit, "color": task.color, "points": task.points}
             Assignment.objects.filter(id=made.id).update(**more)
+            for pdf in task.statement_pdfs.all():
+                made.statement_pdfs.create(language=pdf.language, file_id=pdf.file_id)
     return len(new)

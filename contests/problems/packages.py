@@ -15,12 +15,12 @@ from django.conf import settings
 from django.db import IntegrityError
 from django.db.models import F, ProtectedError, Value
 from django.db.models.functions import Concat
-from django.utils.text import slugify
 
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign, configure, pin
+from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
 from judging.errors import NotFound
 from judging.files import problem_versions, store
@@ -35,7 +35,7 @@ from runners.agent.packages.yaml_documents import parse_yaml
 from runners.database import database_now
 
 MOST_FAULTS = 5
-TITLE_LENGTH, SLUG_LENGTH = 200, 60
+TITLE_LENGTH = 200
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
 LATEX_NAME = re.compile(r"\\problemname\{([^}]+)\}")
@@ -84,6 +84,7 @@ def replace(task: Assignment, package: Package, content: IO[bytes], *, name: str
     """Judge a problem by another package from now on. Verdicts stay until a rejudging. Raises PackageRefused."""
     kept = keep(content, name=name)
     with one_transaction():
+        Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
         _replace(task, package, kept)
 
 
@@ -93,6 +94,7 @@ def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
             f"It is in another format than the package of problem {task.slug}. Download that one from the problem's page and change it. "
             "While nobody has sent anything, you can also remove the problem and drop this file again."
         )
+    unshare(task)
     Problem.objects.filter(id=task.problem_id).update(title=package.title)
     made = problem_versions.add_version(task.problem_id, package=kept)
     if task.version_id:
@@ -160,28 +162,21 @@ def newest_version(task: Assignment) -> ProblemVersion | None:
 
 def _new(contest: Activity, package: Package, kept: StoredFile) -> Assignment:
     part = contest.rounds.first() or Round.objects.create(activity=contest, title="Contest")
-    slug = slugify(PurePosixPath(kept.name).stem)[:SLUG_LENGTH] or "problem"
-    problem = _library_problem(contest, slug, package, kept.sha256)
-    if not problem.versions.exists():
-        ProblemVersion.objects.create(problem=problem, number=1, package=kept)
+    problem = _own_problem(contest, package, kept)
     place = Assignment.objects.filter(round=part).count()
     taken = set(Assignment.objects.filter(round__activity=contest).values_list("slug", flat=True))
     free = next(letter for letter in map(letter_at, range(place, place + len(taken) + 1)) if letter not in taken)
     return assign(part, problem, slug=free, position=place + 1)
 
 
-def _library_problem(contest: Activity, slug: str, package: Package, sha256: str) -> Problem:
-    """Return the library's problem with exactly this package, else a new one: another contest's problem is never changed."""
-    mine = Problem.objects.filter(organization=contest.organization_id)
-    here = Assignment.objects.filter(round__activity=contest)
-    same = mine.filter(problem_type=package.problem_type, versions__package__sha256=sha256).exclude(assignments__in=here)
-    for problem in same.distinct():
-        if is_judged_by(problem, sha256):
-            return problem
-    taken = set(mine.filter(slug__startswith=slug).values_list("slug", flat=True))
-    others = (f"{slug}-{number}" for number in range(2, len(taken) + 3))
-    free = slug if slug not in taken else next(name for name in others if name not in taken)
-    return Problem.objects.create(organization=contest.organization_id, slug=free, title=package.title, problem_type=package.problem_type)
+def _own_problem(contest: Activity, package: Package, kept: StoredFile) -> Problem:
+    """Return a new problem of the library, which no other contest has."""
+    slug = free_slug(contest.organization_id, PurePosixPath(kept.name).stem)
+    problem = Problem.objects.create(
+        organization=contest.organization_id, slug=slug, title=package.title, problem_type=package.problem_type
+    )
+    problem.versions.create(number=1, package=kept)
+    return problem
 
 
 def library_problem(organization: UUID | None, package: StoredFile, *, slug: str, title: str) -> Problem:

@@ -8,6 +8,7 @@ from uuid import UUID
 
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
+from contests.problems import sharing
 from contests.problems.packages import TITLE_LENGTH, library_problem, packed
 from contests.schedule.prepare import free_slug
 from judging.files import store
@@ -39,6 +40,7 @@ def _make(contest: UUID) -> Activity:
         practice = Activity.objects.create(
             practice_for=real, title=title, slug=free_slug(title), closes_at=real.opens_at, priority=Priority.PRACTICE, **same
         )
-        problem = library_problem(real.organization_id, package, slug="practice", title="Practice")
+        slug = sharing.free_slug(real.organization_id, practice.slug)
+        problem = library_problem(real.organization_id, package, slug=slug, title="Practice")
         assign(Round.objects.create(activity=practice, title="Practice"), problem, slug="A")
     return practice

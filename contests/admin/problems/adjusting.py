@@ -18,6 +18,7 @@ from contests.access import has_started
 from contests.admin.shared.actions import Reason
 from contests.models import HEX, Assignment, Round
 from contests.problems.packages import newest_version, read, time_limit, with_letter
+from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, assignments_of
 from judging.errors import Refusal
@@ -82,10 +83,10 @@ class Replacing(Reason):
     field_order = ("package", "reason")
 
     def effects(self) -> Iterable[object]:
-        """Yield the other contests that the new package is for, too."""
-        others = Assignment.objects.filter(problem=self.row.problem_id, version=None).exclude(id=self.row.id)
-        for title in others.values_list("round__activity__title", flat=True).distinct():
-            yield f"{title} has the same problem, and gets the new package too."
+        """Yield the other contests that have this problem."""
+        for other in contests_with(self.row.problem_id):
+            if other.id != self.row.round.activity_id:
+                yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
 
     def clean_package(self) -> UploadedFile:
         """Look the package over before anything is kept."""

@@ -1,5 +1,6 @@
 """The library: problems and their immutable versions."""
 
+from collections.abc import Iterable
 from typing import Any
 
 from django import forms
@@ -8,7 +9,7 @@ from django.contrib import admin, messages
 from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Func, Max, QuerySet
 from django.http import HttpRequest
-from django.utils.html import format_html
+from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.enums import ActionVariant
@@ -20,6 +21,7 @@ from contests.admin.shared.actions import Reason, Said, Secret, act, actor
 from contests.admin.shared.base import Page, Watched, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField, document
+from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
 from judging.files import problem_versions
@@ -61,6 +63,14 @@ class NewVersion(Reason):
             self.fields["package"].help_text = "A ZIP file, which the judge image finds as /judge/package.zip, or nothing."
         else:
             del self.fields["image"]
+
+    def effects(self) -> Iterable[object]:
+        """Yield the contests that get the new version."""
+        following = self.row.assignments.filter(version=None).values_list("round__activity__title", flat=True)
+        for title in sorted(set(following)):
+            yield f"{title} shows the new statement and judges by the new tests at once."
+        if len(following) > 1:
+            yield "To change one contest alone, open the problem there and choose Replace ZIP."
 
     def clean_package(self) -> UploadedFile | None:
         """At most as large as an upload may be."""
@@ -119,6 +129,11 @@ class ProblemForm(forms.ModelForm):
             "adapter": "How the output of a run becomes a verdict.",
             "file_paths": "Files in which a run on the channel may leave its verdict, such as /tmp/verdict.json. Separated by commas.",
         }
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        if "title" in self.fields and (contests := contests_with(self.instance.id)):
+            self.fields["title"].help_text = escape(f"A change here holds in {', '.join(contest.title for contest in contests)}.")
 
     def clean_problem_type(self) -> str:
         """Refuse a kind that nothing judges: a slip of the pen would show only when the first team waits."""

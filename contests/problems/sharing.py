@@ -1,0 +1,42 @@
+"""Keep contests apart. They may share a problem of the library until one of them changes it: that one gets a copy first."""
+
+from itertools import count
+from uuid import UUID
+
+from django.utils.text import slugify
+
+from contests.models import Activity, Assignment
+from judging.models import Lane, Problem, ProblemVersion
+
+SLUG_LENGTH = 56
+
+
+def free_slug(organization: UUID | None, name: str) -> str:
+    """Return a short name that no problem of this library has."""
+    slug = slugify(name)[:SLUG_LENGTH] or "problem"
+    taken = set(Problem.objects.filter(organization=organization, slug__startswith=slug).values_list("slug", flat=True))
+    return slug if slug not in taken else next(free for number in count(2) if (free := f"{slug}-{number}") not in taken)
+
+
+def contests_with(problem: UUID) -> list[Activity]:
+    return list(Activity.objects.filter(rounds__assignments__problem=problem).distinct().order_by("title"))
+
+
+def unshare(task: Assignment) -> None:
+    """Move the task to a copy of its problem if another task has it too. The caller has a transaction, and the contest's lock.
+
+    The copy has the same versions under the same numbers. Earlier submissions keep the versions that judged them.
+    """
+    task.refresh_from_db()
+    shared = Problem.objects.select_for_update().get(id=task.problem_id)
+    if not shared.assignments.exclude(id=task.id).exists():
+        return
+    columns = {**Problem.objects.values().get(id=shared.id), "slug": free_slug(shared.organization, shared.slug)}
+    own = Problem.objects.create(**{name: value for name, value in columns.items() if name not in {"id", "created_at"}})
+    copies: dict[UUID | None, ProblemVersion] = {
+        old.id: own.versions.create(number=old.number, package_id=old.package_id, props=old.props, created_at=old.created_at)
+        for old in shared.versions.all()
+    }
+    Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
+    Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
+    task.refresh_from_db()

@@ -1,0 +1,29 @@
+"""Small problems as maps of names to contents, and dropping them on a contest's page."""
+
+import io
+import zipfile
+
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+
+def problem(title, settings="limits: {time_limit: 2}"):
+    tests = {f"data/{kind}/1.{ending}": text for kind in ("sample", "secret") for ending, text in (("in", "1 2\n"), ("ans", "3\n"))}
+    return {"problem.yaml": f"name: {title}\n{settings}\n", **tests}
+
+
+def under(folder, files):
+    return {f"{folder}/{name}": content for name, content in files.items()}
+
+
+def archive(files):
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as written:
+        for name, text in files.items():
+            written.writestr(name, text)
+    return content.getvalue()
+
+
+def drop(client, contest, **zips):
+    """Drop a ZIP for each keyword, and return the list of problems."""
+    files = [SimpleUploadedFile(f"{name}.zip", archive(content)) for name, content in zips.items()]
+    return client.post(f"/admin/contest/{contest.slug}/problems/add", {"package": files}, follow=True)
