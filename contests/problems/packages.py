@@ -105,7 +105,7 @@ def read(content: IO[bytes], *, name: str) -> Package:
     """Return what a package is, from its files. Raises PackageRefused with what is wrong, in words for its author."""
     if not is_archive(content):
         raise PackageRefused("It is not a ZIP file.")
-    if found := faults(content):
+    if found := [fault for fault in faults(content) if not fault.is_syntax]:
         _refuse([f"{fault.file}: {fault.words}".removeprefix(": ") for fault in found])
     with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
         root = Path(folder)

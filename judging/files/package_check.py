@@ -8,7 +8,7 @@ import json
 import zipfile
 from collections import Counter
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from pathlib import PurePosixPath
 from typing import IO
 
@@ -29,6 +29,8 @@ class Fault:
     file: str
     line: int
     words: str
+    is_syntax: bool = False
+    """True for a whole file that is not the JSON or YAML that its name says. That matters only if judging reads it."""
 
 
 def is_archive(stream: IO[bytes]) -> bool:
@@ -95,7 +97,8 @@ def _content(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[Fault
     suffix = PurePosixPath(entry.filename).suffix.lower()
     try:
         if suffix in READERS and entry.file_size <= MOST_DOCUMENT:
-            yield from READERS[suffix](entry.filename, b"".join(pieces(archive, entry)))
+            found = READERS[suffix](entry.filename, b"".join(pieces(archive, entry)))
+            yield from (replace(fault, is_syntax=True) for fault in found)
         else:
             for _ in pieces(archive, entry):
                 pass

@@ -13,6 +13,7 @@ from runners.agent import bench, doctor
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
 from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
+from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, Cancelled
 from runners.agent.worker import agent
 from runners.agent.worker.job import MAX_LEASE_S, MIN_LEASE_S
@@ -69,6 +70,7 @@ def parser() -> argparse.ArgumentParser:
 
 
 def _run(asked: argparse.Namespace) -> int:
+    max_package_bytes()  # A mistyped limit is refused now, not at the first job.
     most = max((os.cpu_count() or 1) - 1, 1)
     if not 1 <= asked.workers <= most:
         raise Unavailable(f"--workers {asked.workers} on {os.cpu_count()} cores: runs would disturb each other's times", f"1 to {most}")

@@ -97,7 +97,7 @@ java:
   jar: true
   bad_names: '(?!(?:package|module)-info)(\d.*|.*[^\w$].*)'
   named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+)*(?:class|interface|enum|record)\s+([\w$]+)'
-  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
+  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
   entry: [Main.java]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError
@@ -115,7 +115,7 @@ kotlin:
   version: kotlinc -version
   compile: kotlinc {source} -include-runtime -d main.jar
   keep: main.jar
-  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -jar {program}
+  run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -jar {program}
   entry: [Main.kt, main.kt]
   memory: 128
   out_of_memory: java.lang.OutOfMemoryError

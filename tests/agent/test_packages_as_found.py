@@ -6,6 +6,7 @@ import zipfile
 
 import pytest
 
+from contests.problems import packages
 from judging.files.package_check import faults
 from runners.agent.errors import Invalid, Unavailable
 from runners.agent.packages.formats import look_over, unpacked
@@ -44,6 +45,12 @@ def test_hidden_folders_are_not_read_and_get_one_note_each(read):
     notes = read(legacy() | hidden, needs_new_runner=False).notes
 
     assert notes == tuple(f"ignored {name!r}: hidden" for name in ("__MACOSX", ".vscode", ".git"))
+
+
+def test_the_jury_is_refused_only_for_documents_that_judging_reads():
+    assert packages.read(zip_of(new() | {"attachments/tsconfig.json": "// no JSON"}), name="sum.zip").problem_type == "icpc@1"
+    with pytest.raises(packages.PackageRefused, match="not readable YAML"):
+        packages.read(zip_of(new("keywords: [")), name="sum.zip")
 
 
 def test_a_package_may_be_wrapped_twice(read):
