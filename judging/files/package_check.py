@@ -122,7 +122,7 @@ def _yaml(name: str, raw: bytes) -> Iterator[Fault]:
         for event in yaml.parse(raw, Loader=yaml.SafeLoader):
             depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
             if depth > MAX_DEPTH:
-                yield Fault(name, event.start_mark.line + 1, f"It is {TOO_DEEP}.")
+                yield Fault(name, event.start_mark.line + 1 if event.start_mark else 0, f"It is {TOO_DEEP}.")
                 return
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 0

@@ -78,6 +78,7 @@ def test_dialogues_without_their_validator_are_refused(read):
         {"problem.yaml": "limits: {time_limit: 7}".encode("utf-16")},
         {"problem.yaml": "keywords: &n 7\nlimits: {time_limit: *n}"},
         {"problem.yaml": "", ".timelimit": "7\r\n".encode("utf-16")},
+        {INI: "TimeLimit=7"},
         {INI: "\ufefftimelimit = '7' ; seconds\r\n"},
     ],
 )

@@ -84,12 +84,13 @@ def test_a_main_without_arguments_is_started_from_java_25_on(version, main):
 
 
 RECURSES = "import sys\nsys.setrecursionlimit(10**6)\ndef down(n): return max(down(n - 1), 0) if n else 7\nprint(down(100000))"
-WARMED_UP = "static int down(int n) { return n > 0 ? down(n - 1) : 7; } static { for (int i = 0; i < 20000000; i++) down(5); }"
-"""Interpreted calls take more stack, and code that was compiled before it ever returned is slow to return."""
+JAVA_RECURSES = """static int down(int n) { return n > 0 ? down(n - 1) : 7; }
+static Object flags = java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments();"""
+"""The depth that a stack holds depends on when Java compiles the method, so the program looks at its flags too."""
 
 DEEP = {
     "javascript": ("a.js", "function down(n) { return n ? down(n - 1) + 0 : 7 } console.log(down(1000000))"),
-    "java": ("A.java", JAVA % (WARMED_UP, "down(5000000)")),
+    "java": ("A.java", JAVA % (JAVA_RECURSES, 'flags.toString().contains("-Xss268435456") ? down(1000000) : 0')),
     "ruby": ("a.rb", "def down(n)\n n > 0 ? down(n - 1) + 0 : 7\nend\nputs down(1000000)"),
     "python3": ("a.py", RECURSES),
     "pypy3": ("a.py", RECURSES),

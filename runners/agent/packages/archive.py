@@ -152,7 +152,7 @@ def name_fault(raw: str) -> str | None:
 def _strip_outer_folder(listing: Listing) -> None:
     """Many tools wrap everything into a folder. More than one is stripped only to reach a package."""
     names = [*listing.files, *listing.links]
-    common = PurePosixPath(os.path.commonpath([PurePosixPath(name).parent for name in names] or [""])).parts
+    common = PurePosixPath(os.path.commonpath([PurePosixPath(name).parent for name in names] or [PurePosixPath()])).parts
     prefixes = ("".join(f"{part}/" for part in common[:depth]) for depth in range(len(common) + 1))
     roots = (prefix for prefix in prefixes if any(AT_ROOT.fullmatch(name, len(prefix)) for name in names))
     top = next(roots, "".join(common[:1])).rstrip("/")

@@ -39,7 +39,7 @@ WRITES = re.compile(rb"(?i)print|put[sc]|cout|stdout|console|open|stream|(?<!std
 LATER_ARGUMENT = re.compile(rb"\barg[sv]\b(?!\s*\[1?\])")
 PARTIALLY_CORRECT = re.compile(rb"\b_pc\b|\b_partially\b|partially correct")
 ALIAS_OR_UTF_16 = re.compile(rb"[\s\[{,]\*[\w-]|\0")
-NEWER_INI = re.compile(rb"""special_\w+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.*;|\r[^\n]""")
+NEWER_INI = re.compile(rb"""special_\w+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.*;|T(?i:imelimit)|timeL|S(?i:pecial_)|\r[^\n]""")
 EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
 
 

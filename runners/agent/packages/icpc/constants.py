@@ -30,7 +30,7 @@ def _constants(path: Path) -> Mapping[str, bytes]:
     except (OSError, Invalid):
         return {}
     said = document.get("constants") if isinstance(document, Mapping) else None
-    values = {}
+    values: dict[str, bytes] = {}
     for name, constant in said.items() if isinstance(said, Mapping) else ():
         variants = constant if isinstance(constant, Mapping) else {"value": constant}
         values |= {f"{name}.{variant}": str(value).encode() for variant, value in variants.items()}

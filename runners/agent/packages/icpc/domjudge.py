@@ -9,7 +9,7 @@ from runners.agent.packages.validation import Reading
 from runners.agent.text import marked_encoding
 
 INI = "domjudge-problem.ini"
-SETTING = re.compile(r"""[ \t]*([a-z_-]+)[ \t]*=[ \t]*('[^']*'|"[^"]*"|[^;]*)""")
+SETTING = re.compile(r"""[ \t]*([A-Za-z_-]+)[ \t]*=[ \t]*('[^']*'|"[^"]*"|[^;]*)""")
 DEFAULT_PROGRAMS = {"special_compare": "compare", "special_run": "run"}
 
 
@@ -21,7 +21,7 @@ def read_text(path: Path) -> str:
 def read_ini(root: Path) -> dict[str, str]:
     """Return the settings of the package at `root`; none if it lacks the file."""
     lines = read_text(root / INI).splitlines() if (root / INI).is_file() else []
-    return {found[1]: found[2].strip().strip("'\"") for line in lines if (found := SETTING.match(line))}
+    return {found[1].lower(): found[2].strip().strip("'\"") for line in lines if (found := SETTING.match(line))}
 
 
 def with_named_programs(metadata: Metadata, root: Path, reading: Reading) -> Metadata:
