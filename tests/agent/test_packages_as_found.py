@@ -144,6 +144,13 @@ def test_a_checker_with_partial_credit_needs_a_new_runner(call, is_new):
     assert (generation_needed(zip_of(files), "standard-io@1", {}) >= 3) == is_new
 
 
+def test_answers_in_subtasks_and_converted_checkers_need_a_new_runner():
+    subtask = {f"data/secret/g/{name}": "" for name in ("1.in", "1.ans", "test_group.yaml")}
+
+    assert generation_needed(zip_of(new("type: [scoring, submit-answer]") | subtask), "icpc@1", {}) >= 3
+    assert generation_needed(zip_of(new() | {"output_validator/assize.json": "{}"}), "icpc@1", {}) >= 3
+
+
 def test_deep_yaml_is_refused_by_both_readers():
     stream = zip_of(new("keywords: " + "[" * 20_000 + "]" * 20_000))
 

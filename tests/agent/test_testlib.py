@@ -6,6 +6,8 @@ import os
 import pytest
 
 from runners.agent.errors import InfrastructureFailure
+from runners.agent.packages.archive import packed
+from runners.agent.packages.generations import generation_needed
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
 
@@ -62,3 +64,20 @@ def test_partially_correct_is_a_percentage(package, judge, message, code, score)
 def test_points_out_of_range_name_the_range(package, judge, message, code, limit):
     with pytest.raises(InfrastructureFailure, match=limit):
         judge(ending_with(package, message, code), "python3", "a.py", "print(5)")
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        "sys.exit(input() != open(sys.argv[2]).read().strip())",
+        "_, given, answer = sys.argv\nsys.exit(input() != open(answer).read().strip())",
+        "_, given, word, answer = sys.argv\nmode = 'a'\nprint('OK' if input() == '5' else 'WRONG', file=open(word, mode))",
+    ],
+    ids=["reads the second", "takes only two", "appends to the second"],
+)
+def test_interactors_of_every_release_get_the_arguments_that_they_expect(package, judge, code):
+    root = package(CONFIG + INTERACTOR, TESTS, {"interactor/i.py": f"import sys\n{code}"})
+
+    assert [judge(root, "python3", "a.py", f"print({n})").verdict for n in (5, 6)] == ["Accepted", "Wrong answer"]
+    with packed(root) as archive:
+        assert generation_needed(archive, "standard-io@1", {}) >= 3

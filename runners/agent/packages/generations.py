@@ -21,7 +21,8 @@ from runners.agent.packages.archive import survey, unpack
 from runners.agent.packages.icpc.data import DataReader
 from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.metadata import Version, read_metadata
-from runners.agent.packages.standard_io.config import Jury
+from runners.agent.packages.standard_io.config import Config, Jury, read_config
+from runners.agent.packages.standard_io.interactor_arguments import Arguments, arguments_of
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
 
@@ -76,6 +77,13 @@ def _signs_of_3(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any
         source = Jury(role, config[role]["source"], "").path(root)
         beside = [] if source is None else [source] if source.parent == root else source.parent.rglob("*")
         yield any(PARTIALLY_CORRECT.search(_beginning(path)) for path in beside if path.name != "testlib.h")
+    yield "interactor" in config and _may_read_answer_second(root, read_config(config, Reading()))
+
+
+def _may_read_answer_second(root: Path, config: Config) -> bool:
+    """Return True for an interactor that may be of the first release. Generation 2 gives it no answer."""
+    source = config.interactor.path(root) if config.interactor else None
+    return source is not None and arguments_of(config, root) is not Arguments.THREE and bool(LATER_ARGUMENT.search(_beginning(source)))
 
 
 def _archive_signs_of_3(package: Path | IO[bytes], root: Path) -> Iterator[bool]:
@@ -98,6 +106,8 @@ def _icpc_signs_of_3(root: Path, problem: Mapping[str, Any]) -> Iterator[bool]:
         yield any(folder.glob("**/*.C")) or any(folder.glob("*/*/*")) or (any(folder.glob("*/*")) and len(list(folder.iterdir())) > 1)
     reading = Reading()
     metadata = read_metadata(problem, reading)
+    yield metadata.answers and any(root.glob("data/secret/*/*"))
+    yield (root / "output_validator" / "assize.json").exists()  # Converted from another format, and tried with no older runner.
     data = DataReader(root, metadata, reading)
     for case in data.cases():
         flags = [flag for flag in case.flags if flag.endswith(("_tolerance", "_sensitive"))]

@@ -23,8 +23,9 @@ from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.standard_io import TYPE
 from runners.agent.packages.standard_io.config import Config, Jury, file_of
+from runners.agent.packages.standard_io.interactor_arguments import Arguments, arguments_of
 from runners.agent.packages.standard_io.package import Package
-from runners.agent.sandbox import Ended, Outcome
+from runners.agent.sandbox import Command, Ended, Outcome
 from runners.agent.sandbox.memfd import Blob, holding
 
 SAID = "said"
@@ -33,6 +34,29 @@ WORD = f"{SAID}/word"
 
 UNREAD = "the interactor wrote a file that no checker judges: name a checker in config.yml, unless the exit code is the whole verdict"
 SUBMITTED = "submitted-"
+
+
+@dataclass(frozen=True, slots=True)
+class Interaction:
+    """The jury's side of a dialogue."""
+
+    interactor: Program
+    arguments: Arguments
+    checker: Program | None
+
+    def command(self, trial: Trial, given: Blob, answer: Blob, wall_ms: int) -> Command:
+        names = ("input", "answer") if self.arguments is Arguments.TWO else ("input", WORD, "answer")
+        command = trial.jury_command(self.interactor, {"input": given, "answer": answer}, *names, extra_wall_ms=wall_ms)
+        copies = {WORD: answer} if self.arguments is Arguments.EITHER and 0 < answer.size <= command.keep_bytes else {}
+        return replace(command, folders=(SAID,), copies=copies, keep=SAID)
+
+    def spoken(self, outcome: Outcome, answer: Blob) -> bytes:
+        """Return the judgement in the interactor's file. There is none if the file is for a checker, or still holds the answer."""
+        text = outcome.kept[WORD].read(SPOKEN_CHARACTERS) if WORD in outcome.kept and not self.checker else b""
+        if self.arguments is not Arguments.EITHER:
+            return text
+        rest = text.removeprefix(answer.read(SPOKEN_CHARACTERS))
+        return rest if not rest or rest.startswith((b"OK", b"WRONG")) else text
 
 
 @dataclass(frozen=True, slots=True)
@@ -104,7 +128,8 @@ class Judge(Trial):
 
         checker, interactor = self._made(package, config.checker, stack), self._made(package, config.interactor, stack)
         if interactor:
-            return lambda judge, test: judge._dialogue(test, limits(test), program, interactor, checker)
+            jury = Interaction(interactor, arguments_of(config, package.root), checker)
+            return lambda judge, test: judge._dialogue(test, limits(test), program, jury)
         return lambda judge, test: judge._run(test, limits(test), program, checker)
 
     def _run(self, test: Test, limits: RunLimits, program: Program, checker: Program | None) -> Judged:
@@ -124,39 +149,35 @@ class Judge(Trial):
                 return _compared(test, outcome, answer)
             return _by_word(test, outcome, self.check(checker, given, outcome.stdout, answer), "checker")
 
-    def _dialogue(self, test: Test, limits: RunLimits, program: Program, interactor: Program, checker: Program | None) -> Judged:
+    def _dialogue(self, test: Test, limits: RunLimits, program: Program, jury: Interaction) -> Judged:
         given = open_input(test)
         answer = open_answer(test)
         with holding(given, answer):
             mine = self.start(program, limits)
-            theirs = self.jury_command(
-                interactor, {"input": given, "answer": answer}, "input", WORD, "answer", extra_wall_ms=mine.limits.wall_ms
-            )
-            theirs = replace(theirs, folders=(SAID,), keep=SAID)
+            theirs = jury.command(self, given, answer, mine.limits.wall_ms)
             with files_left_by("the interactor"):
                 outcome, other = self.box.converse(mine, theirs, self.cancelled)
             with contextlib.closing(outcome), contextlib.closing(other):
                 try:
-                    judged = _dialogue_judged(test, limits, outcome, other, interactor.language, has_checker=bool(checker))
+                    judged = _dialogue_judged(test, limits, outcome, other, jury.interactor.language, jury.spoken(other, answer))
                 except InfrastructureFailure as failure:
                     if not was_wronged(other, given, answer):
                         raise
                     judged = _by_word(test, outcome, Word(0, str(failure)), "interactor")
-                if checker and judged.verdict is Verdict.ACCEPTED:
+                if jury.checker and judged.verdict is Verdict.ACCEPTED:
                     with contextlib.closing(Blob.of(b"")) as empty:
-                        judged = _by_word(test, outcome, self.check(checker, given, other.kept.get(WORD, empty), answer), "checker")
+                        judged = _by_word(test, outcome, self.check(jury.checker, given, other.kept.get(WORD, empty), answer), "checker")
                 return self.evidence.keep(judged, Written.of(outcome))
 
 
-def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, *, has_checker: bool) -> Judged:
-    """Judge by the side that ended first: see the package's calling convention. With a checker the interactor's file is not read here."""
+def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, spoken: bytes) -> Judged:
+    """Judge by the side that ended first: see the package's calling convention."""
     bad = misbehaved(outcome, limits)
     if not interactor_first(outcome, other):
         if bad:
             return _judged(test, outcome, bad)
         if other.ended is Ended.DESERTED:
             return _judged(test, outcome, LEFT)
-    spoken = other.kept[WORD].read(SPOKEN_CHARACTERS) if WORD in other.kept and not has_checker else b""
     word = word_of(other, language, "interactor", spoken)
     if spoken.strip() and spoken.splitlines()[0].strip() not in {b"OK", b"WRONG"}:
         word = replace(word, said=f"{word.said} ({UNREAD})")
