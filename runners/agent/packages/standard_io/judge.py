@@ -159,7 +159,7 @@ class Judge(Trial):
                 outcome, other = self.box.converse(mine, theirs, self.cancelled)
             with contextlib.closing(outcome), contextlib.closing(other):
                 try:
-                    judged = _dialogue_judged(test, limits, outcome, other, jury.interactor.language, jury.spoken(other, answer))
+                    judged = _dialogue_judged(test, limits, outcome, other, jury.interactor.language, spoken=jury.spoken(other, answer))
                 except InfrastructureFailure as failure:
                     if not was_wronged(other, given, answer):
                         raise
@@ -170,7 +170,7 @@ class Judge(Trial):
                 return self.evidence.keep(judged, Written.of(outcome))
 
 
-def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, spoken: bytes) -> Judged:
+def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, *, spoken: bytes) -> Judged:
     """Judge by the side that ended first: see the package's calling convention."""
     bad = misbehaved(outcome, limits)
     if not interactor_first(outcome, other):
