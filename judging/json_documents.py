@@ -77,7 +77,7 @@ def read_object(text: str) -> dict[str, Any]:
     """Return a stored JSON object, an empty one for anything else: what came from outside is never believed to be there."""
     try:
         found = json.loads(text or "{}")
-    except ValueError:
+    except (ValueError, RecursionError):
         return {}
     return found if isinstance(found, dict) else {}
 

@@ -49,7 +49,8 @@ CONTEST = (
 )
 OUTSIDE = (
     Page("All contests", "list", "contests_activity", "contests.view_activity"),
-    Page("Judging machines", "dns", "runners_runner", "runners.view_runner"),
+    Page("Judging machines (runners)", "dns", "runners_runner", "runners.view_runner"),
+    Page("Machine groups (pools)", "workspaces", "runners_pool", "runners.view_pool"),
     Page("Problem library", "library_books", "judging_problem", "judging.view_problem"),
     Page("Users", "person", "auth_user", "auth.view_user"),
 )
@@ -60,7 +61,6 @@ ADVANCED = (
     Page("Deliveries", "swap_horiz", "judging_delivery", "judging.view_delivery"),
     Page("All submissions", "upload_file", "judging_submission", "judging.view_submission"),
     Page("Audit log", "receipt_long", "judging_ledgerrecord", "judging.view_ledgerrecord"),
-    Page("Machine groups", "workspaces", "runners_pool", "runners.view_pool"),
     Page("Problems of contests", "menu_book", "contests_assignment", "contests.view_assignment"),
     Page("Problem versions", "history", "judging_problemversion", "judging.view_problemversion"),
     Page("Problem checks", "fact_check", "judging_verification", "judging.view_verification"),

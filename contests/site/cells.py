@@ -37,13 +37,6 @@ class Shown:
         optional = {"first": self.first, "mine": self.own, f"t{self.tenths}": self.kind == "points"}
         return " ".join([self.kind, f"p-{self.balloon.letter}", *(name for name, applies in optional.items() if applies)])
 
-    @property
-    def tone(self) -> str:
-        """Return the cell's colour on the jury's scoreboard."""
-        if self.tenths:
-            return "good" if self.tenths == 10 else "warn"
-        return {"solved": "good", "waiting": "info"}.get(self.kind, "bad")
-
 
 @dataclass(frozen=True)
 class Line:

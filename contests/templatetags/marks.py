@@ -5,27 +5,20 @@ from typing import Any
 from django import template
 from django.contrib import admin
 from django.db.models import Model
-from django.utils.html import format_html, format_html_join
 
+from contests.admin.menu import current_contest
 from contests.admin.shared import html
-from judging.files.source_text import Piece
+from contests.admin.shared.json_preview import document
+from judging.files.file_responses import shown
 
 register = template.Library()
 
 for piece in (html.badge, html.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.link, html.pools, html.ask):
     register.simple_tag(piece)
-register.simple_tag(html.minute)
-register.simple_tag(html.fingerprint)
-register.simple_tag(html.need)
-register.filter("spoken", html.spoken)
-register.filter("page_of", html.page_of)
-
-
-@register.filter
-def with_warnings(pieces: tuple[Piece, ...]) -> str:
-    """Return a line of a user's text with its invisible characters marked. A template would add white space to it."""
-    marked = (format_html('<mark title="{}">{}</mark>', one.warning, one.text) if one.warning else one.text for one in pieces)
-    return format_html_join("", "{}", zip(marked))
+for piece in (html.minute, html.fingerprint, html.need):
+    register.simple_tag(piece)
+for change in (html.spoken, html.page_of, html.with_warnings, document, shown, current_contest):
+    register.filter(change)
 
 
 @register.inclusion_tag("operators/shared/acts.html", takes_context=True)

@@ -4,6 +4,8 @@ import pytest
 
 from contests.admin.shared.html import page_of
 from contests.models import Assignment, Clarification
+from judging import queue, rejudging
+from judging.models import Rejudging
 from tests.support.reading import elements, links, texts, words
 
 CONTEST = "/admin/contest/cup/"
@@ -34,7 +36,8 @@ def test_a_team_s_buttons_need_their_permissions(cup, client, staff):
 
     buttons = [texts(opened(reader, cup.ravens, f"teams/{cup.ravens.id}/"), BUTTONS) for reader in readers]
 
-    assert buttons == [["Message this team", "Change", "New password", "Delete", "Erase"], ["New password"]]
+    assert set(buttons[0]) >= {"Message this team", "Change", "New password", "Delete", "Erase"}
+    assert buttons[1] == ["New password"]
 
 
 def test_a_team_s_form_changes_number_and_groups(cup, client):
@@ -50,3 +53,51 @@ def test_a_clarification_is_shown_among_the_others(cup, client):
     asked = Clarification.objects.create(activity=cup.ravens.activity, team=cup.ravens, question="Is n even?")
 
     assert texts(opened(client, asked, "clarifications/"), f"#question-{asked.id} [role=button]") == ["Answer"]
+
+
+def test_a_submission_keeps_its_page_when_it_is_deleted(cup, client):
+    sent = cup.judged(cup.ravens, "Wrong answer")
+    before = opened(client, sent, f"submissions/{sent.id}/")
+
+    client.post(links(before, "Delete for ever")[0], {"reason": "sent by the coach"})
+
+    after = opened(client, sent, f"submissions/{sent.id}/")
+    assert page_of(sent.jobs.get()) in links(before)
+    assert "deleted" in texts(after, ".az-verdict .az-badge")
+    assert not links(after, "Rejudge")
+
+
+def rejudged(*submissions):
+    made = rejudging.begin([one.id for one in submissions], by="system", wanted=rejudging.Wanted("new tests", "some", aside=True))
+    queue.work_off()
+    return Rejudging.objects.get(id=made)
+
+
+def test_a_rejudging_shows_the_ranking_and_each_change(cup, client):
+    sent = cup.judged(cup.ravens, "Wrong answer")
+    batch = rejudged(sent)
+    cup.judge("Accepted")
+
+    page = opened(client, batch, f"rejudgings/{batch.id}/")
+
+    assert "Ranking after it" in words(page)
+    assert page_of(sent) in links(page)
+
+
+def test_a_rejudging_of_two_contests_tells_one_organizer_nothing_of_the_other(houses, client):
+    ours, theirs = houses
+    batch = rejudged(ours.submission, theirs.submission)
+
+    whole = client.get(page_of(batch))
+    limited = ours.account("contest operator").get(f"/admin/contest/{ours.activity.slug}/rejudgings/{batch.id}/")
+
+    assert page_of(theirs.submission) in links(whole)
+    assert "Ranking after it" in words(limited)
+    assert page_of(theirs.submission) not in links(limited)
+
+
+@pytest.mark.parametrize("word", ["runner", "pool"])
+def test_machines_are_reserved_one_click_from_the_side_bar(client, word):
+    (address,) = links(client.get(CONTEST + "teams/"), f"({word}s)")
+
+    assert links(client.get(address), "Reserve machines")

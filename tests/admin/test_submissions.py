@@ -15,7 +15,7 @@ from contests.admin.submissions.download_zip import NOT_ALL, safe_name
 from judging import queue
 from judging.models import Attachment, Job, StoredFile, Submission
 from tests import factories
-from tests.support.reading import told, words
+from tests.support.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
 SUBMISSIONS = "/admin/judging/submission/"
@@ -28,10 +28,11 @@ def page_with(client, source, *, file_name="main.py"):
 
 
 def test_markup_in_a_source_is_text(client):
-    page = page_with(client, b"<script>alert(1)</script>", file_name="<img src=x onerror=alert(2)>.py").content.decode()
+    answer = page_with(client, b"<script>alert(1)</script>", file_name="<img src=x onerror=alert(2)>.py")
+    page = answer.content.decode()
 
     assert "<script>alert(1)" not in page
-    assert "&lt;script&gt;alert(1)" in page
+    assert texts(answer, ".az-program li") == ["<script>alert(1)</script>"]
     assert "<img src=x" not in page
 
 
@@ -54,7 +55,7 @@ def test_bytes_that_are_no_text_are_shown_as_far_as_they_go(client):
 def test_a_large_source_is_cut_with_the_whole_to_download(client):
     page = page_with(client, b"x = 1\n" * 100_000)
 
-    assert "Only the first 256 kB are shown" in words(page)
+    assert "Only the beginning is shown" in words(page)
     assert len(page.content) < 4_000_000
 
 

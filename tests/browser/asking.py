@@ -5,7 +5,8 @@ import re
 
 def asked(page, act):
     """The dialog of an act, open. Its button's icon is a word before its own."""
-    page.get_by_role("link", name=re.compile(rf"(^|\s){act}$")).click()
+    name = re.compile(rf"(^|\s){act}$")
+    page.get_by_role("link", name=name).or_(page.locator(".az-acts").get_by_role("button", name=name)).click()
     dialog = page.get_by_role("dialog")
     dialog.get_by_role("heading", level=1).wait_for()
     return dialog

@@ -190,7 +190,7 @@ def test_rejudging_a_submission(visit, log_in, shoot, scene):
     page.goto(f"/admin/judging/submission/{scene.judged.submission_id}/change/")
     shoot(page, "submission")
 
-    page.get_by_role("link", name="Rejudge").click()
+    page.get_by_role("button", name="Rejudge without hold").click()
     page.get_by_role("dialog").get_by_label(re.compile("Urgent")).check()
     confirm(page, "Rejudge")
 
@@ -216,7 +216,7 @@ def test_rejudging_what_a_filter_finds(visit, log_in, shoot, scene):
     page.get_by_role("cell", name="Wrong answer").first.wait_for()
     shoot(page, "rejudging-on-hold")
     page.reload()
-    page.get_by_role("link", name="Apply").click()
+    page.get_by_role("button", name="Apply").click()
     dialog = page.get_by_role("dialog")
     dialog.get_by_text("1: Accepted → Wrong answer").wait_for()
     confirm(page, "Apply the results")

@@ -80,7 +80,7 @@ def test_a_rejudge_that_a_crashed_checker_ended_takes_nobody_s_verdict(contest, 
         judge(box, None)
     queue.work_off()
 
-    page = words(admin.get(reverse("admin:judging_rejudging_change", args=[batch.id])))
+    page = words(admin.get(reverse("admin:judging_rejudging_change", args=[batch.id]), follow=True))
 
     assert "Nobody's so far" in page
     assert [seen_by(student, contest, each) for each in sent] == [("completed", "Accepted")] * 2

@@ -97,7 +97,7 @@ def test_what_arrives_after_the_end_is_kept_and_judged_but_does_not_count(contes
     assert (sent["late"], sent["excluded"], seen["state"], seen.get("verdict")) == (True, True, "completed", None)
     assert Job.objects.get().priority == Priority.JURY
     assert "too late" in words(admin.get(f"{SUBMISSIONS}?counts=late"))
-    assert "too late" in words(admin.get(f"{SUBMISSIONS}{sent['id']}/change/"))
+    assert "too late" in words(admin.get(f"{SUBMISSIONS}{sent['id']}/change/", follow=True))
 
 
 def test_the_jury_can_let_it_count(contest, student, admin, clock):

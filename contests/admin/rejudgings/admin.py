@@ -3,36 +3,25 @@
 import hashlib
 from functools import cached_property
 from typing import Any
-from uuid import UUID
 
 from django.contrib import admin
 from django.http import HttpRequest
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.decorators import display
 from unfold.enums import ActionVariant
 
+from contests.admin.rejudgings import views
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act, actor
-from contests.admin.shared.actors import actors
-from contests.admin.shared.base import FoundById, column
+from contests.admin.shared.base import FoundById, WithJuryPage, column
 from contests.admin.shared.confirmation import Seen
-from contests.models import Assignment, Participant
 from judging import rejudging
 from judging.models import Rejudging, RejudgingState
 from judging.rules.states import Priority
 from judging.text import many
-
-TONES = {
-    RejudgingState.WORKING: "busy",
-    RejudgingState.OPEN: "warn",
-    RejudgingState.DONE: "good",
-    RejudgingState.APPLIED: "good",
-    RejudgingState.CANCELLING: "busy",
-    RejudgingState.CANCELLED: "off",
-}
-MOST_SKIPPED = 200
 
 
 class Applying(Seen, Reason):
@@ -61,10 +50,10 @@ class Applying(Seen, Reason):
 
 
 @admin.register(Rejudging)
-class RejudgingPages(FoundById):
+class RejudgingPages(WithJuryPage, FoundById):
     """Every decision to judge many again."""
 
-    change_form_template = "operators/rejudgings/admin.html"
+    change_form_template = "operators/rejudgings/detail.html"
     list_display: Any = ["name", "now", "how", "made"]
     list_filter: Any = [("state", ChoicesCheckboxFilter)]
     list_filter_submit = True
@@ -77,7 +66,7 @@ class RejudgingPages(FoundById):
         """Why, and what was chosen."""
         return format_html('<strong>{}</strong><br><span class="az-faint az-cut">{}</span>', row.reason, row.chosen)
 
-    now = column("Now", lambda row: html.badge(row.get_state_display(), TONES[RejudgingState(row.state)]))
+    now = column("Now", lambda row: html.badge(*views.STATES[RejudgingState(row.state)]))
 
     @display(description="How")
     def how(self, row: Rejudging) -> SafeString:
@@ -90,37 +79,11 @@ class RejudgingPages(FoundById):
     made = column("Begun", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        """One rejudging: progress, matrix, whose score changes, what was skipped and why."""
-        found = rejudging.compare(row)
-        names = actors([row.by, row.settled_by])
-        progress = rejudging.progress(row)
-        people = self.names([*(each.author for each in found.standings), *(each.submission.author for each in found.changes)])
-        places = self.places([each.lane for each in found.standings])
-        return {
-            "title": f"Rejudging: {row.reason}"[:120],
-            "rejudging": row,
-            "tone": TONES[RejudgingState(row.state)],
-            "live": bool(progress.waiting or progress.queued or progress.running) or row.state == RejudgingState.CANCELLING,
-            "by": names[row.by].name,
-            "settled_by": names[row.settled_by].name,
-            "progress": progress,
-            "found": found,
-            "matrix": found.rows(),
-            "changes": [(each, people.get(each.submission.author, "")) for each in found.changes],
-            "standings": [
-                (each, people.get(each.author, str(each.author)), places.get(each.lane, "its queue")) for each in found.standings
-            ],
-            "skipped": row.items.filter(state="skipped").select_related("submission").order_by("id")[:MOST_SKIPPED],
-        }
+        return {"title": f"Rejudging: {row.reason}"[:120], **views.facts_of(request, row)}
 
-    def names(self, authors: list[UUID | None]) -> dict[UUID | None, str]:
-        """Return the names of authors."""
-        return dict(Participant.objects.filter(id__in=[author for author in authors if author]).values_list("id", "name"))
-
-    def places(self, lanes: list[UUID]) -> dict[UUID, str]:
-        """Return what lanes are called where scores are told."""
-        found = Assignment.objects.filter(lane__in=lanes).select_related("round__activity")
-        return {each.lane_id: f"{each.round.activity.title}: {each.slug}" for each in found}
+    def jury_page(self, row: Rejudging) -> str:
+        slugs = row.items.order_by().values_list("submission__lane__assignment__round__activity__slug", flat=True).distinct()[:2]
+        return reverse("jury_rejudging", args=[slugs[0], row.id]) if len(slugs) == 1 and slugs[0] else ""
 
     @act(
         "Apply",

@@ -1,6 +1,5 @@
 """A contest's rejudgings: what each does to the ranking and to verdicts, before it is applied and afterwards."""
 
-from collections import Counter
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import timedelta
@@ -22,18 +21,19 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
-from contests.models import Activity
+from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.board import Balloon, board_of, standings_if
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Row, Standings
+from contests.visibility import organization_of
 from judging import rejudging
 from judging.errors import Refusal
 from judging.models import ItemState, Rejudging, RejudgingState, Result
+from judging.rejudging.compare import CHANGES_NOTHING, NOTHING
 from judging.text import many
 
 MOST_ROWS = 300
 MOST_LISTED = 100
-NO_VERDICT = Shown("No verdict", "off", "remove")
 
 
 class RejudgeHere(Reason):
@@ -148,26 +148,36 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
     before = standings_if(viewer.contest, old) if is_applied else now
     after = now if is_applied else standings_if(viewer.contest, new)
     moves = list(_moves(before, after))
-    progress = rejudging.progress(found)
-    names = actors([found.by, found.settled_by])
-    verdicts, unchanged = _verdicts(old, new)
-    facts = {
-        "rejudging": found,
-        "state": STATES[RejudgingState(found.state)],
-        "by": names[found.by].name,
-        "settled_by": names[found.settled_by].name,
-        "progress": progress,
-        "over": progress.judged + progress.given_up + progress.ended,
-        "working": bool(progress.waiting or progress.queued or progress.running),
+    facts = facts_of(request, found) | {
         "moves": moves[:MOST_ROWS],
         "changing": sum(move.changes for move in moves),
         "staying": sum(not move.changes for move in moves),
-        "verdicts": verdicts,
-        "unchanged": unchanged,
         "effects": list(_effects(board.balloons, before, after)),
         "board": board,
     }
     return shown(request, "operators/rejudgings/detail.html", viewer, f"Rejudging: {found.reason}"[:120], **facts)
+
+
+def facts_of(request: HttpRequest, batch: Rejudging) -> dict[str, Any]:
+    """Return what needs no contest. Unless `is_own`, the reader may not see all of its submissions."""
+    found, progress, names = rejudging.compare(batch), rejudging.progress(batch), actors([batch.by, batch.settled_by])
+    teams = Participant.objects.in_bulk({each.submission.author for each in found.changes})
+    problems = {one.lane_id: one for one in Assignment.objects.filter(lane__in={each.lane for each in found.standings})}
+    return {
+        "rejudging": batch,
+        "is_own": organization_of(request.user) in (None, batch.organization),
+        "state": STATES[RejudgingState(batch.state)],
+        "by": names[batch.by].name,
+        "settled_by": names[batch.settled_by].name,
+        "progress": progress,
+        "over": progress.judged + progress.given_up + progress.ended,
+        "working": bool(progress.waiting or progress.queued or progress.running),
+        "found": found,
+        "verdicts": [(_badge(old), _badge(new), count, changes) for old, new, count, changes in found.rows()],
+        "changes": [(each, teams.get(each.submission.author)) for each in found.changes],
+        "standings": [(each, teams.get(each.author), problems.get(each.lane)) for each in found.standings],
+        "skipped": batch.items.filter(state=ItemState.SKIPPED).select_related("submission").order_by("id")[:MOST_ROWS],
+    }
 
 
 def _attempts(batch: Rejudging) -> tuple[Mapping[UUID, UUID | None], Mapping[UUID, UUID | None]]:
@@ -187,24 +197,8 @@ def _moves(before: Standings, after: Standings) -> Iterator[Move]:
         yield Move(row, old, (old.rank or 0) - (row.rank or 0))
 
 
-def _verdicts(old: Mapping[UUID, UUID | None], new: Mapping[UUID, UUID | None]) -> tuple[list[tuple[Shown, Shown, int]], int]:
-    """Return how many submissions change from which verdict to which, and how many keep theirs."""
-    jobs = [job for job in (*old.values(), *new.values()) if job]
-    results: dict[UUID | None, Result] = {result.job_id: result for result in Result.objects.filter(job__in=jobs)}
-    badges: dict[str, Shown] = {"": NO_VERDICT}
-    pairs: Counter[tuple[str, str]] = Counter()
-    for submission, job in new.items():
-        found = results.get(old[submission]), results.get(job)
-        badges |= {result.verdict: _word(result) for result in found if result and result.verdict}
-        pairs[found[0].verdict if found[0] else "", found[1].verdict if found[1] else ""] += 1
-    changed = [(badges[was], badges[is_], count) for (was, is_), count in pairs.most_common() if was != is_]
-    return changed, sum(count for (was, is_), count in pairs.items() if was == is_)
-
-
-def _word(result: Result) -> Shown:
-    """Return a verdict's badge without what is special to one submission."""
-    found = verdict(result)
-    return Shown(found.word, found.tone, found.icon)
+def _badge(word: str) -> Shown:
+    return Shown(word, "off", "remove") if word in {NOTHING, *CHANGES_NOTHING} else verdict(Result(verdict=word))
 
 
 def _effects(balloons: tuple[Balloon, ...], before: Standings, after: Standings) -> Iterator[tuple[str, str]]:

@@ -14,7 +14,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show every team. The page fetches itself again every few seconds."""
     public = is_public(request)
     board = board_for(viewer, public=public)
-    facts = {"board": board, "lines": lines_of(board), "public": public, "published": viewer.contest.publications.first()}
+    facts = {"board": board, "lines": lines_of(board), "public": public}
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
 
 

@@ -56,6 +56,7 @@ class PoolPages(Page):
     """Every pool that a runner, a round or an activity has named."""
 
     form = PoolForm
+    list_before_template = "operators/runners/reserve.html"
     list_display: Any = ["pool", "machines", "contests", "description"]
     search_fields = ("name", "description")
     fieldsets: Any = [

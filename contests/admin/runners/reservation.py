@@ -22,7 +22,7 @@ MOST_MACHINES = 500
 
 def has_room(row: Activity) -> bool:
     """Return whether machines are set apart for it."""
-    return Reservation.objects.filter(activity=row.pk).exists()
+    return hasattr(row, "reservation")
 
 
 def has_no_room(row: Activity) -> bool:

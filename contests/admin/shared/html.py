@@ -10,6 +10,7 @@ from django.utils import timezone
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
+from judging.files.source_text import Piece
 from judging.rules.states import JobState
 from runners.models import RunnerState
 
@@ -141,3 +142,9 @@ def need(problem_type: str, *, external: bool, names: Iterable[str]) -> SafeStri
     """Return what work asks of a runner: its type and flag, and its pools."""
     outside = badge("external", "warn") if external else ""
     return format_html("{} {} {}", code(problem_type), outside, pools(sorted(names)))
+
+
+def with_warnings(pieces: tuple[Piece, ...]) -> SafeString:
+    """Return a line of a user's text with its invisible characters marked. A template would add white space to it."""
+    marked = (format_html('<mark title="{}">{}</mark>', one.warning, one.text) if one.warning else one.text for one in pieces)
+    return format_html_join("", "{}", zip(marked))

@@ -1,12 +1,12 @@
-"""Submissions: what was sent, shown so that it cannot deceive or act, its attempts, and judging it again."""
+"""The list of all submissions, and a submission's buttons."""
 
-from collections.abc import Sequence
 from typing import Any
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, StreamingHttpResponse
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.decorators import display
@@ -14,24 +14,20 @@ from unfold.enums import ActionVariant
 
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act, actor
-from contests.admin.shared.base import column
+from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
-from contests.admin.shared.json_preview import Document, document
 from contests.admin.shared.senders import ACTIVITY, author, sender
+from contests.admin.submissions import detail_view
 from contests.admin.submissions.download_zip import zipped
 from contests.admin.submissions.downloads import READ_SOURCE, Downloads
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
-from contests.admin.submissions.runner_details import ROLE, Details, details_of
 from contests.admin.submissions.submission_filters import ByParticipant, Counted, JudgedBy, LanguageWord, State, VerdictWord
 from judging import queue, rejudging
 from judging.errors import Refusal
-from judging.files.file_responses import Shown, shown
-from judging.models import Attachment, Job, Submission
-from judging.models.counting import Counting, on_hold
+from judging.models import Submission
+from judging.models.counting import Counting
 from judging.queue import exclude
-
-MOST_TABLES = 3
 
 
 class LeavingOut(Reason):
@@ -40,55 +36,15 @@ class LeavingOut(Reason):
     readers = "The team reads this beside its submission."
 
 
-def told(row: Submission, *, readable: bool) -> dict[str, Any]:
-    """One submission for its template; contents only where they are `readable` for who asks."""
-    jobs = list(row.jobs.select_related("result__runner", "runner").annotate(aside=on_hold()).order_by("-attempt")[:100])
-    files = list(row.files.select_related("file").order_by("position"))
-    attachments = _attachments(row)
-    return {
-        "title": f"Submission to {row.lane.problem.slug}",
-        "submission": row,
-        "jobs": jobs,
-        "sources": [(item, shown(item.file) if readable else None) for item in files],
-        "readable": readable,
-        "props": document(row.props),
-        "config": document(row.lane.config),
-        "attachments": attachments,
-        "tables": _tables(attachments) if readable else [],
-        "result_documents": _documents(jobs) if readable else [],
-    }
-
-
-def _attachments(row: Submission) -> list[Attachment]:
-    left = Attachment.objects.filter(delivery__job__submission=row).select_related("file", "delivery__job", "delivery__runner")
-    return list(left.order_by("-delivery__claimed_at", "name")[:100])
-
-
-def _tables(attachments: list[Attachment]) -> list[tuple[str, Details | None, Shown | None]]:
-    """The newest deliveries' details: a table, or the text where it is none."""
-    told = [(each, details_of(each.file)) for each in attachments if each.name == ROLE][:MOST_TABLES]
-    return [(f"Tests of attempt {each.delivery.job.attempt}", table, None if table else shown(each.file)) for each, table in told]
-
-
-def _documents(jobs: Sequence[Job]) -> list[tuple[str, Document | None, Document | None]]:
-    """Return what the results carry besides a verdict: for everybody (`extra`) and for the participant (`props`)."""
-    results = [(job, getattr(job, "result", None)) for job in jobs]
-    return [
-        (f"Attempt {job.attempt}", document(result.extra), document(result.props))
-        for job, result in results
-        if result and (result.extra or result.props)
-    ]
-
-
 def _can_be_rejudged(row: Submission) -> bool:
     return row.deleted_at is None
 
 
 @admin.register(Submission)
-class SubmissionPages(Downloads):
+class SubmissionPages(WithJuryPage, Downloads):
     """Everything that was sent in."""
 
-    change_form_template = "operators/submissions/admin.html"
+    change_form_template = "operators/submissions/detail.html"
     list_display: Any = ["name", "from_whom", "attempt", "sent"]
     list_filter: Any = [
         State,
@@ -144,17 +100,19 @@ class SubmissionPages(Downloads):
     sent = column("Sent", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        """One submission: its attempts, its files as text, and the documents that travel with it."""
-        return told(row, readable=request.user.has_perm(READ_SOURCE))
+        return {"title": f"Submission to {row.lane.problem.slug}", **detail_view.facts_of(request, row, row.author_name or "Somebody")}
+
+    def jury_page(self, row: Submission) -> str:
+        task = getattr(row.lane, "assignment", None)
+        return reverse("jury_submission", args=[task.round.activity.slug, row.id]) if task else ""
 
     @act(
-        "Rejudge",
+        "Rejudge without hold",
         permission="judging.rejudge_submission",
-        text="The submission is judged again. If a machine judges it now, that is finished first.",
+        text="The submission is judged again, and the new verdict counts at once. If a machine judges it now, that is finished first.",
         submit="Rejudge",
         form=Rejudge,
         icon="replay",
-        variant=ActionVariant.PRIMARY,
         fits=_can_be_rejudged,
     )
     def rejudge(self, request: HttpRequest, row: Submission, said: Said) -> str:

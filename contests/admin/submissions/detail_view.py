@@ -8,9 +8,8 @@ from urllib.parse import urlencode
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
-from django.db.models import Q, QuerySet
+from django.db.models import Prefetch, Q, QuerySet, prefetch_related_objects
 from django.http import Http404, HttpRequest, HttpResponse
-from django.urls import reverse
 
 from contests.access import EVERYTHING
 from contests.admin.shared.actors import actors
@@ -20,6 +19,7 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
 from contests.admin.submissions.program import program_of
 from contests.admin.submissions.rows import Row, rows_of
+from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, state_of, verdict
 from contests.admin.submissions.waiting import history, why
 from contests.scoreboard.board import board_of
@@ -27,45 +27,68 @@ from contests.site.submission import Test, tests_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.submissions.evidence import FailedTest, failed_tests
-from contests.visibility import counting_job, is_aside, one_of, submissions_in
+from contests.visibility import counting_job, is_aside, one_of, sent_to, submissions_in
 from judging.files.file_responses import saved_text
-from judging.models import Job, ProblemVersion, RejudgingItem, Submission
+from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, Submission
+from judging.models.counting import Counting, on_hold
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import SKIPPED
+from runners.database import database_now
 
 MOST_TRIES = 20
+MOST_ATTACHMENTS = 100
+MOST_TABLES = 3
 
 
 @contest_page("judging.view_submission")
 def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse:
     """Show one submission. `j` and `k` lead on in the list that the reader came from, which the address names."""
     sent = submissions_in(viewer.contest, author=None, evidence=True)
-    found = one_of(sent, submission)
+    found = one_of(sent_to(viewer.contest, author=None).annotate(counting=Counting("id")), submission)
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     row = rows_of(viewer.contest, [found], board.balloons, now=viewer.now)[0]
-    job = counting_job(found)
     tries = list(sent.filter(author=found.author, lane=found.lane_id)[:MOST_TRIES]) if found.author else []
-    judgings = list(_judgings(found, job, viewer.now))
-    facts = {
+    number = NUMBER.fullmatch(request.GET.get("with", "").strip())
+    other = sent.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
+    earlier = next((one for one in tries if one.created_at < found.created_at), None)
+    facts = facts_of(request, found, row.team, earlier=earlier, other=other) | {
         "row": row,
-        "state": row.state,
-        "job": job,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
+        "tries": rows_of(viewer.contest, tries, board.balloons, now=viewer.now),
+        "next": _neighbour(narrowed(viewer, request), found, newer=False),
+        "previous": _neighbour(narrowed(viewer, request), found, newer=True),
+        "worth": _worth(viewer, row),
+    }
+    return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
+
+
+def facts_of(
+    request: HttpRequest, found: Submission, team: str, *, earlier: Submission | None = None, other: Submission | None = None
+) -> dict[str, Any]:
+    """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
+    jobs = Job.objects.select_related("result__runner", "runner").annotate(aside=on_hold()).order_by("-attempt")
+    prefetch_related_objects([found], Prefetch("jobs", jobs), "files__file")
+    job, now = counting_job(found), database_now()
+    judgings = list(_judgings(found, job, now))
+    left = Attachment.objects.filter(delivery__job__submission=found).select_related("file", "delivery__job", "delivery__runner")
+    attachments = list(left.order_by("-delivery__claimed_at", "name")[:MOST_ATTACHMENTS])
+    facts = {
+        "submission": found,
+        "state": state_of(found, now=now),
+        "job": job,
         "judgings": judgings,
         "counting": next((one for one in judgings if one.counts), None),
         "on_hold": next((one for one in judgings if one.rejudging and one.job.state == JobState.COMPLETED and is_aside(one.job)), None),
         "newest": ProblemVersion.objects.filter(problem=found.lane.problem_id).order_by("-number").values_list("number", flat=True).first(),
-        "tries": rows_of(viewer.contest, tries, board.balloons, now=viewer.now),
-        "next": _neighbour(narrowed(viewer, request), found, newer=False),
-        "previous": _neighbour(narrowed(viewer, request), found, newer=True),
-        "advanced": reverse("admin:judging_submission_change", args=[found.id]),
-        "worth": _worth(viewer, row),
-        **_waiting(request, found, job, row, viewer.now),
+        "attachments": attachments,
+        **_waiting(request, found, job, team, now),
     }
-    if request.user.has_perm(READ_SOURCE):
-        facts |= _tests(job, request) | _program(request, sent, found, tries)
-    return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
+    if not request.user.has_perm(READ_SOURCE):
+        return facts
+    tables = [(one, details_of(one.file)) for one in [one for one in attachments if one.name == ROLE][:MOST_TABLES]]
+    program = program_of(found, other or earlier, with_gone=other is not None)
+    return facts | _tests(job, request) | {"tables": tables, "program": program, "earlier": earlier, "other": other}
 
 
 @contest_page(READ_SOURCE)
@@ -81,13 +104,13 @@ def download(request: HttpRequest, viewer: Viewer, submission: UUID, number: int
     return saved_text(found.text, name=f"test-{number}-{part}.txt")
 
 
-def _waiting(request: HttpRequest, submission: Submission, job: Job | None, row: Row, now: datetime) -> dict[str, Any]:
+def _waiting(request: HttpRequest, submission: Submission, job: Job | None, team: str, now: datetime) -> dict[str, Any]:
     """Return why there is no verdict, and what happened so far; nothing once there is one."""
-    if job is None or (getattr(job, "result", None) and job.result.verdict and not job.voided_at):
+    if job is None or submission.deleted_at or (getattr(job, "result", None) and job.result.verdict and not job.voided_at):
         return {}
     found = why(job, now=now)
     cures = [cure for cure in found.cures if request.user.has_perm(cure.permission)]
-    return {"why": found, "cures": cures, "history": list(history(submission, job, row.team, now=now))}
+    return {"why": found, "cures": cures, "history": list(history(submission, job, team, now=now))}
 
 
 @dataclass(frozen=True, slots=True)
@@ -148,19 +171,6 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
         "skipped": sum(test.status == SKIPPED for test in tests),
         "test": test,
         "run": next((one for one in tests if test and one.no == test.no), None),
-    }
-
-
-def _program(request: HttpRequest, sent: QuerySet[Submission], found: Submission, tries: Sequence[Submission]) -> dict[str, Any]:
-    """Return the program: alone with its new lines marked, or line by line against the submission that the address names."""
-    number = NUMBER.fullmatch(request.GET.get("with", "").strip())
-    other = sent.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
-    earlier = next((one for one in tries if one.created_at < found.created_at), None)
-    return {
-        "program": program_of(found, other or earlier, with_gone=other is not None),
-        "earlier": earlier,
-        "other": other,
-        "asked": request.GET.get("with", ""),
     }
 
 

@@ -4,7 +4,6 @@ import difflib
 from collections.abc import Iterator, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
-from uuid import UUID
 
 from django.utils.safestring import SafeString, mark_safe
 from pygments import highlight
@@ -13,12 +12,11 @@ from pygments.lexers import get_lexer_for_filename
 from pygments.lexers.special import TextLexer
 from pygments.util import ClassNotFound
 
-from judging.errors import StorageUnavailable
-from judging.files import open_file
-from judging.files.source_text import legible
+from contests.admin.shared.html import with_warnings
+from judging.files.file_responses import Shown, shown
+from judging.files.source_text import Legible
 from judging.models import Submission
 
-MOST = 256 * 1024
 MOST_COLORED = 32 * 1024
 """Characters: the colours of 256,000 take seconds, at each look."""
 MOST_COMPARED = 3000
@@ -36,61 +34,46 @@ class Row:
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """The first file of a submission. `length` counts its lines; `is_cut` if there are more than the page shows."""
+    """The first file of a submission."""
 
-    name: str
-    file: UUID
-    length: int
-    is_cut: bool
+    source: Shown
     rows: tuple[Row, ...]
 
 
 def program_of(submission: Submission, other: Submission | None, *, with_gone: bool) -> Program | None:
     """Return a program with the lines marked that another one does not have; `with_gone` shows that one's own lines too."""
-    source = submission.files.select_related("file").first()
-    if source is None:
+    first, others = submission.files.first(), other.files.first() if other else None
+    if first is None or (source := shown(first.file)).text is None:
         return None
-    text = _text(submission)
-    shown = _colored(source.file_name, text)
-    before = _text(other) if other else ""
-    rows = _compared(before, text, shown, _colored(source.file_name, before) if with_gone else None) if before else _plain(shown)
-    return Program(source.file_name, source.file_id, len(shown), source.file.size_bytes > MOST, tuple(rows))
+    lines = _colored(first.file_name, source.text)
+    if others is None or (before := shown(others.file).text) is None:
+        return Program(source, tuple(_plain(lines)))
+    return Program(source, tuple(_compared(before, source.text, lines, _colored(first.file_name, before) if with_gone else None)))
 
 
-def _text(submission: Submission) -> str:
-    """Return the source; characters that hide or move others are written as their names."""
-    source = submission.files.first()
-    if source is None:
-        return ""
-    try:
-        with open_file(source.file) as stream:
-            lines = legible(stream.read(MOST)).lines
-    except StorageUnavailable:
-        return ""
-    return "\n".join("".join(piece.text for piece in line) for line in lines)
-
-
-def _colored(file_name: str, text: str) -> list[SafeString]:
-    """Return the lines as HTML. The library escapes the text; the content policy allows classes and no styles."""
+def _colored(file_name: str, source: Legible) -> list[SafeString]:
+    """Return the lines as HTML, which the library escapes. A line with invisible characters has these marked instead."""
+    text = "".join("".join(piece.text for piece in line) + "\n" for line in source.lines)
     lexer = TextLexer(stripnl=False, ensurenl=False)
     if len(text) <= MOST_COLORED:
         with suppress(ClassNotFound):
             lexer = get_lexer_for_filename(file_name, stripnl=False, ensurenl=False)
     html = highlight(text, lexer, HtmlFormatter(nowrap=True, classprefix="hl-"))
-    return [mark_safe(line) for line in html.removesuffix("\n").split("\n")]
+    lines = zip(source.lines, html.split("\n"), strict=False)
+    return [with_warnings(pieces) if any(piece.warning for piece in pieces) else mark_safe(line) for pieces, line in lines]
 
 
-def _plain(shown: Sequence[SafeString]) -> Iterator[Row]:
-    return (Row(number, line) for number, line in enumerate(shown, start=1))
+def _plain(lines: Sequence[SafeString]) -> Iterator[Row]:
+    return (Row(number, line) for number, line in enumerate(lines, start=1))
 
 
-def _compared(before: str, after: str, shown: Sequence[SafeString], gone: Sequence[SafeString] | None) -> Iterator[Row]:
-    old, new = before.split("\n"), after.split("\n")
+def _compared(before: Legible, after: Legible, lines: Sequence[SafeString], gone: Sequence[SafeString] | None) -> Iterator[Row]:
+    old, new = before.lines, after.lines
     if max(len(old), len(new)) > MOST_COMPARED:
-        yield from _plain(shown)
+        yield from _plain(lines)
         return
     for kind, old_start, old_end, start, end in difflib.SequenceMatcher(a=old, b=new).get_opcodes():
         if gone is not None and kind in ("replace", "delete"):
             yield from (Row(None, line, "gone") for line in gone[old_start:old_end])
-        for place in range(start, min(end, len(shown))):
-            yield Row(place + 1, shown[place], "" if kind == "equal" else "new")
+        for place in range(start, min(end, len(lines))):
+            yield Row(place + 1, lines[place], "" if kind == "equal" else "new")

@@ -43,6 +43,8 @@ def state_of(submission: Submission, *, now: datetime) -> Shown:
         return Shown("Waiting", "info", "hourglass_top", length(now - job.created_at))
     if job.state == JobState.RUNNING:
         return _judging(job, now)
+    if submission.deleted_at:
+        return Shown("Not judged", "off", "remove")
     return Shown("Judge error", "alarm", "warning", (job.reason or "")[:80], needs_person=True)
 
 

@@ -124,7 +124,7 @@ def _why_queued(job: Job) -> Why:
     fleet, switches = queries.squads(), Installation.read()
     obstacle = obstacle_of(job.lane, fleet, switches, place=queries.place_of(job, switches))
     able = strength(need_of(job.lane), fleet)
-    cause = cause_of(obstacle, job.lane.assignment.slug, paused=able.paused)
+    cause = cause_of(obstacle, getattr(job.lane, "assignment", job.lane.problem).slug, paused=able.paused)
     if obstacle is Obstacle.ALL_BUSY:
         stands = waiting(job)
         soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""
@@ -209,7 +209,7 @@ def history(submission: Submission, job: Job, team: str, *, now: datetime) -> It
     yield Event(f"{team} sent the program.", submission.created_at)
     if job.attempt > 1:
         yield Event("Somebody asked for it to be judged again.", job.created_at)
-    for delivery in job.delivery_set.all():
+    for delivery in job.delivery_set.select_related("runner").order_by("fence"):
         name = delivery.runner.name if delivery.runner else "A machine"
         yield Event(f"{name} started to judge it.", delivery.claimed_at)
         if delivery.ended_at:
