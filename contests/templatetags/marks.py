@@ -26,3 +26,9 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     """Show the buttons that this account may press for a row: those named, or all of `actions_detail` and the history."""
     page: Any = admin.site.get_model_admin(type(row))
     return {"row": row, "opts": page.opts, "acts": page.buttons(context.request, row, names), "with_history": not names}
+
+
+@register.inclusion_tag("operators/shared/headings.html")
+def headings(*titles: str) -> dict[str, Any]:
+    """Show the head of a table."""
+    return {"titles": titles}

@@ -27,7 +27,8 @@ def test_a_result_is_voided_and_the_story_of_its_job_says_why(visit, log_in, sho
 def test_a_submission_is_excluded_with_a_reason_and_counted_again(visit, log_in, shoot, scene):
     sent = scene.judged.submission_id
     page = visit()
-    log_in(page, f"/admin/judging/submission/{sent}/change/")
+    log_in(page)
+    page.goto(f"/admin/judging/submission/{sent}/change/")
 
     answer(asked(page, "Do not count"), "Do not count it", reason="Copied from a neighbour")
     told(page, "Not counted since")

@@ -7,10 +7,8 @@ from django.contrib import admin
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests import publishing
@@ -141,14 +139,7 @@ class ActivityPages(Settled):
         """Return whether queues were made from this contest."""
         return Lane.objects.filter(assignment__round__activity=obj).exists()
 
-    @display(description="Contest", ordering="title")
-    def name(self, row: Activity) -> SafeString:
-        """Return its title, which leads to its overview, and whether it is a trial run."""
-        address = reverse("jury_overview", args=[row.slug])
-        return format_html(
-            '<a class="az-link" href="{}">{}</a> {}', address, row.title, html.badge("trial run", "info") if row.demo else ""
-        )
-
+    name = column("Contest", "contest/name_cell", ordering="title")
     opens = column("Start", lambda row: html.moment(row.opens_at))
     closes = column("End", lambda row: html.moment(row.closes_at))
     state = column("State", lambda row: html.badge(*_state(row, at=row.now)))

@@ -4,10 +4,7 @@ from typing import Any
 
 from django.contrib import admin
 from django.http import HttpRequest
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.admin import TabularInline
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.runners.pool_fields import Pooled, Routed, Settled, ability
@@ -54,20 +51,10 @@ class RoundPages(Settled):
         """Return whether queues were made from this part."""
         return Lane.objects.filter(assignment__round=obj).exists()
 
-    @display(description="Part")
-    def name(self, row: Round) -> SafeString:
-        """Its title, and its contest."""
-        return format_html('<strong>{}</strong><br><span class="az-faint">{}, part {}</span>', row.title, row.activity.title, row.position)
-
+    name = column("Part", lambda row: html.named(row.title, below=f"{row.activity.title}, part {row.position}"))
     opens = column("Start", lambda row: html.moment(row.opens_at))
     closes = column("End", lambda row: html.moment(row.closes_at))
-
-    @display(description="Machine groups")
-    def in_pools(self, row: Round) -> SafeString:
-        """Return its own, or those of its contest."""
-        inherited = "" if row.pools else format_html(' <span class="az-faint">{}</span>', "as the contest")
-        return format_html("{}{}", html.pools(routing.effective_pools(row)), inherited)
-
+    in_pools = column("Machine groups", lambda row: html.pools(routing.effective_pools(row), note="" if row.pools else "as the contest"))
     runners = column("Judged by", lambda row: ability(Lane.objects.filter(assignment__round=row)) if row.pk else html.NOTHING)
 
     @act(

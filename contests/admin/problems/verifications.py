@@ -8,10 +8,7 @@ from django import forms
 from django.conf import settings
 from django.contrib import admin
 from django.http import HttpRequest
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
@@ -142,11 +139,7 @@ class VerificationPages(FoundById):
     when_empty = "On the page of a problem version, try the jury's solutions: what came of it is listed here."
     actions_detail = ["cancel"]
 
-    @display(description="Version")
-    def name(self, row: Verification) -> SafeString:
-        """Return what is verified, and why."""
-        return format_html('<strong>{}</strong><br><span class="az-faint az-cut">{}</span>', row.version, row.reason)
-
+    name = column("Version", lambda row: html.named(row.version, below=row.reason))
     now = column("Now", lambda row: html.badge(row.get_state_display(), TONES[VerificationState(row.state)]))
     made = column("Begun", lambda row: html.moment(row.created_at))
 

@@ -7,9 +7,7 @@ from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.queue.priorities import Prioritising, is_open
@@ -20,7 +18,7 @@ from contests.admin.shared.base import column
 from contests.admin.shared.bulk_actions import bulk_act, joint_act
 from contests.admin.shared.confirmation import Sworn
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
-from contests.admin.shared.senders import ACTIVITY, author, sender
+from contests.admin.shared.senders import ACTIVITY, author
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
 from contests.admin.submissions.submission_filters import HeldBy
 from judging import queue
@@ -29,29 +27,6 @@ from judging.health.why_waiting import URGENT
 from judging.models import Job
 from judging.rules.states import Cause, JobState
 from runners.database import Clock
-
-
-def standing(job: Any) -> SafeString:
-    """Return what matters of a job in its state. `why` and `now` come with the row."""
-    if job.state == JobState.QUEUED:
-        first = next(iter(job.why), None)
-        tone = "az-bad" if first and first.obstacle in URGENT else "az-faint"
-        obstacle = format_html('<span class="{}" title="{}">{}</span>', tone, first.words, first.obstacle) if first else html.NOTHING
-        return format_html("{}<br>{}", obstacle, came_back(job)) if job.deliveries and job.reason else obstacle
-    if job.state == JobState.RUNNING:
-        return format_html("{} {}", html.link(job.runner), html.countdown(job.lease_until, job.now))
-    if job.state == JobState.COMPLETED:
-        return format_html("<strong>{}</strong>{}", job.result.verdict, " (verdict removed)" if job.voided_at else "")
-    tone = "az-bad" if job.state == JobState.FAILED else "az-faint"
-    return format_html('<br><span class="{} az-cut" title="{}">{}</span>', tone, job.reason or "", essence(job.reason or ""))
-
-
-def came_back(job: Any) -> SafeString:
-    """Of a waiting job that was handed out before: how often, and why it was the last time."""
-    words = "came back {} of {} times, last: {}"
-    return format_html(
-        '<span class="az-faint az-cut" title="{}">' + words + "</span>", job.reason, job.deliveries, job.cap, essence(job.reason)
-    )
 
 
 def essence(reason: str) -> str:
@@ -65,9 +40,7 @@ class EndNow(Reason):
 
     def effects(self) -> Iterable[object]:
         if self.row.state == JobState.RUNNING:
-            yield format_html(
-                "{} is judging it now; its lease token is retired, and whatever it still reports is refused.", self.row.runner
-            )
+            yield f"{self.row.runner} is judging it now; its lease token is retired, and whatever it still reports is refused."
 
 
 @admin.register(Job)
@@ -97,24 +70,15 @@ class JobPages(Prioritising):
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
         return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(now=Clock(), author_name=author("submission__author"))
 
-    from_whom = column("From", lambda row: sender(row, row.lane, row.submission.author))
+    from_whom = column("From", "shared/sender_cell")
 
     def complete(self, rows: list[Any]) -> None:
         why = queries.why(rows)
         for row in rows:
             row.why = why.get(row.id, [])
 
-    @display(description="Judging")
-    def name(self, job: Job) -> SafeString:
-        """The problem and the attempt, and the id to compare."""
-        urgent = html.badge("urgent", "warn") if job.urgent else ""
-        words = "<strong>{}</strong> <span class='az-faint'>attempt {}</span> {}<br>{}"
-        return format_html(words, job.lane.problem.slug, job.attempt, urgent, html.short(job.id))
-
-    def label(self, row: Job) -> object:
-        return self.name(row)
-
-    now = column("Now", lambda job: format_html("{} {}", html.state_badge(job.state), standing(job)))
+    name = label = column("Judging", "queue/job_cell")
+    now = column("Now", lambda job: html.part("queue/state_cell", job=job, reason=essence(job.reason or ""), urgent=URGENT))
     pools = column("Machine groups", lambda job: html.pools(job.lane.pools))
     deliveries = column("Deliveries", lambda job: f"{job.deliveries} of {job.cap}")
     since = column("Created", lambda job: html.moment(job.created_at))

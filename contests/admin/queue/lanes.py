@@ -6,7 +6,6 @@ from django.contrib import admin
 from django.db.models import Count, Min, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Coalesce
 from django.http import HttpRequest
-from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import BooleanRadioFilter
 from unfold.decorators import display
@@ -59,14 +58,7 @@ class LanePages(FoundById):
         for row in rows:
             row.able = strength(need_of(row), fleet)
 
-    @display(description="Queue")
-    def name(self, lane: Any) -> SafeString:
-        """The contest, the problem and its type."""
-        paused = html.badge("paused", "warn") if _paused(lane) else ""
-        task = getattr(lane, "assignment", None)
-        place = format_html('<span class="az-faint">{}: {}</span><br>', task.round.activity.title, task.slug) if task else ""
-        return format_html("{}<strong>{}</strong> {}<br>{}", place, lane.problem.slug, paused, html.code(lane.problem_type))
-
+    name = column("Queue", "queue/lane_cell")
     waiting = column("Waiting", lambda lane: str(lane.depth))
     oldest = column("Oldest waits", lambda lane: html.span(lane.oldest_at, lane.now) or "nothing waits")
     in_pools = column("Machine groups", lambda lane: html.pools(lane.pools))

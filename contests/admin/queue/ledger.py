@@ -5,7 +5,6 @@ from typing import Any
 from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest
-from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesDropdownFilter
 from unfold.decorators import display
@@ -57,12 +56,7 @@ class DeliveryPages(FoundById):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Delivery]:
         return super().get_queryset(request).select_related("job__lane__problem", "runner").annotate(now=Clock())
 
-    @display(description="Delivery")
-    def number(self, row: Delivery) -> SafeString:
-        """Return which delivery of which job."""
-        words = "<strong>{}</strong> <span class='az-faint'>attempt {}, delivery {}</span>"
-        return format_html(words, row.job.lane.problem.slug, row.job.attempt, row.fence)
-
+    number = column("Delivery", lambda row: html.named(row.job.lane.problem.slug, f"attempt {row.job.attempt}, delivery {row.fence}"))
     holder = column("Machine", lambda row: html.link(row.runner) if row.runner else html.short(row.runner_id or ""))
     claimed = column("From", lambda row: html.moment(row.claimed_at))
     ended = column("Until", lambda row: html.moment(row.ended_at) if row.ended_at else html.countdown(row.job.lease_until, row.now))
@@ -95,7 +89,7 @@ class LedgerPages(FoundById):
     also_found_by = ("job",)
     when_empty = "The audit log begins with the first submission."
 
-    what = column("Record", lambda row: format_html("<strong>{}</strong> <span class='az-faint'>no. {}</span>", row.type, row.n))
+    what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
     when = column("At", lambda row: html.moment(row.at))
     who = column("By", lambda row: html.code(row.actor))
     about = column("Judging", lambda row: html.short(row.job))

@@ -7,10 +7,7 @@ from typing import Any
 from django.contrib import admin
 from django.http import HttpRequest
 from django.urls import reverse
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.rejudgings import views
@@ -20,7 +17,6 @@ from contests.admin.shared.base import FoundById, WithJuryPage, column
 from contests.admin.shared.confirmation import Seen
 from judging import rejudging
 from judging.models import Rejudging, RejudgingState
-from judging.rules.states import Priority
 from judging.text import many
 
 
@@ -61,21 +57,9 @@ class RejudgingPages(WithJuryPage, FoundById):
     when_empty = "Filter the submissions or tick some, then rejudge them: it is listed here with its progress."
     actions_detail = ["apply", "undo", "cancel"]
 
-    @display(description="Rejudging")
-    def name(self, row: Rejudging) -> SafeString:
-        """Why, and what was chosen."""
-        return format_html('<strong>{}</strong><br><span class="az-faint az-cut">{}</span>', row.reason, row.chosen)
-
+    name = column("Rejudging", lambda row: html.named(row.reason, below=row.chosen))
     now = column("Now", lambda row: html.badge(*views.STATES[RejudgingState(row.state)]))
-
-    @display(description="How")
-    def how(self, row: Rejudging) -> SafeString:
-        """Return what makes it different from an ordinary one."""
-        urgent = html.badge("urgent", "warn") if row.urgent else ""
-        aside = html.badge("on hold", "info") if row.aside else ""
-        in_class = html.badge(row.get_priority_display(), "off") if row.priority not in (None, Priority.REJUDGE) and not row.urgent else ""
-        return format_html("{} {} {} {}", urgent, in_class, aside, f"{row.repeats} runs each" if row.repeats > 1 else "")
-
+    how = column("How", "rejudgings/how_cell")
     made = column("Begun", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:

@@ -28,7 +28,7 @@ def _stands(row: Publication) -> bool:
 class PublicationPages(Watched):
     """Every set of final results, the newest first."""
 
-    change_form_template = "operators/publication.html"
+    change_form_template = "operators/results/publication.html"
     organization_path = "activity__organization"
     list_display: Any = ["name", "published", "sum"]
     list_filter: Any = [("activity", SeenSelectFilter)]

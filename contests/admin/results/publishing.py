@@ -5,7 +5,6 @@ from functools import cached_property
 from typing import Any
 
 from django import forms
-from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
@@ -63,9 +62,7 @@ class Publishing(Seen, Reason):
         yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
         yield f"{many(ready.open, 'judging')} not over yet." if ready.open else "Every judging is over."
         for one in publishing.held_rejudgings(self.row):
-            page = reverse("jury_rejudging", args=[self.row.slug, one.id])
-            words = '<b>A rejudging is on hold:</b> <a class="az-link" href="{}">{}</a>. Its verdicts are not in these results.'
-            yield format_html(words, page, one.reason)
+            yield html.part("results/on_hold", contest=self.row, rejudging=one)
         yield from _audited(ready)
 
 

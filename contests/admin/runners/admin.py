@@ -8,12 +8,9 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, When
 from django.db.models.functions import Coalesce
 from django.http import FileResponse, Http404, HttpRequest
-from django.utils.html import format_html
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter, DropdownFilter
-from unfold.decorators import display
 
-from contests.admin.runners.runner_actions import Keys, is_pending
+from contests.admin.runners.runner_actions import Keys
 from contests.admin.runners.runner_dialogs import record_of
 from contests.admin.shared import html
 from contests.admin.shared.actors import actors
@@ -110,37 +107,11 @@ class RunnerPages(Keys):
         together = "".join(term.split()).lower()
         return queryset.filter(Q(name__icontains=term) | Q(fingerprint__startswith=together)) if term else queryset, False
 
-    @display(description="Machine")
-    def name_and_key(self, row: Runner) -> SafeString:
-        """Its name; the key in full while it has to be compared."""
-        key = html.fingerprint(row.fingerprint) if is_pending(row) else html.code(row.fingerprint[:16])
-        return format_html("<strong>{}</strong><br>{}", row.name, key)
-
-    @display(description="State")
-    def standing(self, row: Runner) -> SafeString:
-        """Return what operators said of it, and whether it is paused."""
-        paused = html.badge("paused", "warn") if row.paused_at else ""
-        return format_html("{} {}", html.state_badge(row.state, row.get_state_display()), paused)
-
-    @display(description="Can judge")
-    def judges(self, row: Runner) -> SafeString:
-        """The problem types it declares."""
-        return format_html("{} {}", html.pools(row.problem_types[:4]), html.badge("external", "warn") if row.external else "")
-
+    name_and_key = column("Machine", "runners/name_cell")
+    standing = column("State", "runners/state_cell")
+    judges = column("Can judge", lambda row: html.pools(row.problem_types[:4], external=row.external))
     pools = column("Machine groups", lambda row: html.pools(sorted(row.pools)))
-
-    @display(description="Connection")
-    def seen(self, row: Any) -> SafeString:
-        """Return whether it is connected, by which transport since when; else when it was last heard of."""
-        if answers(row):
-            connected = html.badge("connected", "good")
-            if is_pending(row) or not row.transport or row.connected_since is None:  # a new machine registers until it is allowed
-                return connected
-            return format_html(
-                "<span>{}<br>by {} since {}</span>", connected, row.get_transport_display(), html.moment(row.connected_since)
-            )
-        return format_html("last seen {}", html.moment(row.last_seen_at)) if row.last_seen_at else html.badge("never seen", "off")
-
+    seen = column("Connection", lambda row: html.part("runners/connection_cell", row=row, connected=answers(row)))
     holds = column("Judging now", lambda row: str(row.held))
     done = column("Judged in all", lambda row: f"{row.jobs_done:,}")
 

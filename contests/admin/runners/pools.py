@@ -7,7 +7,6 @@ from django import forms
 from django.contrib import admin
 from django.db.models import Q, QuerySet
 from django.http import HttpRequest
-from django.utils.html import format_html_join
 from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.widgets import UnfoldAdminTextInputWidget
@@ -95,12 +94,9 @@ class PoolPages(Page):
         by_default = Q(tags=[]) if row.name == DEFAULT_POOL else Q(pk__in=[])
         return _links(Runner.objects.exclude(state=RunnerState.REVOKED).filter(named | by_default).order_by("name"))
 
-    @display(description="Judged here")
-    def judged_here(self, row: Pool) -> SafeString:
-        """The activities and rounds that name it."""
-        activities = _links(Activity.objects.filter(pools__contains=[row.name]))
-        rounds = _links(Round.objects.filter(pools__contains=[row.name]).select_related("activity"))
-        return format_html_join("", "{}<br>", ((part,) for part in (activities, rounds) if part != html.NOTHING)) or html.NOTHING
+    judged_here = column(
+        "Judged here", lambda row: _links(*(model.objects.filter(pools__contains=[row.name]) for model in (Activity, Round)))
+    )
 
     @act(
         "Rename or merge",
@@ -116,7 +112,5 @@ class PoolPages(Page):
         return f"{row.name} is {said['name']} now, on {changed.runners} machines."
 
 
-def _links(rows: QuerySet[Any]) -> SafeString:
-    found = list(rows[: MOST_NAMED + 1])
-    links = [html.link(row) for row in found[:MOST_NAMED]] + ["…"] * (len(found) > MOST_NAMED)
-    return format_html_join(", ", "{}", ((each,) for each in links)) if links else html.NOTHING
+def _links(*groups: QuerySet[Any]) -> SafeString:
+    return html.part("shared/links", groups=[rows[: MOST_NAMED + 1] for rows in groups], most=MOST_NAMED) or html.NOTHING

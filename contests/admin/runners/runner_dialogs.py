@@ -91,7 +91,7 @@ class Approval(Fleet):
 
     def effects(self) -> Iterable[object]:
         for runner in self.runners:
-            yield format_html("<strong>{}</strong><br>{}", runner.name, html.fingerprint(runner.fingerprint))
+            yield html.part("runners/name_cell", row=runner, whole_key=True)
         waiting = queries.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:

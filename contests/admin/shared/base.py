@@ -74,12 +74,12 @@ class MomentField(forms.DateTimeField):
 MOMENTS: Any = {models.DateTimeField: {"form_class": MomentField, "widget": Moment}}
 
 
-def column(title: str, of: Callable[[Any], object], *, ordering: str | None = None) -> Any:
-    """Return a column for `list_display`, which shows what `of` returns for a row."""
+def column(title: str, of: Callable[[Any], object] | str, *, ordering: str | None = None) -> Any:
+    """Return a column for `list_display`, which shows what `of` returns for a row, or the template that it names."""
 
     @display(description=title, ordering=ordering)
     def shown(_page: Any, row: Any) -> object:
-        return of(row)
+        return html.part(of, row=row) if isinstance(of, str) else of(row)
 
     return shown
 

@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 from uuid import UUID
 
 from django.db.models import Model
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils import timezone
 from django.utils.html import format_html, format_html_join
@@ -26,6 +27,16 @@ TONES = {
     RunnerState.APPROVED: "good",
     RunnerState.REVOKED: "bad",
 }
+
+
+def part(name: str, **facts: object) -> SafeString:
+    """Render a template below operators/. All markup that is longer than one tag is kept there."""
+    return SafeString(render_to_string(f"operators/{name}.html", facts).strip())
+
+
+def named(title: object, *beside: object, below: object = "") -> SafeString:
+    """The cell that names a row of a list."""
+    return part("shared/name_cell", title=title, beside=beside, below=below)
 
 
 def badge(text: object, tone: str = "off") -> SafeString:
@@ -52,14 +63,9 @@ def _written(at: datetime | None, form: str) -> SafeString:
         return NOTHING
     here, today = timezone.localtime(at), timezone.localtime()
     day = "" if here.date() == today.date() else here.strftime("%-d %b " if here.year == today.year else "%-d %b %Y ")
-    return format_html(
-        '<time class="az-time" datetime="{}" title="{}, {}">{} <small>{}</small></time>',
-        at.astimezone(UTC).isoformat().replace("+00:00", "Z"),
-        here.strftime("%Y-%m-%d %H:%M:%S"),
-        zone_name(),
-        f"{day}{here:{form}}",
-        here.strftime("%Z") if here.strftime("%Z").isalpha() else f"UTC{here:%Z}",
-    )
+    zone = f"{here:%Z}" if f"{here:%Z}".isalpha() else f"UTC{here:%Z}"
+    utc, title = at.astimezone(UTC).isoformat().replace("+00:00", "Z"), f"{here:%Y-%m-%d %H:%M:%S}, {zone_name()}"
+    return part("shared/time", utc=utc, title=title, text=f"{day}{here:{form}}", zone=zone)
 
 
 def zone_name() -> str:
@@ -117,31 +123,21 @@ def ask(text: str, address: str, style: str = "button", label: str = "") -> Safe
 
     It says how HTMX swaps and waits, or it would do as the panel around it, which replaces itself every few seconds.
     """
-    return format_html(
-        '<a class="az-{}" href="#" role="button"{} hx-get="{}" hx-target="#modal-content" hx-select="#dialog" hx-swap="innerHTML" '
-        'hx-sync="this:replace" hx-disabled-elt="unset" '
-        'x-on:htmx:after-on-load="openModal = true">{}</a>',
-        style,
-        format_html(' aria-label="{}"', label) if label else "",
-        address,
-        text,
-    )
+    return part("shared/ask", text=text, address=address, style=style, label=label)
 
 
-def pools(names: Iterable[str]) -> SafeString:
-    return format_html_join(" ", '<span class="az-badge az-pool">{}</span>', ((name,) for name in names))
+def pools(names: Iterable[str], *, note: str = "", external: bool = False) -> SafeString:
+    return part("runners/pools", names=names, note=note, external=external)
 
 
 def fingerprint(hexadecimal: str) -> SafeString:
     """A fingerprint in groups of four, to be read aloud and compared."""
-    groups = (hexadecimal[place : place + 4] for place in range(0, len(hexadecimal), 4))
-    return format_html('<code class="az-fingerprint">{}</code>', format_html_join(" ", "<span>{}</span>", ((group,) for group in groups)))
+    return part("runners/fingerprint", groups=[hexadecimal[place : place + 4] for place in range(0, len(hexadecimal), 4)])
 
 
 def need(problem_type: str, *, external: bool, names: Iterable[str]) -> SafeString:
     """Return what work asks of a runner: its type and flag, and its pools."""
-    outside = badge("external", "warn") if external else ""
-    return format_html("{} {} {}", code(problem_type), outside, pools(sorted(names)))
+    return format_html("{} {}", code(problem_type), pools(sorted(names), external=external))
 
 
 def with_warnings(pieces: tuple[Piece, ...]) -> SafeString:

@@ -8,8 +8,6 @@ from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, StreamingHttpResponse
 from django.urls import reverse
 from django.utils.html import format_html
-from django.utils.safestring import SafeString
-from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.shared import html
@@ -17,7 +15,7 @@ from contests.admin.shared.actions import Reason, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
-from contests.admin.shared.senders import ACTIVITY, author, sender
+from contests.admin.shared.senders import ACTIVITY, author
 from contests.admin.submissions import detail_view
 from contests.admin.submissions.download_zip import zipped
 from contests.admin.submissions.downloads import READ_SOURCE, Downloads
@@ -74,29 +72,9 @@ class SubmissionPages(WithJuryPage, Downloads):
         found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version", f"lane__{ACTIVITY}")
         return found.annotate(counting=Counting("id"), author_name=author("author"))
 
-    from_whom = column("From", lambda row: sender(row, row.lane, row.author))
-
-    @display(description="Submission")
-    def name(self, row: Submission) -> SafeString:
-        """The problem, and the id to compare."""
-        late = html.badge("too late", "warn") if row.late else ""
-        gone = html.badge("deleted", "bad") if row.deleted_at else html.badge("not counted", "warn") if row.excluded_at else ""
-        return format_html("<strong>{}</strong> {} {}<br>{}", row.lane.problem.slug, late, gone, html.short(row.id))
-
-    def label(self, row: Submission) -> object:
-        return self.name(row)
-
-    @display(description="Judged")
-    def attempt(self, row: Any) -> SafeString:
-        """The state of the attempt that counts, and its verdict once there is one."""
-        counting = row.counting
-        if counting is None:
-            return html.NOTHING
-        verdict = format_html("<strong>{}</strong>", counting.verdict) if counting.verdict else ""
-        number = format_html('<span class="az-faint">attempt {} of {}</span>', counting.number, row.attempts) if row.attempts > 1 else ""
-        voided = html.badge("voided", "bad") if counting.voided else ""
-        return format_html("{} {} {} {}", html.state_badge(counting.state), verdict, voided, number)
-
+    from_whom = column("From", "shared/sender_cell")
+    name = label = column("Submission", "submissions/name_cell")
+    attempt = column("Judged", "submissions/verdict_cell")
     sent = column("Sent", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:

@@ -1,0 +1,22 @@
+"""Markup that is longer than one tag belongs in a template."""
+
+import ast
+import re
+from pathlib import Path
+
+ROOT = Path(__file__).parent.parent
+OPENING_TAG = re.compile(r"<(a|b|br|code|d[dlt]|div|em|h[1-6]|i|li|mark|[ou]l|p|pre|small|span|strong|t[dhr]|table|time)[ >]")
+EXCEPTIONS = {"contests/admin/teams/participant_import.py"}
+
+
+def test_no_string_of_the_operators_or_teams_pages_holds_two_tags():
+    folders = ("contests/admin", "contests/site", "contests/templatetags", "config")
+    found = {
+        path.relative_to(ROOT).as_posix()
+        for folder in folders
+        for path in (ROOT / folder).rglob("*.py")
+        for node in ast.walk(ast.parse(path.read_bytes()))
+        if isinstance(node, ast.Constant | ast.JoinedStr) and len(OPENING_TAG.findall(ast.unparse(node))) > 1
+    }
+
+    assert found <= EXCEPTIONS
