@@ -109,6 +109,13 @@ def test_teams_choose_among_all_languages(drop):
     assert team.get(attributes(brazilian, "iframe", "src")[0]).content == pdf("Some")
 
 
+def test_a_damaged_pdf_is_not_offered_beside_a_page(drop):
+    team = drop({MD: "Add.", "problem.pdf": b"%PDF-1.5 torn"})
+
+    assert links(team.get(PAGE), "PDF") == []
+    assert status() == ("readable", "problem.pdf: It is not a PDF, or a damaged one.")
+
+
 def test_the_director_uploads_a_pdf_instead_and_removes_it(drop, cup, settings):
     team, jury = drop({MD: "See ![](lost.png)"}), cup.browser(Role.JURY)
     address = f"/admin/contests/assignment/{Assignment.objects.get(slug='B').id}/upload-pdf/"

@@ -99,4 +99,6 @@ def _packaged(statement: Statement, language: str, pages: Pages | None) -> Trans
     notes += tuple(f"{text.name}: {note}" for note in (*page.losses, *page.notes))
     if page.losses and has_good_pdf:
         return Translation(language, State.READABLE, None, pdf, (f"Teams read the PDF, because {text.name} makes no whole page.", *notes))
-    return Translation(language, State.INCOMPLETE if page.losses else State.READABLE, page if page.html else None, pdf, notes)
+    if not page.html:
+        return Translation(language, State.INCOMPLETE, None, pdf, notes)
+    return Translation(language, State.INCOMPLETE if page.losses else State.READABLE, page, pdf if has_good_pdf else None, notes)

@@ -1,0 +1,48 @@
+"""A statement in a real browser, under the site's security policy."""
+
+import threading
+
+import pytest
+
+from contests.problems.statements import background, conversion
+from tests.support.site import cup, pdf
+from tests.support.statements import MD, PAGE, SVG, drop, image, status
+
+__all__ = ["cup", "drop"]
+
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+
+
+@pytest.fixture(autouse=True)
+def empty_storage(settings, tmp_path):
+    settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": tmp_path}}}
+
+
+def test_a_statement_appears_with_its_pictures_when_it_is_converted(visit, drop, settings, monkeypatch):
+    go_on = threading.Event()
+    monkeypatch.setattr(background, "convert", lambda *given: go_on.wait(120) and conversion.convert(*given))
+    settings.STATEMENT_WAIT_SECONDS = 0
+    drop({MD: "![](a.svg) ![](b.png)\n\n| n |\n|--:|\n| $1$ |", "statement/a.svg": SVG, "statement/b.png": image()})
+    page = visit()
+    page.goto(PAGE)
+    page.get_by_text("being prepared").wait_for()
+
+    go_on.set()
+    page.locator(".text math").wait_for()
+
+    widths = "all => Promise.all(all.map(one => one.decode().then(() => one.naturalWidth)))"
+    assert page.locator(".text img").evaluate_all(widths) == [9, 8]
+
+
+def test_the_director_uploads_a_pdf(visit, drop, log_in, shoot):
+    drop({})
+    page = visit()
+    log_in(page, "/admin/contest/cup/problems/B/")
+
+    page.get_by_text("Upload statement").click()
+    page.locator("[name=pdf]").set_input_files({"name": "b.pdf", "mimeType": "application/pdf", "buffer": pdf("B")})
+    shoot(page, "upload-statement")
+    page.get_by_role("button", name="Save", exact=True).click()
+    page.get_by_text("The statement of problem B was changed").wait_for()
+
+    assert status()[0] == "readable"
