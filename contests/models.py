@@ -407,6 +407,24 @@ class PublicationWithdrawal(models.Model):
 HEX = r"^#[0-9a-fA-F]{6}$"
 
 
+class VersionOrigin(models.Model):
+    """How a dropped problem became a version: the `original` if it was converted, and `notes` on what was left out or guessed.
+
+    `digest` covers the names and contents of the package's files, so it is the same however they are zipped.
+    """
+
+    version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
+    digest = models.CharField(max_length=64)
+    original = models.ForeignKey("judging.StoredFile", on_delete=models.PROTECT, null=True, related_name="+")
+    notes = ArrayField(models.TextField(), default=list)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"origin of {self.version}"
+
+
 class StatementPdf(models.Model):
     """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty."""
 

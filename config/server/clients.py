@@ -23,6 +23,7 @@ from judging.errors import Refusal
 from judging.files.multipart import FRAME_BYTES
 from judging.models import Submission
 from judging.transactions import one_read
+from runners.agent.packages.sizes import max_package_bytes
 from runners.models import RunnerState
 
 sessions = SessionMiddleware(lambda _: HttpResponse())
@@ -66,7 +67,8 @@ def _account(request: HttpRequest) -> Client | None:
     if not isinstance(user, User) or not user.is_active:
         return None
     limits = settings.LIMITS
-    return Client(f"user:{user.pk}", (limits.image_bytes if user.is_staff else limits.submission_bytes) + FRAME_BYTES)
+    most = max(limits.image_bytes, max_package_bytes()) if user.is_staff else limits.submission_bytes
+    return Client(f"user:{user.pk}", most + FRAME_BYTES)
 
 
 def newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:

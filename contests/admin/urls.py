@@ -8,6 +8,7 @@ from contests.admin.contest import settings
 from contests.admin.overview import views as overview
 from contests.admin.problems import detail_view as problem
 from contests.admin.problems import list_view as problems
+from contests.admin.problems import preview
 from contests.admin.rejudgings import views as rejudgings
 from contests.admin.results import everything, scoreboard
 from contests.admin.shared import taken
@@ -35,6 +36,11 @@ urlpatterns = [
     path("<slug:slug>/problems/leave-out", problems.leave_out, name="jury_leave_out"),
     path("<slug:slug>/problems/order", problems.order, name="jury_order"),
     path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
+    path("<slug:slug>/problems/measure", problems.measure, name="jury_measure"),
+    path("<slug:slug>/problems/accept-limits", problems.accept_limits, name="jury_accept_limits"),
+    path("<slug:slug>/problems/<slug:letter>/preview/", preview.page, name="jury_preview"),
+    path("<slug:slug>/problems/<slug:letter>/preview/page", preview.frame, name="jury_preview_frame"),
+    path("<slug:slug>/problems/<slug:letter>/versions/<int:number>/original", preview.original, name="jury_original"),
     path("<slug:slug>/problems/<slug:letter>/", problem.page, name="jury_problem"),
     path("<slug:slug>/problems/<slug:letter>/versions/<int:number>", problem.package, name="jury_package"),
     path("<slug:slug>/clarifications/", clarifications.page, name="jury_clarifications"),

@@ -3,39 +3,40 @@
 import io
 import json
 import re
-import tempfile
 import zipfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterator, Mapping, Sequence
+from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import IO, Any
 from uuid import UUID
 
-from django.conf import settings
 from django.db import IntegrityError
 from django.db.models import F, ProtectedError, Value
 from django.db.models.functions import Concat
 
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
-from contests.models import Activity, Assignment, Round
+from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
-from contests.problems.statements import oversized
+from contests.problems.statements import cache, oversized
 from judging.errors import NotFound
 from judging.files import problem_versions, store
-from judging.files.package_check import faults, is_archive
+from judging.files.package_check import is_archive
 from judging.json_documents import read_object
 from judging.models import Problem, ProblemVersion, StoredFile, Submission
-from judging.text import cut
+from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of, unpacked
+from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.yaml_documents import parse_yaml
 from runners.database import database_now
 
 MOST_FAULTS = 5
 TITLE_LENGTH = 200
+MAX_SECONDS = 600
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
 LATEX_NAME = re.compile(r"\\problemname\{([^}]+)\}")
@@ -44,10 +45,15 @@ INI_NAME = re.compile(r"^\s*name\s*=\s*['\"]?(.+?)['\"]?\s*$", re.MULTILINE)
 
 @dataclass(frozen=True, slots=True)
 class Package:
-    """A package's own type and title."""
+    """A package's own type and title, what its VersionOrigin keeps, and the letter and colour that came with it."""
 
     problem_type: str
     title: str
+    digest: str = ""
+    notes: tuple[str, ...] = ()
+    original: StoredFile | None = None
+    letter: str = ""
+    color: str = ""
 
 
 def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
@@ -55,37 +61,80 @@ def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
 
     Raises PackageRefused, ContestHasBegun, and what storing a file raises.
     """
-    package, kept = read(content, name=name), keep(content, name=name)
+    return add_stored(contest, read(content, name=name), keep(content, name=name))
+
+
+def add_stored(contest: Activity, package: Package, kept: StoredFile, *, after_start: bool = False) -> Assignment:
+    """Do what `use` does, in a transaction of its own."""
     try:
         with one_transaction():
-            return use(contest, package, kept)
+            return use(contest, package, kept, after_start=after_start)
     except IntegrityError as error:
         raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
 
 
 def keep(content: IO[bytes], *, name: str) -> StoredFile:
     """Store a package. If no problem uses it in the end, it is deleted later. Raises what storing a file raises."""
-    return store(content, name=name, most_bytes=settings.LIMITS.upload_bytes)
+    check_size(content.seek(0, io.SEEK_END))
+    content.seek(0)
+    return store(content, name=name, most_bytes=max_package_bytes())
 
 
-def use(contest: Activity, package: Package, kept: StoredFile) -> Assignment:
+def check_size(size: int) -> None:
+    """Raise PackageRefused if a ZIP of so many bytes is too large."""
+    if size > max_package_bytes():
+        raise PackageRefused(f"It has {megabytes(size)}, more than the limit of {megabytes(max_package_bytes())} ({PACKAGE_VARIABLE}).")
+
+
+@contextmanager
+def scratch() -> Iterator[Path]:
+    """Provide a temporary folder on the disk. Raises PackageRefused when the disk fails or is full."""
+    try:
+        with cache.scratch() as folder:
+            yield folder
+    except OSError as error:
+        raise PackageRefused(f"The server could not read or write its files: {error.strerror}.") from error
+
+
+def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: bool = False) -> Assignment:
     """Do what `add` does with a package that was read and stored, in the caller's transaction."""
     contest = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
-    known = _from_file(contest, kept.name)
+    known = from_file(contest, kept.name)
     if known is None:
         return _new(contest, package, kept)
-    if has_started(contest, at=database_now()):
+    if is_unchanged(known, package, kept):
+        return known
+    if not after_start and has_started(contest, at=database_now()):
         raise ContestHasBegun(f"The contest has begun. To replace problem {known.slug}, open it and choose Replace ZIP.")
     _replace(known, package, kept)
     return known
 
 
-def replace(task: Assignment, package: Package, content: IO[bytes], *, name: str) -> None:
-    """Judge a problem by another package from now on. Verdicts stay until a rejudging. Raises PackageRefused."""
-    kept = keep(content, name=name)
+def replace(task: Assignment, package: Package, kept: StoredFile) -> bool:
+    """Judge a problem by another package from now on; False if it is the same. Verdicts stay until a rejudging. Raises PackageRefused."""
     with one_transaction():
         Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
+        task.refresh_from_db()
+        if is_unchanged(task, package, kept):
+            return False
         _replace(task, package, kept)
+    return True
+
+
+def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
+    """Return True if the problem has these files already, however they were zipped."""
+    version = newest_version(task)
+    if version is None or version.package is None:
+        return False
+    return version.package.sha256 == kept.sha256 or VersionOrigin.objects.filter(version=version, digest=package.digest).exists()
+
+
+def _add_version(problem: UUID, package: Package, kept: StoredFile) -> ProblemVersion:
+    version = problem_versions.add_version(problem, package=kept)
+    if package.digest:
+        notes = [storable(note) for note in package.notes]
+        VersionOrigin.objects.create(version=version, digest=package.digest, notes=notes, original=package.original)
+    return version
 
 
 def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
@@ -96,34 +145,32 @@ def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
         )
     unshare(task)
     Problem.objects.filter(id=task.problem_id).update(title=package.title)
-    made = problem_versions.add_version(task.problem_id, package=kept)
+    made = _add_version(task.problem_id, package, kept)
     if task.version_id:
         pin(task.id, made)
+    task.refresh_from_db()
 
 
-def read(content: IO[bytes], *, name: str) -> Package:
-    """Return what a package is, from its files. Raises PackageRefused with what is wrong, in words for its author."""
+def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
+    """Return what a package is, from its files; `title` is for one that has none. Raises PackageRefused with what is wrong."""
     if not is_archive(content):
         raise PackageRefused("It is not a ZIP file.")
-    if found := [fault for fault in faults(content) if not fault.is_syntax]:
-        _refuse([f"{fault.file}: {fault.words}".removeprefix(": ") for fault in found])
-    with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
-        root = Path(folder)
+    with scratch() as root:
         try:
             notes = unpacked(content, root)
             kind = type_of(root)
             KINDS[kind].read(root, notes)
         except Invalid as error:
-            _refuse(error.faults)
+            raise refusal(error.faults) from error
         if heavy := oversized(root):
-            _refuse(heavy)
+            raise refusal(heavy)
         content.seek(0)
-        return Package(kind, cut(_title(root) or _from_name(name), TITLE_LENGTH))
+        return Package(kind, cut(storable(_title(root) or title or _from_name(name)), TITLE_LENGTH))
 
 
-def _refuse(found: Sequence[str]) -> None:
+def refusal(found: Sequence[str]) -> PackageRefused:
     more = f" There are {len(found) - MOST_FAULTS} more faults." if len(found) > MOST_FAULTS else ""
-    raise PackageRefused("; ".join(found[:MOST_FAULTS]) + "." * (not found[0].endswith(".")) + more)
+    return PackageRefused("; ".join(fault.removesuffix(".") for fault in found[:MOST_FAULTS]) + "." + more)
 
 
 def _title(root: Path) -> str:
@@ -145,18 +192,23 @@ def _from_name(name: str) -> str:
     return re.sub(r"[-_ ]+", " ", PurePosixPath(name).stem).strip().title() or "Problem"
 
 
-def _from_file(contest: Activity, name: str) -> Assignment | None:
+def identity(name: str) -> str:
+    """Return what names a problem in the name of its folder or ZIP. Polygon adds a revision: ferry-7$linux.zip."""
+    return re.sub(r"(-[0-9]+\$(linux|windows))?(\.zip)?$", "", name.casefold())
+
+
+def from_file(contest: Activity, name: str) -> Assignment | None:
     """Return the problem of this contest whose newest package came from a file of this name."""
     for task in Assignment.objects.filter(round__activity=contest).select_related("problem"):
         newest = newest_version(task)
-        if newest is not None and newest.package is not None and newest.package.name == name:
+        if newest is not None and newest.package is not None and identity(newest.package.name) == identity(name):
             return task
     return None
 
 
 def newest_version(task: Assignment) -> ProblemVersion | None:
     """Return the version that judges what is sent now."""
-    versions = ProblemVersion.objects.select_related("package", "problem")
+    versions = ProblemVersion.objects.select_related("package", "problem", "origin")
     return versions.filter(id=task.version_id).first() if task.version_id else versions.filter(problem=task.problem_id).first()
 
 
@@ -166,7 +218,23 @@ def _new(contest: Activity, package: Package, kept: StoredFile) -> Assignment:
     place = Assignment.objects.filter(round=part).count()
     taken = set(Assignment.objects.filter(round__activity=contest).values_list("slug", flat=True))
     free = next(letter for letter in map(letter_at, range(place, place + len(taken) + 1)) if letter not in taken)
-    return assign(part, problem, slug=free, position=place + 1)
+    keeps_letter = package.letter and package.letter.upper() not in map(str.upper, taken)
+    letter = package.letter if keeps_letter else free
+    task = assign(part, problem, slug=letter, position=_make_room(part, letter if keeps_letter else ""))
+    if package.color:
+        task.color = package.color
+        task.save(update_fields=["color"])
+    return task
+
+
+def _make_room(part: Round, letter: str) -> int:
+    """Return the position for a new problem: a single letter comes before later ones, any other label last."""
+    tasks = list(part.assignments.order_by("position"))
+    later = next((task for task in tasks if len(task.slug) == len(letter) == 1 and task.slug > letter), None)
+    if later is None:
+        return tasks[-1].position + 1 if tasks else 1
+    part.assignments.filter(position__gte=later.position).update(position=F("position") + 1)
+    return later.position
 
 
 def _own_problem(contest: Activity, package: Package, kept: StoredFile) -> Problem:
@@ -175,7 +243,7 @@ def _own_problem(contest: Activity, package: Package, kept: StoredFile) -> Probl
     problem = Problem.objects.create(
         organization=contest.organization_id, slug=slug, title=package.title, problem_type=package.problem_type
     )
-    problem.versions.create(number=1, package=kept)
+    _add_version(problem.id, package, kept)
     return problem
 
 
@@ -240,19 +308,30 @@ def time_limit(task: Assignment) -> float | None:
     return said / 1000 if isinstance(said, (int, float)) else None
 
 
-def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
-    """Change the letter, the balloon, the points, the number of tries and the time limit of a problem."""
-    config = read_object(task.lane.config)
+def with_time_limit(stored: str, seconds: float | None) -> str:
+    """Return a configuration with this time limit, or without any."""
+    config = read_object(stored)
     old = config.get("limits")
     limits = {name: value for name, value in (old if isinstance(old, dict) else {}).items() if name != "timeMs"}
-    if said["seconds"]:
-        limits["timeMs"] = int(said["seconds"] * 1000)
+    if seconds:
+        limits["timeMs"] = round(seconds * 1000)
     config = {name: value for name, value in config.items() if name != "limits"} | ({"limits": limits} if limits else {})
+    return json.dumps(config, separators=(",", ":")) if config else ""
+
+
+def set_time_limit(task: Assignment, seconds: float | None) -> None:
+    """Lay a time limit over the package's own, in this contest alone."""
+    task.lane.config = with_time_limit(task.lane.config, seconds)
+    configure(task, config=task.lane.config)
+
+
+def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
+    """Change the letter, the balloon, the points, the number of tries and the time limit of a problem."""
     with one_transaction():
         Assignment.objects.filter(id=task.id).update(
             slug=said["letter"], color=said["color"].upper(), points=said["points"], submission_limit=said["tries"]
         )
-        configure(task, config=json.dumps(config, separators=(",", ":")) if config else "")
+        set_time_limit(task, said["seconds"])
 
 
 def remove(task: Assignment) -> None:

@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django.utils.text import slugify
 
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, VersionOrigin
 from judging.models import Lane, Problem, ProblemVersion
 
 SLUG_LENGTH = 56
@@ -37,6 +37,9 @@ def unshare(task: Assignment) -> None:
         old.id: own.versions.create(number=old.number, package_id=old.package_id, props=old.props, created_at=old.created_at)
         for old in shared.versions.all()
     }
+    for origin in VersionOrigin.objects.filter(version__problem=shared):
+        origin.version = copies[origin.version_id]
+        origin.save(force_insert=True)
     Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
     Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
     task.refresh_from_db()

@@ -3,13 +3,12 @@
 from typing import IO
 from uuid import UUID
 
-from django.conf import settings
-
 from judging.errors import ImageUnusable, NotFound
 from judging.files import store
 from judging.files.images import IMAGE_TYPE
 from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile
 from judging.transactions import one_transaction
+from runners.agent.packages.sizes import max_package_bytes
 
 
 def publish(
@@ -22,7 +21,7 @@ def publish(
     """
     if not Problem.objects.filter(id=problem).exists():
         raise NotFound
-    kept = store(package, name=name, most_bytes=settings.LIMITS.upload_bytes) if package is not None else None
+    kept = store(package, name=name, most_bytes=max_package_bytes()) if package is not None else None
     with one_transaction():
         return add_version(problem, package=kept, props=props, image=image)
 

@@ -1,7 +1,9 @@
 """Small problems as maps of names to contents, and dropping them on a contest's page."""
 
 import io
+import stat
 import zipfile
+from pathlib import Path
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
@@ -16,10 +18,16 @@ def under(folder, files):
 
 
 def archive(files):
+    """A Path in place of a content makes a link."""
     content = io.BytesIO()
     with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as written:
         for name, text in files.items():
-            written.writestr(name, text)
+            if isinstance(text, Path):
+                link = zipfile.ZipInfo(name)
+                link.external_attr = stat.S_IFLNK << 16
+                written.writestr(link, str(text))
+            else:
+                written.writestr(name, text)
     return content.getvalue()
 
 

@@ -8,7 +8,7 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from contests.access import is_frozen, who_sees_the_scoreboard
-from contests.admin.problems.list_view import Row, tried
+from contests.admin.problems.rows import Row, tried
 from contests.admin.shared import html
 from contests.admin.shared.html import page_of
 from contests.admin.submissions.downloads import READ_SOURCE
@@ -88,15 +88,21 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     elif untried:
         yield Check(TO_DO, "Jury solutions not tried yet", *again)
     for row in with_some:
-        if row.trial is not None and row.tally is not None and not row.tally.open and row.tally.kept < row.tally.total:
-            address = reverse("admin:judging_verification_change", args=[row.trial.id])
-            others = row.tally.total - row.tally.kept
-            words = f"{row.balloon.letter}: {others} of {row.tally.total} jury solutions got another verdict than expected"
-            yield Check(WRONG, words, "Show", address)
+        yield from _surprises(row)
     if with_some and not untried and tally.total and tally.kept == tally.total:
         yield Check(DONE, f"All {tally.total} jury solutions fared as expected")
     if without := [row.balloon.letter for row in rows if not row.statement.solutions]:
         yield Check(TO_DO, f"No jury solution in the package of {', '.join(without)}")
+
+
+def _surprises(row: Row) -> Iterator[Check]:
+    if row.trial is None or row.tally is None or row.tally.open:
+        return
+    show = ("Show", reverse("admin:judging_verification_change", args=[row.trial.id]))
+    kinds = ((WRONG, row.tally.broken, "got another verdict than expected"), (WARNING, row.tally.unjudged, "could not be judged"))
+    for state, count, words in kinds:
+        if count:
+            yield Check(state, f"{row.balloon.letter}: {count} of {row.tally.total} jury solutions {words}", *show)
 
 
 def _teams(contest: Activity, steps: str) -> Iterator[Check]:

@@ -16,8 +16,9 @@ from unfold.widgets import (
 
 from contests.access import has_started
 from contests.admin.shared.actions import Reason
+from contests.importing.problems import prepare_one
 from contests.models import HEX, Assignment, Round
-from contests.problems.packages import newest_version, read, time_limit, with_letter
+from contests.problems.packages import newest_version, time_limit, with_letter
 from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, assignments_of
@@ -89,10 +90,10 @@ class Replacing(Reason):
                 yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
 
     def clean_package(self) -> UploadedFile:
-        """Look the package over before anything is kept."""
+        """Convert and check the package. If it is not used in the end, its file is deleted later."""
         package: UploadedFile = self.cleaned_data["package"]
         try:
-            self.cleaned_data["read"] = read(package.file, name=package.name or "package.zip")  # type: ignore[arg-type]
+            self.cleaned_data["prepared"] = prepare_one(package.file, name=package.name or "package.zip")  # type: ignore[arg-type]
         except Refusal as refusal:
             raise forms.ValidationError(refusal.detail) from refusal
         return package

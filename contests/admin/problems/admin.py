@@ -128,7 +128,8 @@ class AssignmentPages(WithJuryPage):
         icon="upload",
     )
     def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        problem_packages.replace(row, said["read"], said["package"].file, name=said["package"].name or "package.zip")
+        if not problem_packages.replace(row, *said["prepared"]):
+            return f"Problem {row.slug} has these files already. Nothing was changed."
         return f"Problem {row.slug} has a new package. Rejudge it if earlier verdicts may be wrong."
 
     @act(

@@ -4,7 +4,6 @@ from collections.abc import Iterable
 from typing import Any
 
 from django import forms
-from django.conf import settings
 from django.contrib import admin, messages
 from django.core.files.uploadedfile import UploadedFile
 from django.db.models import Func, Max, QuerySet
@@ -30,6 +29,7 @@ from judging.files.package_check import faults, is_archive
 from judging.models import Lane, Problem, ProblemVersion, VerificationState
 from judging.transactions import remove_unused
 from runners.agent.packages.formats import KINDS, look_over
+from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.models import Runner
 
 MOST_NOTES = 20
@@ -75,8 +75,8 @@ class NewVersion(Reason):
     def clean_package(self) -> UploadedFile | None:
         """At most as large as an upload may be."""
         package: UploadedFile | None = self.cleaned_data["package"]
-        if package is not None and (package.size or 0) > settings.LIMITS.upload_bytes:
-            raise forms.ValidationError(f"A package may have at most {settings.LIMITS.upload_bytes:,} bytes.")
+        if package is not None and (package.size or 0) > max_package_bytes():
+            raise forms.ValidationError(f"A package may have at most {megabytes(max_package_bytes())} ({PACKAGE_VARIABLE}).")
         return package
 
     def clean(self) -> dict[str, Any]:

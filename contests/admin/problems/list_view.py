@@ -1,7 +1,6 @@
 """The problems of a contest: dropped as ZIP files, put in order, and tried with the jury's own solutions."""
 
-from collections.abc import Iterable
-from dataclasses import dataclass
+from collections.abc import Callable
 from typing import Any
 from uuid import UUID
 
@@ -11,81 +10,24 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
+from contests.admin.problems.rows import Row, rows_of
 from contests.admin.shared.actions import actor
 from contests.admin.shared.page import contest_page, note, shown
-from contests.models import Activity, Assignment
+from contests.importing.problems import Outcome, State, drop
+from contests.importing.problems.finding import natural_order
+from contests.models import Activity
 from contests.problems import packages as problem_packages
-from contests.problems.statements import Readability, State, Statement, readability, statement_of
-from contests.problems.statements.translations import translations_of
-from contests.scoreboard.board import Balloon, assignments_of, balloon
+from contests.problems import trials
 from contests.site.viewer import Viewer
-from judging import verification
 from judging.errors import Refusal
-from judging.models import ProblemVersion, Verification
-from judging.text import many
-from judging.verification import Tally, Wanted
+from judging.text import cut, many
+from judging.transactions import one_transaction
+from runners.agent.packages.sizes import max_package_bytes
 
 ADD, ORDER, TRY = "contests.add_assignment", "contests.change_assignment", "judging.verify_problemversion"
 REFUSED = "refused packages"
 """In the session, by contest: files that could not be used, with the reason, until they are dropped again or left out."""
-MOST_REFUSED = 30
-STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
-
-
-@dataclass(frozen=True, slots=True)
-class Row:
-    """One problem as its director sees it. `trial` is the last time that the jury's solutions were tried."""
-
-    task: Assignment
-    balloon: Balloon
-    statement: Statement
-    trial: Verification | None
-    tally: Tally | None
-    readability: Readability
-
-    @property
-    def fault(self) -> str:
-        """Return why it cannot be judged yet; empty if it can."""
-        return "" if self.statement.time_ms else "needs a time limit"
-
-    @property
-    def warning(self) -> str:
-        """Return what to look at before the start; empty if it is ready."""
-        if self.tally and not self.tally.open and self.tally.kept < self.tally.total:
-            return "look at the jury solutions"
-        return STATEMENT_WARNINGS.get(self.readability.state, "")
-
-    @property
-    def change(self) -> str:
-        """Return what a screen reader says of the letter, which opens the dialog."""
-        return f"Change problem {self.balloon.letter}"
-
-    @property
-    def leave(self) -> str:
-        """Return what a screen reader says of the button that removes the problem."""
-        return f"Remove {self.balloon.title}"
-
-    @property
-    def kinds(self) -> str:
-        """Return in which forms there is a statement: as PDF, as a page, or both."""
-        found = translations_of(self.statement, self.task)
-        return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * any(one.page for one in found))
-
-
-def rows_of(contest: Activity) -> list[Row]:
-    """Return the problems in their order."""
-    tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
-    versions = {task.id: problem_packages.newest_version(task) for task in tasks}
-    found = Verification.objects.filter(version__in=[one.id for one in versions.values() if one]).order_by("created_at")
-    trials = {trial.version_id: trial for trial in found}
-    tallies = verification.tallies(trials.values())
-    rows = []
-    for place, task in enumerate(tasks):
-        version = versions[task.id]
-        trial = trials.get(version.id) if version else None
-        statement = statement_of(version, task.lane.config) if version else Statement()
-        rows.append(Row(task, balloon(task, place), statement, trial, tallies[trial.id] if trial else None, readability(version, task)))
-    return rows
+MOST_REFUSED = 200
 
 
 @contest_page("contests.view_assignment")
@@ -96,8 +38,15 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return what the list of problems shows, here and among the steps of a new contest."""
+    rows = rows_of(viewer.contest)
+    without_limit = [row for row in rows if row.needs_limit]
     return {
-        "problems": rows_of(viewer.contest),
+        "problems": rows,
+        "without_limit": without_limit,
+        "proposals": sum(bool(row.proposal.seconds) for row in without_limit),
+        "can_measure": any(row.can_measure for row in without_limit),
+        "problems_busy": any(row.is_busy for row in rows),
+        "max_bytes": max_package_bytes(),
         "refused": refused(request, viewer.contest),
         "may_add": request.user.has_perm(ADD),
         "may_order": request.user.has_perm(ORDER) and viewer.phase == "before" and viewer.contest.rounds.count() < 2,
@@ -120,17 +69,32 @@ def add(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Take the dropped files in, each by itself: one that cannot be used does not keep the others away."""
     _must(request, ADD)
     left = refused(request, viewer.contest)
-    for file in sorted(request.FILES.getlist("package"), key=lambda file: file.name or ""):
+    outcomes: list[Outcome] = []
+    for file in sorted(request.FILES.getlist("package"), key=lambda file: natural_order(file.name or "")):
         name = file.name or "package.zip"
-        left.pop(name, None)
-        try:
-            made = problem_packages.add(viewer.contest, file.file, name=name)  # type: ignore[arg-type]
-        except Refusal as refusal:
-            left[name] = refusal.detail
-        else:
-            note(request, viewer.contest, f"Problem {made.slug} from {name}")
+        dropped = list(drop(viewer.contest, file.file, name=name))  # type: ignore[arg-type]
+        again = set(map(problem_packages.identity, [name, *(one.name for one in dropped)]))
+        left = {old: reason for old, reason in left.items() if problem_packages.identity(old) not in again}
+        left |= {one.name: one.reason for one in dropped if one.state is State.REFUSED}
+        outcomes += dropped
     _keep_refused(request, viewer.contest, left)
-    return _back(request, viewer)
+    _report(request, viewer.contest, outcomes)
+    for row in rows_of(viewer.contest):
+        if row.can_measure and not row.measurement and request.user.has_perm(TRY):
+            _begin(request, row, trials.measure)
+    back = _back(request, viewer)
+    # The page's script would follow a redirect, and use up the messages unseen.
+    return HttpResponse(status=204, headers={"Location": back["Location"]}) if "X-Requested-With" in request.headers else back
+
+
+def _report(request: HttpRequest, contest: Activity, outcomes: list[Outcome]) -> None:
+    """Keep the changes in the contest's history, and tell what the list does not show."""
+    for one in outcomes:
+        if one.task and one.state is not State.UNCHANGED:
+            note(request, contest, f"Problem {one.task.slug} from {one.name}")
+    for state in (State.REPLACED, State.UNCHANGED, State.SKIPPED):
+        if names := [str(one) for one in outcomes if one.state is state]:
+            messages.info(request, cut(f"{state}: {', '.join(names)}.", 1000))
 
 
 @require_POST
@@ -165,31 +129,52 @@ def try_all(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Have the jury's solutions in all packages judged, and compared with the verdicts that they must get."""
     _must(request, TRY)
     rows = [row for row in rows_of(viewer.contest) if row.statement.solutions and not _is_tried(row)]
-    begun = [row for row in rows if _begin(request, row)]
+    begun = [row for row in rows if _begin(request, row, trials.measure if row.needs_limit else trials.begin)]
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are tried")
     return _back(request, viewer)
 
 
+@require_POST
+@contest_page("contests.view_assignment")
+def measure(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Have the jury's solutions timed for all problems without a time limit."""
+    _must(request, TRY)
+    begun = [row for row in rows_of(viewer.contest) if row.can_measure and _begin(request, row, trials.measure)]
+    note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are timed")
+    return _back(request, viewer)
+
+
+@require_POST
+@contest_page("contests.view_assignment")
+def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Accept the proposed time limits that the page showed, and try the jury's solutions with them."""
+    _must(request, ORDER)
+    for row in rows_of(viewer.contest):
+        seen = request.POST.get(str(row.task.id))
+        if seen and row.needs_limit and row.proposal.seconds and seen == f"{row.proposal.seconds:g}":
+            with one_transaction():
+                problem_packages.set_time_limit(row.task, row.proposal.seconds)
+            note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
+            if row.can_measure and request.user.has_perm(TRY):
+                _begin(request, row, trials.begin)
+        elif seen:
+            messages.warning(request, f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")
+    return _back(request, viewer)
+
+
 def _is_tried(row: Row) -> bool:
+    if row.needs_limit:
+        return not row.can_measure or bool(row.proposal.seconds)
     return row.tally is not None and (row.tally.open > 0 or row.tally.kept == row.tally.total)
 
 
-def _begin(request: HttpRequest, row: Row) -> bool:
-    version: ProblemVersion | None = problem_packages.newest_version(row.task)
-    wanted = Wanted(f"Before {row.task.round.activity.title}", tuple(row.task.lane.pools), row.task.lane.config)
+def _begin(request: HttpRequest, row: Row, start: Callable[..., None]) -> bool:
     try:
-        verification.begin(version.id, by=actor(request), wanted=wanted)  # type: ignore[union-attr]
+        start(row.task, row.version, by=actor(request))
     except Refusal as refusal:
         messages.error(request, f"{row.balloon.letter}: {refusal.detail}")
         return False
     return True
-
-
-def tried(rows: Iterable[Row]) -> Tally:
-    """Return how the jury's solutions of all problems fared."""
-    found = [row.tally for row in rows if row.tally]
-    names = ("kept", "broken", "unjudged", "open")
-    return Tally(**{name: sum(getattr(tally, name) for tally in found) for name in names})
 
 
 def _must(request: HttpRequest, permission: str) -> None:

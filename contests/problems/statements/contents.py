@@ -24,6 +24,7 @@ from judging.models import ProblemVersion
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.formats import KINDS, unpacked
+from runners.agent.packages.icpc.limits import PackageLimits
 from runners.agent.packages.validation import overlay
 
 KEPT = 256
@@ -56,6 +57,13 @@ class Statement:
     """A ZIP for the converter. Never for teams: it has the jury's comments."""
 
     notes: tuple[str, ...] = ()
+    package_notes: tuple[str, ...] = ()
+    """For the director: what the package's reader ignored, or why it refused."""
+
+    time_factor: float = 2.0
+    time_step: float = 1.0
+    """A missing time limit is the slowest correct solution times the factor, rounded up to a step of so many seconds."""
+
     package: tuple[str, str] = ("", "")
     """Its digest and its problem type."""
 
@@ -110,19 +118,19 @@ def extracted(sha256: str, problem_type: str) -> Statement:
             root = scratch / "package"
             root.mkdir()
             try:
-                unpacked(stream, root)
-            except AgentError:
-                return Statement()
-            statement = replace(_read(root, problem_type, folder), package=(sha256, problem_type))
+                notes = unpacked(stream, root)
+            except AgentError as error:
+                return Statement(package_notes=(str(error),))
+            statement = replace(_read(root, problem_type, folder, notes), package=(sha256, problem_type))
         cache.write_index(folder, statement)
         return statement
 
 
-def _read(root: Path, problem_type: str, folder: str) -> Statement:
+def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str, ...]) -> Statement:
     try:
-        package = KINDS[problem_type].read(root, ())
-    except (Invalid, ValueError):
-        return _with_texts(Statement(), root, folder, [])
+        package = KINDS[problem_type].read(root, unpacking_notes)
+    except (Invalid, ValueError) as error:
+        return _with_texts(Statement(package_notes=(str(error),)), root, folder, [])
     files = sample_files(package)
     offered = {f"{number}.{ending}": path for number, one in enumerate(files, 1) for ending, path in one.offered.items()}
     samples = tuple(read_samples(files))
@@ -139,7 +147,9 @@ def _read(root: Path, problem_type: str, folder: str) -> Statement:
 
 
 def _limits(package: Any) -> Statement:
-    statement = Statement(tests=len(getattr(package, "cases", None) or package.tests))
+    statement = Statement(tests=len(getattr(package, "cases", None) or package.tests), package_notes=tuple(package.notes))
+    if isinstance(limits := getattr(package, "limits", None), PackageLimits):
+        statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))
     with suppress(Invalid):
         statement = replace(statement, solutions=len(promised_by(package)))
     # A package without a time limit tells its other limits only when it is given one.

@@ -117,23 +117,53 @@
     (dialog?.querySelector("[autofocus]") ?? dialog?.querySelector("textarea, input:not([type=hidden]), select"))?.focus();
   }
 
-  // Problem packages go up one by one, so that each may be as long as a request may be, and the page can count them.
+  const megabytes = (bytes) => `${Math.ceil(bytes / 2 ** 20)} MB`;
+
+  // Only XMLHttpRequest reports the progress of an upload.
+  function send(form, file, label) {
+    const request = new XMLHttpRequest();
+    const body = new FormData(form);
+    body.set("package", file);
+    request.upload.addEventListener("progress", ({ loaded, total }) => {
+      form.querySelector("progress").value = loaded / total;
+      form.querySelector("[role=status]").textContent =
+        loaded < total ? `Sending ${label}: ${megabytes(loaded)} of ${megabytes(total)}` : `Checking ${label}. A large file takes minutes.`;
+    });
+    request.open("POST", form.action);
+    request.setRequestHeader("X-Requested-With", "XMLHttpRequest");
+    request.send(body);
+    return new Promise((resolve) => request.addEventListener("loadend", () => resolve(request)));
+  }
+
+  function uploadFailure(file, status) {
+    if (status === 413) return `${file.name} has ${megabytes(file.size)}, more than the proxy in front of this server accepts.`;
+    if (status === 504) return `${file.name} is still being checked. Reload the page in a few minutes.`;
+    if (status === 200 || status === 403) return "You may have been logged out. Reload the page.";
+    return `${file.name} did not arrive. Drop it again. A folder must be zipped first.`;
+  }
+
+  // Files go up one by one, so that each may be as long as a request may be.
   async function upload(form, files) {
-    const zips = [...files].sort((one, other) => one.name.localeCompare(other.name));
-    const said = form.querySelector("[role=status]");
-    let next = location.href;
+    const zips = [...files].sort((one, other) => one.name.localeCompare(other.name, "en", { numeric: true }));
+    const status = form.querySelector("[role=status]");
+    const bar = form.querySelector("progress");
+    const limit = Number(form.dataset.maxBytes);
+    const large = zips.find((file) => file.size > limit);
+    form.reset();
+    if (large) {
+      status.textContent = `Nothing was sent. ${large.name} has ${megabytes(large.size)}, more than the limit of ${megabytes(limit)}.`;
+      return;
+    }
     for (const [place, file] of zips.entries()) {
-      said.textContent = `Reading ${place + 1} of ${zips.length}: ${file.name}`;
-      const body = new FormData(form);
-      body.set("package", file);
-      const answer = await fetch(form.action, { method: "POST", body }).catch(() => null);
-      if (!answer?.ok) {
-        said.textContent = `${file.name} did not arrive. Drop it again.`;
+      bar.hidden = false;
+      const answer = await send(form, file, `${file.name} (${place + 1} of ${zips.length})`);
+      if (answer.status !== 204) {
+        bar.hidden = true;
+        status.textContent = uploadFailure(file, answer.status);
         return;
       }
-      next = answer.url;
+      if (file === zips.at(-1)) location.assign(answer.getResponseHeader("Location"));
     }
-    if (zips.length) location.assign(next);
   }
   document.addEventListener(
     "change",
@@ -154,6 +184,12 @@
       if (name === "drop") upload(form, event.dataTransfer.files);
     });
   }
+  // The other pages of the teams' site may not be framed, so the preview opens them in a new tab.
+  function openLinksOutside({ target }) {
+    if (!target.matches?.("iframe[data-preview]")) return;
+    for (const link of target.contentDocument?.querySelectorAll("a[href^='/'], a[href^='http'], form") ?? []) link.target = "_blank";
+  }
+  document.addEventListener("load", openLinksOutside, true);
   // What can be dragged can be moved by the arrow keys.
   document.addEventListener("keydown", (event) => {
     const row = event.target.closest?.(".az-handle")?.closest("tr");

@@ -1,0 +1,136 @@
+"""The problems of a contest as its director sees them: whether each is ready, and what its jury's solutions showed."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from functools import cached_property
+
+from contests.models import Activity, Assignment
+from contests.problems import trials
+from contests.problems.packages import newest_version
+from contests.problems.review import WARNING, notes_on
+from contests.problems.statements import Readability, State, Statement, readability, statement_of
+from contests.problems.statements.translations import translations_of
+from contests.scoreboard.board import Balloon, assignments_of, balloon
+from judging import verification
+from judging.models import ProblemVersion, Verification
+from judging.verification import Tally
+from runners.agent.packages.formats import KINDS
+
+STATEMENT_WARNINGS = {State.MISSING: "no statement", State.CONVERTING: "converting the statement", State.INCOMPLETE: "incomplete statement"}
+LIMIT_AT = 60
+"""Where the chart draws the time limit, in percent of its width."""
+
+
+@dataclass(frozen=True)
+class Row:
+    """One problem. `trial` is the last run of the jury's solutions with its limits, `measurement` the last one to find a limit."""
+
+    task: Assignment
+    version: ProblemVersion | None
+    balloon: Balloon
+    statement: Statement
+    trial: Verification | None
+    tally: Tally | None
+    measurement: Verification | None
+    readability: Readability
+
+    @property
+    def needs_limit(self) -> bool:
+        return bool(self.statement.tests) and not self.statement.time_ms
+
+    @property
+    def fault(self) -> str:
+        """Return why it cannot be judged yet; empty if it can."""
+        if self.version is None or (self.task.problem.problem_type in KINDS and not self.statement.tests):
+            return "needs a usable package"
+        return "needs a time limit" if self.needs_limit else ""
+
+    @property
+    def warning(self) -> str:
+        """Return what the director must look at; empty if it is ready."""
+        if self.tally and (self.tally.broken or self.tally.unjudged == self.tally.total):
+            return "look at the jury solutions"
+        return STATEMENT_WARNINGS.get(self.readability.state, "")
+
+    @cached_property
+    def _notes(self) -> list[str]:
+        return notes_on(self.version, self.task) if self.version else []
+
+    @property
+    def notes(self) -> list[str]:
+        """Return all that was dropped, cut or guessed."""
+        return [*self.readability.notes, *(note.removeprefix(WARNING) for note in self._notes)]
+
+    @property
+    def urgent_notes(self) -> list[str]:
+        return [note.removeprefix(WARNING) for note in self._notes if note.startswith(WARNING)]
+
+    @cached_property
+    def timings(self) -> list[trials.Timing]:
+        batch = self.trial or self.measurement
+        return trials.timings(batch) if batch else []
+
+    @property
+    def can_measure(self) -> bool:
+        return self.needs_limit and bool(self.statement.solutions) and not any(one.is_open for one in self.timings)
+
+    @property
+    def is_busy(self) -> bool:
+        """Return True while what the list says of it changes by itself."""
+        is_measuring = self.needs_limit and any(one.is_open for one in self.timings)
+        return is_measuring or bool(self.tally and self.tally.open) or self.readability.state is State.CONVERTING
+
+    @cached_property
+    def proposal(self) -> trials.Proposal:
+        if self.timings:
+            return trials.propose(self.timings, self.statement)
+        return trials.Proposal(None, "Not measured yet." if self.statement.solutions else "It has no jury solution to time. Type a limit.")
+
+    @property
+    def limit(self) -> float | None:
+        """Return the time limit in seconds, or the proposed one."""
+        return self.statement.time_ms / 1000 if self.statement.time_ms else self.proposal.seconds
+
+    @property
+    def bars(self) -> list[tuple[trials.Timing, int]]:
+        """Return each solution with the width of its bar, in percent."""
+        scale = LIMIT_AT / (self.limit or trials.FIRST_SECONDS)
+        return [(one, min(100, max(1, round((one.seconds or 0) * scale)))) for one in self.timings]
+
+    @property
+    def change(self) -> str:
+        """Return what a screen reader says of the letter, which opens the dialog."""
+        return f"Change problem {self.balloon.letter}"
+
+    @property
+    def leave(self) -> str:
+        """Return what a screen reader says of the button that removes the problem."""
+        return f"Remove {self.balloon.title}"
+
+    @property
+    def kinds(self) -> str:
+        """Return in which forms there is a statement: as PDF, as a page, or both."""
+        found = translations_of(self.statement, self.task)
+        return ", ".join(["PDF"] * any(one.pdf for one in found) + ["page"] * any(one.page for one in found))
+
+
+def rows_of(contest: Activity) -> list[Row]:
+    """Return the problems in their order."""
+    tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
+    versions = [newest_version(task) for task in tasks]
+    batches = list(Verification.objects.filter(version__in=[one.id for one in versions if one]).select_related("lane"))
+    tallies = verification.tallies(batches)
+    rows = []
+    for place, (task, version) in enumerate(zip(tasks, versions, strict=True)):
+        trial, measurement = trials.latest(task, (batch for batch in batches if version and batch.version_id == version.id))
+        statement = statement_of(version, task.lane.config) if version else Statement()
+        tally = tallies[trial.id] if trial else None
+        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readability(version, task)))
+    return rows
+
+
+def tried(rows: Iterable[Row]) -> Tally:
+    """Return how the jury's solutions of all problems fared."""
+    found = [row.tally for row in rows if row.tally]
+    names = ("kept", "broken", "unjudged", "open")
+    return Tally(**{name: sum(getattr(tally, name) for tally in found) for name in names})

@@ -1,0 +1,134 @@
+"""Find the problems in a folder or ZIP: one or many, under any wrappers, as folders or as ZIPs of their own."""
+
+import re
+from collections import Counter
+from collections.abc import Generator, Iterator
+from dataclasses import dataclass, field, replace
+from pathlib import Path, PurePosixPath
+
+from contests.errors import PackageRefused
+from contests.importing.formats import format_of
+from contests.importing.problems.listing import Entry, entries_in
+from contests.importing.problems.unpacking import Source, Usage, is_ignored, target_within, unpacked
+from contests.problems.packages import identity
+
+MAX_PROBLEMS = 200
+MAX_NESTED_ZIPS = 4
+NOTHING = (
+    "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS or DMOJ, "
+    "or a folder of inputs and answers such as 1.in and 1.out."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """A problem's folder, whose links may lead anywhere below `root`. With a `fault` there is no folder."""
+
+    name: str
+    folder: Path = Path()
+    root: Path = Path()
+    entry: Entry = field(default_factory=Entry)
+    archive: Source | None = None
+    """The ZIP that it came in, if that holds nothing else."""
+
+    fault: str = ""
+
+
+@dataclass
+class Search:
+    """The search of one dropped file. `skipped` names what lies beside problems and was not taken for one."""
+
+    skipped: list[str] = field(default_factory=list)
+    usage: Usage = field(default_factory=Usage)
+    count: int = 0
+
+    def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
+        """Yield the problems in their order, each under a name of its own. A folder exists until the next one is asked for."""
+        seen: Counter[str] = Counter()
+        for found in self._in(source, name or (source.name if isinstance(source, Path) else "problem.zip"), depth=0):
+            seen[key := identity(found.name)] += 1
+            yield found if seen[key] == 1 else replace(found, name=f"{found.name}-{seen[key]}")
+
+    def _in(self, source: Source, name: str, *, depth: int) -> Iterator[Found]:
+        stem = PurePosixPath(name).stem
+        try:
+            if isinstance(source, Path) and source.is_dir():
+                yield from self._in_folder(source.resolve(), depth)
+                return
+            if depth >= MAX_NESTED_ZIPS:
+                raise PackageRefused(f"It has more than the limit of {MAX_NESTED_ZIPS} ZIP files inside each other.")
+            with unpacked(source, name=name, usage=self.usage) as root:
+                if folder := _only_problem(root):
+                    yield Found(stem, folder, root, archive=source)
+                else:
+                    yield from self._in_folder(root, depth + 1)
+        except PackageRefused as refusal:
+            yield Found(name, fault=refusal.detail)
+
+    def _in_folder(self, root: Path, depth: int) -> Iterator[Found]:
+        places = self._places(root, root)
+        self.count += len(places)
+        if not places:
+            raise PackageRefused(NOTHING)
+        if self.count > MAX_PROBLEMS:
+            raise PackageRefused(f"It has more than the limit of {MAX_PROBLEMS} problems.")
+        names = Counter(identity(place.name) for place in places)
+        for place in places:
+            name = place.name if names[identity(place.name)] == 1 or place.fault else f"{place.folder.parent.name}-{place.name}"
+            if place.folder.is_file():
+                for inner in self._in(place.folder, f"{name}.zip", depth=depth):
+                    yield inner if inner.entry.file else replace(inner, entry=place.entry)
+            else:
+                yield replace(place, name=name)
+
+    def _places(self, folder: Path, root: Path) -> list[Found]:
+        """Return the folders of problems and the ZIPs at or below a folder."""
+        if format_of(folder):
+            return [Found(folder.name, folder, root)]
+        places: list[Found] = []
+        others = []
+        for path in _children(folder):
+            if path.is_dir():
+                below = [] if path.is_symlink() else self._places(path, root)
+                places += below
+                others += [] if below else [path]
+            elif path.suffix.lower() == ".zip":
+                # A jury's tools leave a ZIP beside the folder that it was made of.
+                if any(place.folder == path.with_suffix("") for place in places) or not target_within(path, root):
+                    others.append(path)
+                else:
+                    places.append(Found(path.stem, path, root))
+        if any(place.folder.parent == folder for place in places):
+            self.skipped += [str(path.relative_to(root)) for path in others]
+        return _as_listed(places, entries_in(folder)) if places and not any(place.entry.file for place in places) else places
+
+
+def natural_order(name: str) -> list[str]:
+    """Return a key that sorts task2 before task10."""
+    return [part.zfill(12) if part.isdecimal() else part for part in re.split(r"([0-9]+)", name.casefold())]
+
+
+def _children(folder: Path) -> list[Path]:
+    return sorted((path for path in folder.iterdir() if not is_ignored(path.name)), key=lambda path: natural_order(path.name))
+
+
+def _only_problem(folder: Path) -> Path | None:
+    """Return the problem that has nothing but wrappers around it."""
+    while not format_of(folder):
+        inside = _children(folder)
+        if len(inside) != 1 or not inside[0].is_dir() or inside[0].is_symlink() or folder.name == "problems":
+            return None
+        folder = inside[0]
+    return folder
+
+
+def _as_listed(places: list[Found], entries: list[Entry]) -> list[Found]:
+    """Put the listed problems first, in the list's order."""
+    listed, left = [], list(places)
+    for entry in entries[: MAX_PROBLEMS + 1]:
+        place = next((place for name in entry.names for place in left if identity(place.name) == identity(name)), None)
+        if place:
+            left.remove(place)
+        missing = Found(entry.names[0][:200], fault=f"{entry.file} lists it, but no folder or ZIP of this name has a problem.")
+        listed.append(replace(place or missing, entry=entry))
+    return listed + left

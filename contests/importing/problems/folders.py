@@ -1,0 +1,77 @@
+"""Copy, digest and pack a problem's folder, without holding a file in memory."""
+
+import hashlib
+import os
+import shutil
+import stat
+import zipfile
+from collections.abc import Iterator
+from itertools import islice
+from pathlib import Path
+
+from contests.errors import PackageRefused
+from contests.importing.problems.unpacking import MAX_DEPTH, is_ignored, target_within
+from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
+from runners.agent.packages.sizes import MB, size_fault
+
+
+def copy_without_links(folder: Path, target: Path, *, root: Path) -> list[str]:
+    """Copy a problem, by hard links where possible, and return notes. Links are followed only below `root`. Raises PackageRefused."""
+    entries = {str(name): path for name, path in islice(_walk(Path(), (folder,), root), 2 * MAX_ENTRIES)}
+    files = {name: path for name, path in entries.items() if path and path.is_file()}
+    if len(files) > MAX_ENTRIES or len(entries) == 2 * MAX_ENTRIES:
+        raise PackageRefused(f"It has more than the limit of {MAX_ENTRIES:,} files.")
+    if fault := size_fault((name, path.stat().st_size) for name, path in files.items()):
+        raise PackageRefused(f"{fault}.")
+    lost = {name: f"{name} is a link that leads to nothing among the dropped files." for name, path in entries.items() if path is None}
+    for name, note in lost.items():
+        if NEEDED.fullmatch(name) or NEEDED.fullmatch(f"{name}/") or (name.partition("/")[0] == "data" and "." not in name):
+            raise PackageRefused(note)
+    target.mkdir(parents=True)
+    for name, path in files.items():
+        _copy(path, target / name)
+    return list(lost.values())
+
+
+def _walk(name: Path, folders: tuple[Path, ...], root: Path) -> Iterator[tuple[Path, Path | None]]:
+    """Yield each name below the last of `folders` with its real path; None for a link that leads out or in a circle."""
+    for path in sorted(path for path in folders[-1].iterdir() if not is_ignored(path.name)):
+        if fault := name_fault(str(name / path.name)):
+            raise PackageRefused(f"{path.name!r}: {fault}.")
+        real = target_within(path, root) if path.is_symlink() else path
+        if real and real.is_dir() and (len(folders) > MAX_DEPTH or any(above.is_relative_to(real) for above in folders)):
+            real = None
+        yield name / path.name, real
+        if real and real.is_dir():
+            yield from _walk(name / path.name, (*folders, real), root)
+
+
+def _copy(path: Path, target: Path) -> None:
+    target.parent.mkdir(parents=True, exist_ok=True)
+    try:
+        target.hardlink_to(path)
+    except OSError:
+        shutil.copy(path, target)
+
+
+def digests(folder: Path) -> dict[str, str]:
+    """Return the SHA-256 of each file by its name."""
+    found = {}
+    for path in sorted(path for path in folder.rglob("*") if path.is_file()):
+        with path.open("rb") as content:
+            found[path.relative_to(folder).as_posix()] = hashlib.file_digest(content, "sha256").hexdigest()
+    return found
+
+
+def pack(folder: Path, files: dict[str, str], target: Path) -> Path:
+    """Write the files, as `digests` gives them, to a ZIP. A large test that is in several subtasks is stored once, with links to it."""
+    first: dict[str, str] = {}
+    with zipfile.ZipFile(target, "w", zipfile.ZIP_DEFLATED, compresslevel=1, strict_timestamps=False) as archive:
+        for name, digest in files.items():
+            if name.startswith("data/") and (folder / name).stat().st_size > MB and first.setdefault(digest, name) != name:
+                link = zipfile.ZipInfo(name)
+                link.external_attr = (stat.S_IFLNK | 0o777) << 16
+                archive.writestr(link, os.path.relpath(folder / first[digest], (folder / name).parent))
+            else:
+                archive.write(folder / name, name)
+    return target

@@ -1,0 +1,77 @@
+"""Read a contest's list of its problems: their order, letters, colours and time limits."""
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+from xml.etree import ElementTree
+
+from contests.errors import PackageRefused
+from contests.models import HEX
+from judging.text import storable
+from runners.agent.errors import Invalid
+from runners.agent.packages.sizes import MB, megabytes
+from runners.agent.packages.yaml_documents import parse_yaml
+
+FILES = [*(f"{name}.{form}" for name in ("problems", "problemset", "contest") for form in ("yaml", "yml", "json")), "contest.xml"]
+LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")
+MAX_BYTES = 2 * MB
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A problem in the list. Its folder or ZIP has one of the `names`."""
+
+    file: str = ""
+    names: tuple[str, ...] = ()
+    letter: str = ""
+    color: str = ""
+    time_limit: str = ""
+    title: str = ""
+
+
+def entries_in(folder: Path) -> list[Entry]:
+    """Return the problems that a file in this folder, or in its `config`, lists. Raises PackageRefused."""
+    for path in (place / name for place in (folder, folder / "config") for name in FILES):
+        if path.is_file() and (rows := _rows(path)):
+            rows.sort(key=lambda row: row["ordinal"] if type(row.get("ordinal")) is int else 0)
+            return [entry for row in rows if (entry := _entry(path.name, row)).names]
+    return []
+
+
+def _rows(path: Path) -> list[Mapping[str, Any]]:
+    if path.stat().st_size > MAX_BYTES:
+        raise PackageRefused(f"{path.name} has more than the limit of {megabytes(MAX_BYTES)}.")
+    try:
+        document = _document(path)
+    except (Invalid, ValueError, LookupError, RecursionError, ElementTree.ParseError) as error:
+        raise PackageRefused(f"{path.name} cannot be read: {str(error)[:300]}") from error
+    if isinstance(document, Mapping):
+        document = document.get("problems") or document.get("problemset") or document.get("tasks")
+    return [row if isinstance(row, Mapping) else {"id": row} for row in document] if isinstance(document, list) else []
+
+
+def _document(path: Path) -> Any:
+    content = path.read_bytes()
+    if path.suffix != ".xml":
+        return json.loads(content) if path.suffix == ".json" else parse_yaml(content, path.name)
+    if b"<!ENTITY" in content.replace(b"\0", b""):
+        raise ValueError("it declares entities")
+    found = ElementTree.fromstring(content).iterfind("problems/problem")
+    return [{"id": one.get("url", "").rpartition("/")[2], "label": one.get("index", "").upper()} for one in found]
+
+
+def _entry(file: str, row: Mapping[str, Any]) -> Entry:
+    def values(*keys: str) -> list[str]:
+        return [storable(str(row[key])).strip() for key in keys if row.get(key) and isinstance(row[key], str | int | float)]
+
+    return Entry(
+        file=file,
+        names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
+        letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
+        color=next((color.upper() for color in values("rgb", "color") if re.fullmatch(HEX, color)), ""),
+        time_limit=next(iter(values("time_limit", "time-limit", "timelimit")), ""),
+        title=next(iter(values("name")), ""),
+    )

@@ -1,0 +1,95 @@
+"""Make a stored package of a problem that was found: convert it if runners cannot read it, and keep the original."""
+
+import hashlib
+import json
+import re
+from contextlib import AbstractContextManager, closing, nullcontext, suppress
+from dataclasses import replace
+from pathlib import Path
+from typing import IO
+
+from contests.errors import PackageRefused
+from contests.importing.formats import Format, convert, format_of
+from contests.importing.problems.finding import Found, Search
+from contests.importing.problems.folders import copy_without_links, digests, pack
+from contests.importing.problems.listing import Entry
+from contests.importing.problems.unpacking import Source
+from contests.problems import packages
+from contests.problems.packages import Package
+from judging.models import StoredFile
+from runners.agent.errors import Invalid
+from runners.agent.packages.icpc.limits import TIMELIMIT
+from runners.agent.packages.icpc.package import read_package
+
+LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
+"""Names that give a problem's letter: B, B-bellows, B_bellows."""
+
+
+def prepare_one(source: Source, *, name: str) -> tuple[Package, StoredFile]:
+    """Prepare the only problem of a folder or ZIP. Raises as `prepare` does."""
+    with closing(Search().problems_in(source, name=name)) as found:
+        prepared = prepare(next(found))
+        if next(found, None):
+            raise PackageRefused("It holds several problems. Choose the ZIP of one.")
+    return prepared
+
+
+def prepare(found: Found) -> tuple[Package, StoredFile]:
+    """Convert, check and store a problem, outside a transaction. Raises PackageRefused, and what storing a file raises."""
+    if found.fault:
+        raise PackageRefused(found.fault)
+    name = f"{found.name}.zip"
+    with packages.scratch() as scratch:
+        given = scratch / "given" / found.folder.name
+        notes = copy_without_links(found.folder, given, root=found.root)
+        folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
+        notes += _add_time_limit(folder, found.entry)
+        files = digests(folder)
+        as_dropped = found.archive if folder == given and _needs_no_repacking(found, files) else None
+        with _opened(as_dropped or pack(folder, files, scratch / "package.zip")) as content:
+            package, kept = packages.read(content, name=name, title=found.entry.title), packages.keep(content, name=name)
+        original = None if folder == given else _keep_original(found, given, scratch)
+    digest = hashlib.sha256(json.dumps(files).encode()).hexdigest()
+    letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
+    return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
+
+
+def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
+    """Return True if every runner reads the dropped ZIP as it was read here. Older ones strip only one wrapper."""
+    return found.root in (found.folder, found.folder.parent) and not found.entry.time_limit and all(map(str.isascii, files))
+
+
+def _converted(given: Path, target: Path, notes: list[str]) -> Path:
+    try:
+        notes += [f"{format_of(given)}: converted to an ICPC package.", *convert(given, target)]
+    except Invalid as error:
+        raise packages.refusal(error.faults) from error
+    return target
+
+
+def _keep_original(found: Found, given: Path, scratch: Path) -> StoredFile:
+    with _opened(found.archive or pack(given, digests(given), scratch / "original.zip")) as content:
+        return packages.keep(content, name=f"{found.name}.zip")
+
+
+def _add_time_limit(folder: Path, entry: Entry) -> list[str]:
+    """Give an ICPC package without a time limit the one from the contest's list. Return notes."""
+    if not entry.time_limit:
+        return []
+    with suppress(Invalid, ValueError, FileExistsError):
+        own, listed = read_package(folder).limits.time_ms, float(entry.time_limit)
+        if own is not None:
+            note = f"warning: {entry.file} gives a time limit of {listed:g} s. The package's own {own / 1000:g} s is used."
+            return [] if abs(own - listed * 1000) < 1 else [note]
+        if 0 < listed <= packages.MAX_SECONDS:
+            with (folder / TIMELIMIT).open("x") as file:
+                file.write(f"{listed:.3f}\n")
+            return [f"The time limit of {listed:g} s is from {entry.file}."]
+    return [f"The time limit {entry.time_limit[:50]!r} of {entry.file} is not used."]
+
+
+def _opened(source: Source) -> AbstractContextManager[IO[bytes]]:
+    if isinstance(source, Path):
+        return source.open("rb")
+    source.seek(0)
+    return nullcontext(source)

@@ -1,0 +1,123 @@
+"""Unpack a dropped ZIP, which may hold a whole repository. The stricter rules for a package apply later, to each problem by itself."""
+
+import os
+import stat
+import zipfile
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
+from pathlib import Path, PurePosixPath
+from typing import IO
+
+from contests.errors import PackageRefused
+from contests.problems.packages import check_size, scratch
+from runners.agent.packages.archive import BROKEN, MAX_LINK_BYTES, OF_THE_MACHINE, WANTED, name_fault, pieces
+from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
+
+Source = Path | IO[bytes]
+MAX_FILES = 100_000
+MAX_DEPTH = 40
+KEPT_HIDDEN = {*WANTED, ".html", ".pdf"}
+"""Polygon keeps its statements in hidden folders."""
+ENCRYPTED, UTF_8 = 0x1, 0x800
+
+
+@dataclass
+class Usage:
+    """What a ZIP and all ZIPs inside it have unpacked so far."""
+
+    size: int = 0
+    files: int = 0
+
+    def add(self, sizes: list[int]) -> None:
+        self.size += sum(sizes)
+        self.files += len(sizes)
+        if self.size > (limit := 4 * max_package_bytes()):
+            raise PackageRefused(f"Unpacked it has more than the limit of {megabytes(limit)} (four times {PACKAGE_VARIABLE}).")
+        if self.files > MAX_FILES:
+            raise PackageRefused(f"It has more than the limit of {MAX_FILES:,} files. Drop the problems one by one.")
+
+
+def is_ignored(name: str) -> bool:
+    return name in {"__MACOSX", "__pycache__"} or (name.startswith(".") and name not in KEPT_HIDDEN)
+
+
+def target_within(path: Path, root: Path) -> Path | None:
+    """Return where a path really leads; None if that is missing or outside the root."""
+    with suppress(OSError, RuntimeError):
+        if (target := path.resolve(strict=True)).is_relative_to(root):
+            return target
+    return None
+
+
+@contextmanager
+def unpacked(source: Source, *, name: str, usage: Usage | None = None) -> Iterator[Path]:
+    """Provide a ZIP's files in a folder that is named after it. No link leads out of the folder. Raises PackageRefused."""
+    check_size(source.stat().st_size if isinstance(source, Path) else source.seek(0, os.SEEK_END))
+    with scratch() as folder:
+        root = folder / (PurePosixPath(name).stem.strip(". ")[:60] or "problem")
+        root.mkdir()
+        try:
+            if not zipfile.is_zipfile(source):
+                raise PackageRefused("It is not a ZIP file.")
+            with zipfile.ZipFile(source) as archive:
+                entries = _entries(archive)
+                (usage or Usage()).add([entry.file_size for entry in entries.values()])
+                _write(archive, {root / path: entry for path, entry in entries.items()}, root)
+        except (FileExistsError, IsADirectoryError, NotADirectoryError) as error:
+            raise PackageRefused(f"{Path(error.filename2 or error.filename).name} is both a file and a folder in it.") from error
+        except BROKEN as error:
+            if isinstance(error, OSError) and error.errno in OF_THE_MACHINE:
+                raise
+            raise PackageRefused(f"The ZIP file cannot be read: {str(error)[:200]}.") from error
+        yield root
+
+
+def _entries(archive: zipfile.ZipFile) -> dict[PurePosixPath, zipfile.ZipInfo]:
+    found = {}
+    for entry in archive.infolist():
+        name = _name(entry)
+        path = PurePosixPath(name)
+        is_folder = name.endswith("/") or stat.S_ISDIR(entry.external_attr >> 16)
+        if is_folder or (".." not in path.parts and any(map(is_ignored, path.parts))) or path.name == "Icon\r":
+            continue
+        if fault := name_fault(name) or (path in found and "occurs twice"):
+            raise PackageRefused(f"{name[:200]!r}: {fault}.")
+        if len(path.parts) > MAX_DEPTH:
+            raise PackageRefused(f"It has more than the limit of {MAX_DEPTH} folders inside each other.")
+        if entry.flag_bits & ENCRYPTED:
+            raise PackageRefused("It is encrypted. Make a ZIP file without a password.")
+        found[path] = entry
+    return found
+
+
+def _name(entry: zipfile.ZipInfo) -> str:
+    """Return an entry's name. A Mac writes UTF-8 without saying so."""
+    name = entry.orig_filename.replace("\\", "/")
+    with suppress(UnicodeError):
+        return name if entry.flag_bits & UTF_8 else name.encode("cp437").decode()
+    return name
+
+
+def _write(archive: zipfile.ZipFile, entries: dict[Path, zipfile.ZipInfo], root: Path) -> None:
+    # All folders come first, so that nothing is ever written through a link.
+    for folder in {path.parent for path in entries}:
+        folder.mkdir(parents=True, exist_ok=True)
+    for path, entry in entries.items():
+        if stat.S_ISLNK(entry.external_attr >> 16):
+            path.symlink_to(os.fsdecode(archive.read(entry)) if 0 < entry.file_size < MAX_LINK_BYTES else "/")
+        else:
+            _write_file(archive, entry, path)
+    for link in [path for path in entries if path.is_symlink() and not target_within(path, root)]:
+        link.unlink()
+        link.symlink_to(".missing")
+
+
+def _write_file(archive: zipfile.ZipFile, entry: zipfile.ZipInfo, path: Path) -> None:
+    with path.open("xb") as file:
+        if entry.file_size > max_test_bytes() and path.suffix.lower() != ".zip":
+            # Its size alone refuses its problem, at once, and the other problems are still added.
+            file.truncate(entry.file_size)
+        else:
+            file.writelines(pieces(archive, entry))
+    path.chmod(0o755 if entry.external_attr >> 16 & stat.S_IXUSR else 0o644)

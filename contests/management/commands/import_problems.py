@@ -1,0 +1,61 @@
+"""`manage.py import_problems SLUG PATH...`: add or update a contest's problems from folders or ZIP files."""
+
+from argparse import ArgumentParser
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from django.core.management.base import BaseCommand, CommandError
+
+from contests.importing.problems import Outcome, State, drop
+from contests.models import Activity, Assignment
+from contests.problems import trials
+from contests.problems.packages import newest_version
+from contests.problems.review import notes_on
+from contests.problems.statements import statement_of
+from judging.errors import Refusal
+from judging.text import many
+
+
+class Command(BaseCommand):
+    """Does what dropping on the page Problems does. It removes no problem."""
+
+    help = "Add or update a contest's problems from folders or ZIP files. An unchanged problem gets no new version."
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("slug", help="the contest's short name, as in its address")
+        parser.add_argument("paths", nargs="+", type=Path, metavar="path", help="a problem, or a folder or ZIP with many")
+        parser.add_argument("--after-start", action="store_true", help="replace changed problems although the contest has begun")
+
+    def handle(self, *, slug: str, paths: list[Path], after_start: bool, **_: Any) -> None:
+        contest = Activity.objects.filter(slug=slug).first()
+        if contest is None:
+            raise CommandError(f"There is no contest {slug!r}.")
+        try:
+            states = [self._report(outcome) for path in paths for outcome in drop(contest, path, after_start=after_start)]
+        except OSError as error:
+            raise CommandError(f"{error.filename}: {error.strerror}.") from error
+        if refused := states.count(State.REFUSED):
+            raise CommandError(f"{many(refused, 'problem')} could not be used.")
+
+    def _report(self, outcome: Outcome) -> State:
+        self.stdout.write(f"{outcome.state}: {outcome}{outcome.reason and ': '}{outcome.reason}")
+        if outcome.task and outcome.state is not State.UNCHANGED:
+            for line in _follow_up(outcome.task):
+                self.stdout.write(f"  {line}")
+        return outcome.state
+
+
+def _follow_up(task: Assignment) -> Iterator[str]:
+    """Yield the notes on a new package, and have its solutions timed if it has no time limit."""
+    version = newest_version(task)
+    assert version is not None
+    yield from notes_on(version, task)
+    statement = statement_of(version, task.lane.config)
+    if not statement.time_ms:
+        yield "It needs a time limit: see the contest's page Problems."
+        try:
+            if statement.solutions:
+                trials.measure(task, version, by="system")
+        except Refusal as refusal:
+            yield refusal.detail

@@ -1,0 +1,107 @@
+"""Run the jury's solutions on a contest's machines, and propose a time limit from their times."""
+
+import json
+import math
+from collections.abc import Iterable
+from dataclasses import dataclass
+
+from contests.models import Assignment
+from contests.problems.packages import MAX_SECONDS, with_time_limit
+from contests.problems.statements import Statement
+from judging import verification
+from judging.json_documents import read_object
+from judging.models import ProblemVersion, PromiseState, Verification
+from judging.verification.progress import Row
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.expected import AC, TLE, Demand
+
+MEASURING = "To propose a time limit"
+FIRST_SECONDS, LONG_SECONDS = 10, 60
+"""How long a test may take while measuring: at first, and after a correct solution needed more."""
+
+
+@dataclass(frozen=True, slots=True)
+class Timing:
+    """A solution and the seconds of its slowest test; None if it did not run."""
+
+    name: str
+    seconds: float | None
+    verdict: str
+    is_open: bool
+    must_pass: bool
+    must_time_out: bool
+
+    @property
+    def timed_out(self) -> bool:
+        return self.verdict == Verdict.TIME_LIMIT
+
+
+@dataclass(frozen=True, slots=True)
+class Proposal:
+    """A time limit and the reasons for it, or the reason why there is none."""
+
+    seconds: float | None
+    reason: str
+
+
+def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
+    """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
+    wanted = verification.Wanted(f"Before {task.round.activity.title}", tuple(task.lane.pools), task.lane.config)
+    verification.begin(version.id, by=by, wanted=wanted)
+
+
+def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
+    """Have the solutions judged with a generous time limit. Raises as `verification.begin` does."""
+    earlier = version.verifications.filter(reason=MEASURING)
+    was_short = any(one.must_pass and one.timed_out for batch in earlier for one in timings(batch))
+    config = with_time_limit(task.lane.config, LONG_SECONDS if was_short else FIRST_SECONDS)
+    verification.begin(version.id, by=by, wanted=verification.Wanted(MEASURING, tuple(task.lane.pools), config))
+
+
+def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verification | None, Verification | None]:
+    """Return the newest trial with this contest's limits, and the newest measurement. Only this contest's pools count."""
+    own = [batch for batch in batches if set(batch.lane.pools) == set(task.lane.pools)]
+    limits = read_object(task.lane.config).get("limits")
+    trial = next((batch for batch in own if read_object(batch.lane.config).get("limits") == limits), None)
+    return trial, next((batch for batch in own if batch.reason == MEASURING), None)
+
+
+def timings(batch: Verification) -> list[Timing]:
+    """Return the solutions, the correct ones first, from fast to slow."""
+    return sorted(map(_timing, verification.progress(batch).rows), key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
+
+
+def _timing(row: Row) -> Timing:
+    demands = [Demand.read(document) for document in json.loads(row.item.promise)["demands"]]
+    spent = read_object(row.result.props).get("timeMs") if row.result else None
+    has_run = row.item.found and row.item.found != Verdict.COMPILATION_ERROR
+    return Timing(
+        name=row.item.name,
+        seconds=spent / 1000 if has_run and isinstance(spent, int | float) and 0 <= spent < 10**9 else None,
+        verdict=row.item.found or row.item.note or row.now,
+        is_open=row.item.state in (PromiseState.WAITING, PromiseState.SENT),
+        must_pass=any(one.results == {Verdict.ACCEPTED} or (one.permitted == {AC} and not one.tests) for one in demands),
+        must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
+    )
+
+
+def propose(found: list[Timing], statement: Statement) -> Proposal:
+    """Apply the package's own rule: the slowest correct solution times a factor, rounded up."""
+    correct = [one for one in found if one.must_pass]
+    times = [one.seconds for one in correct if one.seconds is not None and one.verdict == Verdict.ACCEPTED]
+    if any(one.is_open for one in correct):
+        return Proposal(None, f"Measuring on this contest's machines: {sum(not one.is_open for one in found)} of {len(found)} done.")
+    if any(one.timed_out for one in correct):
+        return Proposal(None, f"A correct solution ran out of time. Measure again, with {LONG_SECONDS} s a test, or type a limit.")
+    if not times:
+        return Proposal(None, "No correct solution was accepted and timed. Type a limit.")
+    steps = math.ceil(min(max(times) * statement.time_factor, MAX_SECONDS) / statement.time_step - 1e-9)
+    seconds = round(min(max(max(steps, 1) * statement.time_step, 0.1), MAX_SECONDS), 3)
+    reason = (
+        f"Proposed: {seconds:g} s. That is the slowest correct solution's {max(times):g} s times {statement.time_factor:g}, rounded up."
+    )
+    if len(times) < len(correct):
+        reason += f" Only {len(times)} of {len(correct)} correct solutions were accepted and timed."
+    if passing := [one.name for one in found if one.must_time_out and one.seconds is not None and one.seconds <= seconds]:
+        reason += f" Meant to be too slow, but may pass: {', '.join(passing)}."
+    return Proposal(seconds, reason)

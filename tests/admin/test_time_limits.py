@@ -1,0 +1,78 @@
+"""A missing time limit is proposed from the jury's solutions."""
+
+import json
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from judging import queue
+from judging.models import Verification
+from judging.queue import Report
+from tests import factories
+from tests.support.dropping import drop, problem
+from tests.support.reading import elements, words
+
+pytestmark = pytest.mark.django_db
+PAGE = "/admin/contest/cup/problems/"
+SOLUTIONS = {f"submissions/{name}.py": "print(3)" for name in ("accepted/fast", "accepted/fair", "time_limit_exceeded/slow")}
+
+
+@pytest.fixture
+def judge(client):
+    """Drop two problems without limits. `judge(name=milliseconds)` reports the waiting solutions and returns the list."""
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    box = factories.box(problem_types=["icpc@1"])
+    drop(client, contest, A=problem("Oak", "") | SOLUTIONS, B=problem("Elm", "limits: {time_multiplier: 2}") | SOLUTIONS)
+
+    def report(**times):
+        queue.sweep()
+        while isinstance(job := queue.claim(box.id), queue.ClaimedJob):
+            spent = times[job.files[0]["fileName"].removesuffix(".py")]
+            verdict = "Accepted" if spent < 10_000 else "Time limit exceeded"
+            queue.report(job.row.id, Report(verdict=verdict, props=json.dumps({"timeMs": spent})), token=job.row.token, runner=box.id)
+        queue.sweep()
+        return client.get(PAGE)
+
+    return report
+
+
+def fields(page):
+    return {field["name"]: field["value"] for field in elements(page, ".az-limits input")}
+
+
+def running_limits():
+    return sorted(json.loads(one.lane.config)["limits"]["timeMs"] for one in Verification.objects.filter(state="working"))
+
+
+def test_one_click_accepts_all_proposals_and_tries_the_solutions_with_them(client, judge):
+    assert "0 of 3 done" in words(client.get(PAGE))
+    page = judge(fast=20, fair=700, slow=3000)
+    refused = factories.logged_in(factories.StaffFactory(role="judge")).post(f"{PAGE}accept-limits", fields(page))
+
+    after = words(client.post(f"{PAGE}accept-limits", fields(page), follow=True))
+
+    assert refused.status_code == 403
+    assert words(page).count("may pass: time_limit_exceeded/slow.py") == 1
+    assert [bar["width"] for bar in elements(page, "rect.slow")] == ["45%", "90%"]
+    assert "A Oak 4 s" in after
+    assert "B Elm 2 s" in after
+    assert running_limits() == [2000, 4000]
+
+
+def test_a_proposal_that_was_not_seen_is_not_accepted(client, judge):
+    seen = fields(judge(fast=20, fair=700, slow=3000))
+    client.post(f"{PAGE}measure")
+    judge(fast=20, fair=2000, slow=9000)
+
+    after = words(client.post(f"{PAGE}accept-limits", seen, follow=True))
+
+    assert after.count("needs a time limit") == after.count("has changed meanwhile") == 2
+
+
+def test_a_correct_solution_that_ran_out_of_time_is_measured_with_more(client, judge):
+    page = words(judge(fast=20, fair=10_000, slow=10_000))
+    client.post(f"{PAGE}measure")
+
+    assert "Proposed" not in page
+    assert running_limits() == [60_000, 60_000]
