@@ -49,7 +49,7 @@ CONTEST = (
 )
 OUTSIDE = (
     Page("All contests", "list", "contests_activity", "contests.view_activity"),
-    Page("Judging machines (runners)", "dns", "runners_runner", "runners.view_runner"),
+    Page("Machines (runners)", "dns", "runners_runner", "runners.view_runner"),
     Page("Machine groups (pools)", "workspaces", "runners_pool", "runners.view_pool"),
     Page("Problem library", "library_books", "judging_problem", "judging.view_problem"),
     Page("Users", "person", "auth_user", "auth.view_user"),

@@ -32,7 +32,7 @@ def find(request: HttpRequest, words: str) -> list[SearchResult]:
         found += _submissions(contest, term)
     if contest and "Problems" in allowed:
         found += _problems(contest, term)
-    if "Judging machines (runners)" in allowed:
+    if "Machines (runners)" in allowed:
         found += _machines(term)
     return [*found, *(_contests(request, term) if "Overview" in allowed else ())]
 

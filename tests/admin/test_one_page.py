@@ -6,6 +6,7 @@ from contests.admin.shared.html import page_of
 from contests.models import Assignment, Clarification
 from judging import queue, rejudging
 from judging.models import Rejudging
+from tests import factories
 from tests.support.reading import elements, links, texts, words
 
 CONTEST = "/admin/contest/cup/"
@@ -101,3 +102,9 @@ def test_machines_are_reserved_one_click_from_the_side_bar(client, word):
     (address,) = links(client.get(CONTEST + "teams/"), f"({word}s)")
 
     assert links(client.get(address), "Reserve machines")
+
+
+def test_the_list_of_runners_shows_the_whole_key_of_a_new_one(client):
+    factories.pending_box()
+
+    assert len(elements(client.get("/admin/runners/runner/"), ".az-fingerprint span")) == 16
