@@ -11,9 +11,13 @@ from django.core.files.storage import default_storage
 from judging.files.blobs import local_path, storage
 
 
+def folder_of(problem: UUID) -> str:
+    return f"{problem}/output/v0/jobs"
+
+
 def name_of(problem: UUID, job: UUID) -> str:
     """Return where the output of a job lies in the storage."""
-    return f"{problem}/output/v0/jobs/{job}"
+    return f"{folder_of(problem)}/{job}"
 
 
 def keep(problem: UUID, job: UUID, document: bytes) -> None:

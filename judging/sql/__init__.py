@@ -11,6 +11,7 @@ from pathlib import Path
 
 from django.db import connection, connections, transaction
 from django.db.backends.utils import CursorWrapper
+from psycopg import Cursor
 from psycopg.errors import InvalidFunctionDefinition
 
 FOLDER = Path(__file__).parent
@@ -76,8 +77,13 @@ def altered() -> Iterator[tuple[str, str, str]]:
     All but the clock: the ledger's records say what it showed.
     """
     with connection.cursor() as cursor:
-        cursor.execute(_IN_FORCE)
-        found = {(kind, name): text for kind, name, text in cursor.fetchall()}
+        yield from altered_in(cursor)
+
+
+def altered_in(cursor: CursorWrapper | Cursor) -> Iterator[tuple[str, str, str]]:
+    """As `altered`, on any connection."""
+    cursor.execute(_IN_FORCE)
+    found = {(kind, name): text for kind, name, text in cursor.fetchall()}
     for text in [file.read_text() for folder in FOLDERS for file in sorted(folder.glob("*.sql"))]:
         for name in set(_NAME.findall(text)) - {CLOCK}:
             if (body := found.get(("function", name))) is None or body not in text:

@@ -1,0 +1,1 @@
+"""Back up an installation into one ZIP file, and restore it."""

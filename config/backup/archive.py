@@ -1,0 +1,107 @@
+"""The backup's format: a ZIP file with `database.sql`, the stored files below `files/`, and `manifest.json` with their digests."""
+
+import hashlib
+import os
+import re
+import tempfile
+import zlib
+from collections.abc import Iterable, Iterator
+from contextlib import ExitStack, contextmanager
+from datetime import datetime
+from pathlib import Path
+from typing import IO
+from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
+
+import msgspec
+from django.core.management import CommandError
+
+FORMAT = 1
+MANIFEST, DATABASE, FILES = "manifest.json", "database.sql", "files/"
+CHUNK_BYTES = 1024 * 1024
+_STORED_NAME = re.compile(r"[\w-]+(/[\w-]+)+")
+
+
+class Versioned(msgspec.Struct, frozen=True):
+    format: int
+
+
+class Manifest(Versioned, frozen=True):
+    """`database` is the dump's SHA-256, and `files` has that of each name in the storage."""
+
+    made_at: datetime
+    schema: str
+    migrations: list[tuple[str, str]]
+    database: str
+    files: dict[str, str]
+
+
+def chunks(stream: IO[bytes]) -> Iterator[bytes]:
+    while chunk := stream.read(CHUNK_BYTES):
+        yield chunk
+
+
+def digest_of(stream: IO[bytes]) -> str:
+    digest = hashlib.sha256()
+    for chunk in chunks(stream):
+        digest.update(chunk)
+    return digest.hexdigest()
+
+
+def add(archive: ZipFile, name: str, content: Iterable[bytes]) -> str:
+    """Stream content into the archive, and return its digest."""
+    digest = hashlib.sha256()
+    with archive.open(name, "w", force_zip64=True) as member:
+        for chunk in content:
+            member.write(chunk)
+            digest.update(chunk)
+    return digest.hexdigest()
+
+
+@contextmanager
+def created(file: Path) -> Iterator[ZipFile]:
+    """Yield a new archive that only this user can read. It gets its name when it is whole and on the disk."""
+    descriptor, draft = tempfile.mkstemp(dir=file.parent, prefix=f"{file.name}.", suffix=".part")
+    try:
+        with os.fdopen(descriptor, "wb") as stream:
+            with ZipFile(stream, "w", ZIP_DEFLATED, compresslevel=1) as archive:
+                yield archive
+            stream.flush()
+            os.fsync(descriptor)
+        Path(draft).rename(file)
+    finally:
+        Path(draft).unlink(missing_ok=True)
+
+
+@contextmanager
+def verified(file: Path) -> Iterator[tuple[ZipFile, Manifest]]:
+    """Open a backup after reading all of it. Raises CommandError unless it is whole."""
+    with ExitStack() as stack:
+        try:
+            archive = stack.enter_context(ZipFile(file))
+            manifest = _manifest(archive)
+            _compare(archive, manifest)
+        except OSError as error:
+            raise CommandError(f"Cannot read {file}: {error.strerror}. Name the ZIP file that `backup` wrote.") from error
+        except (BadZipFile, EOFError, KeyError, ValueError, RuntimeError, zlib.error, msgspec.DecodeError) as error:
+            cause = str(error).strip('"') or "it ends too early"
+            raise CommandError(f"{file} is damaged, or is not a backup of Assize: {cause}. Nothing was changed.") from error
+        yield archive, manifest
+
+
+def _manifest(archive: ZipFile) -> Manifest:
+    text = archive.read(MANIFEST)
+    if msgspec.json.decode(text, type=Versioned).format > FORMAT:
+        raise CommandError("A newer version of Assize made this backup. Restore it with that version.")
+    manifest = msgspec.json.decode(text, type=Manifest)
+    for name in manifest.files:
+        if not _STORED_NAME.fullmatch(name):
+            raise ValueError(f"{name!r} is not the name of a stored file")
+    return manifest
+
+
+def _compare(archive: ZipFile, manifest: Manifest) -> None:
+    expected = {DATABASE: manifest.database} | {FILES + name: digest for name, digest in manifest.files.items()}
+    for name, digest in expected.items():
+        with archive.open(name) as member:
+            if digest_of(member) != digest:
+                raise ValueError(f"{name} does not match its digest")

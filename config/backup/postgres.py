@@ -1,0 +1,130 @@
+"""Dump and load the database with PostgreSQL's own programs. The dump is plain SQL, which an older server can load too."""
+
+import os
+import re
+import shutil
+import subprocess
+import tempfile
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import IO, Any, cast
+
+import psycopg
+from django.conf import settings
+from django.core.management import CommandError
+from django.db import connection
+from psycopg.conninfo import make_conninfo
+from psycopg.sql import SQL
+
+from config.dev_postgres.binaries import DOWNLOADS
+from runners import conda_forge
+
+Session = psycopg.Connection[Any]
+
+_NO_TIME_LIMITS = b"SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0;"
+_LOCAL_TO_A_SERVER = ("--no-owner", "--no-privileges", "--no-comments", "--no-tablespaces", "--no-publications", "--no-security-labels")
+# The target has its schema, with the default privileges. Servers before 17 do not know the setting.
+_LEFT_OUT = re.compile(rb"(CREATE SCHEMA [^\t]+|SET transaction_timeout = 0);\n")
+# pg_dump needs SELECT on a sequence, but the site's role has only USAGE. That is enough for this view.
+_SEQUENCES = """
+SELECT name, last_value, has_sequence_privilege(name, 'USAGE, SELECT')
+FROM (SELECT format('%I.%I', schemaname, sequencename), last_value FROM pg_sequences WHERE schemaname = current_schema()) found (name)
+"""
+_DROPS = """
+SELECT format('DROP %s IF EXISTS %s CASCADE;', o.type, o.identity)
+FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
+WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = quote_ident(current_schema())::regnamespace
+    AND d.classid IN ('pg_class'::regclass, 'pg_proc'::regclass)
+    AND NOT EXISTS (SELECT FROM pg_depend e WHERE (e.classid, e.objid) = (d.classid, d.objid) AND e.deptype IN ('e', 'i'))
+"""
+
+
+@contextmanager
+def session() -> Iterator[Session]:
+    """Yield a connection outside the pool, without time limits."""
+    with psycopg.connect(make_conninfo(**_address()), autocommit=True) as opened:
+        opened.execute(_NO_TIME_LIMITS)
+        yield opened
+
+
+def column(database: Session, query: str) -> list[Any]:
+    return [row[0] for row in database.execute(query)]
+
+
+def schema_of(database: Session) -> str:
+    return column(database, "SELECT quote_ident(current_schema())")[0]
+
+
+def dump(database: Session) -> Iterator[bytes]:
+    """Yield SQL that rebuilds what the session's open transaction sees. Raises CommandError."""
+    [snapshot], sequences = column(database, "SELECT pg_export_snapshot()"), database.execute(_SEQUENCES).fetchall()
+    options = [f"--snapshot={snapshot}", f"--schema={schema_of(database)}", "--encoding=UTF8", *_LOCAL_TO_A_SERVER]
+    options += [f"--exclude-table-data={name}" for name, _, _ in sequences]
+    with _running(database, "pg_dump", options, stdout=subprocess.PIPE) as process:
+        yield from (line for line in cast("IO[bytes]", process.stdout) if not _LEFT_OUT.fullmatch(line))
+    for name, value, readable in sequences:
+        if not readable:
+            raise CommandError(f"This role may not read the sequence {name}. Grant it USAGE.")
+        if value is not None:
+            yield SQL("SELECT pg_catalog.setval({}, {});\n").format(name, value).as_bytes()
+
+
+def load(database: Session, script: Iterable[bytes]) -> None:
+    """Replace all tables and functions by those of a dump, completely or not at all. Raises CommandError."""
+    drops = "\n".join(column(database, _DROPS)).encode()
+    options = ["--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"]
+    with (
+        _running(database, "psql", options, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process,
+        suppress(BrokenPipeError),  # psql has ended, and says why
+        cast("IO[bytes]", process.stdin) as pipe,
+    ):
+        # Not --single-transaction: that commits half a dump when this process is killed.
+        pipe.write(b"%b SET client_min_messages = error; BEGIN;\n%b\n" % (_NO_TIME_LIMITS, drops))
+        pipe.writelines(script)
+        pipe.write(b"\nANALYZE; COMMIT;\n")
+
+
+def _address() -> dict[str, Any]:
+    """Return libpq's parameters for the server itself: a snapshot cannot be shared through a pooler."""
+    # A server that builds an index reads nothing for a long time, which the site's TCP timeout would take for its end.
+    known = {option.keyword.decode() for option in psycopg.pq.Conninfo.get_defaults()} - {"tcp_user_timeout"}
+    given = settings.DATABASE_LISTEN or connection.get_connection_params()
+    return {name: value for name, value in given.items() if name in known} | {"application_name": "assize backup", "connect_timeout": 10}
+
+
+@contextmanager
+def _running(database: Session, name: str, options: list[str], **pipes: Any) -> Iterator[subprocess.Popen[bytes]]:
+    """Run a client program. Its password is in the environment, since every user can read a command line."""
+    address = _address()
+    env = os.environ | ({"PGPASSWORD": address.pop("password")} if "password" in address else {})
+    program = _program(name, database.info.server_version // 10_000)
+    command = [str(program), *options, "--no-password", f"--dbname={make_conninfo(**address)}"]
+    with tempfile.TemporaryFile() as errors:
+        with subprocess.Popen(command, env=env, stderr=errors, **pipes) as process:
+            yield process
+        if process.returncode:
+            errors.seek(0)
+            raise CommandError(f"{name} failed, and the database was not changed: {errors.read(2000).decode(errors='replace').strip()}")
+
+
+def _program(name: str, major: int) -> Path:
+    """Return a client that is at least as new as the server, downloaded if the machine has none."""
+    for folder in (os.environ.get("ASSIZE_PG_BIN"), f"/usr/lib/postgresql/{major}/bin", f"/usr/pgsql-{major}/bin", None):
+        if (found := shutil.which(name, path=folder)) and _major_of(found) >= major:
+            return Path(found)
+    remedy = f"This needs {name} {major} or newer. Install it (Debian: postgresql-client-{major}), or set ASSIZE_PG_BIN to its folder."
+    if major not in DOWNLOADS:
+        raise CommandError(remedy)
+    try:
+        return conda_forge.obtain(conda_forge.Package("postgresql", DOWNLOADS[major])) / name
+    except conda_forge.Unavailable as error:
+        raise CommandError(f"{error}\n{remedy}") from error
+
+
+def _major_of(program: str) -> int:
+    with suppress(OSError):
+        answer = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
+        if version := re.search(r"\(PostgreSQL\) (\d+)", answer):
+            return int(version[1])
+    return 0

@@ -1,0 +1,83 @@
+"""Restore a backup. Every refusal comes before the first change, and files are stored before the rows that name them."""
+
+import time
+from pathlib import Path
+from zipfile import ZipFile
+
+from django.conf import settings
+from django.core.files import File
+from django.core.management import CommandError
+from django.db import connection
+
+from config import folders
+from config.backup import postgres, stored
+from config.backup.archive import DATABASE, FILES, Manifest, chunks, verified
+from config.backup.postgres import Session, column
+from judging.files.blobs import blob_name
+from judging.health.schema import known_migrations
+
+# `migrate` and the periodic jobs fill these in an installation that nobody has used.
+_BOOKKEEPING = {
+    *("django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions"),
+    *("judging_installation", "judging_audit", "judging_feedepoch"),
+}
+_TABLES = "SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1"
+_SERVERS = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'assize'"
+DISCONNECT_SECONDS = 3.0
+
+
+def restore_backup(file: Path, *, replace: bool) -> tuple[Manifest, list[str]]:
+    """Return the manifest, and the names of files that are missing or damaged in the storage afterwards. Raises CommandError."""
+    with verified(file) as (archive, manifest), postgres.session() as database:
+        _refuse_unfit(database, manifest)
+        present = {name: stored.digest(name) for name in manifest.files}
+        needed = [name for name, digest in manifest.files.items() if present[name] != digest]
+        if not replace:
+            # Content that does not match its name is damaged, as an interrupted restore leaves it.
+            _refuse_overwriting(database, [name for name in needed if present[name] and name != blob_name(manifest.files[name])])
+        _refuse_in_use(database)
+        for name in needed:
+            _store(archive, name, manifest.files[name])
+        with archive.open(DATABASE) as script:
+            postgres.load(database, chunks(script))
+        others = {name: digest for name, digest in stored.blobs(database).items() if manifest.files.get(name) != digest}
+    return manifest, sorted(name for name, digest in others.items() if stored.digest(name) != digest)
+
+
+def _store(archive: ZipFile, name: str, digest: str) -> None:
+    with archive.open(FILES + name) as member:
+        content = File(member)
+        content.size = archive.getinfo(FILES + name).file_size
+        stored.put(name, content)
+    if stored.digest(name) != digest:
+        raise CommandError(f"The storage did not keep {name} as it was written. The database was not changed.")
+
+
+def _refuse_unfit(database: Session, manifest: Manifest) -> None:
+    if set(manifest.migrations) - known_migrations():
+        raise CommandError("A newer version of Assize made this backup. Restore it with that version.")
+    if folders.kind_of(settings.DATA_DIR) == folders.DEMO:
+        raise CommandError(f"{settings.DATA_DIR} is the demo's. Set ASSIZE_DATA to another folder.")
+    if postgres.schema_of(database) != manifest.schema:
+        raise CommandError(f"The backup is of the schema {manifest.schema}. Create it, and put it first in the role's search_path.")
+    if not column(database, "SELECT has_schema_privilege(current_schema(), 'CREATE')")[0]:
+        raise CommandError(f"The role {database.info.user} may not create tables. Restore as the database's owner, as for `migrate`.")
+
+
+def _refuse_overwriting(database: Session, files: list[str]) -> None:
+    ours = connection.introspection.django_table_names()
+    tables = [name for name in column(database, _TABLES) if name not in _BOOKKEEPING]
+    if found := [name for name in tables if name not in ours or column(database, f"SELECT 1 FROM {name} LIMIT 1")] + files:
+        raise CommandError(
+            f"This installation holds data, for example in {found[0]}. Nothing was changed.\n"
+            "Restore into an empty one (ASSIZE_DATA, DATABASE_URL), or add --replace to delete every table of this one."
+        )
+
+
+def _refuse_in_use(database: Session) -> None:
+    """A server that has just stopped gets a moment to disconnect."""
+    until = time.monotonic() + DISCONNECT_SECONDS
+    while column(database, _SERVERS):
+        if time.monotonic() > until:
+            raise CommandError("Assize is running on this database. Stop its servers and periodic jobs first. Nothing was changed.")
+        time.sleep(0.1)

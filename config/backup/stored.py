@@ -1,0 +1,66 @@
+"""The files of an installation, read and written through Django's storage. Converted statements are left out: they are made again."""
+
+import os
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
+from datetime import datetime
+from pathlib import Path, PurePosixPath
+
+from django.conf import settings
+from django.core.files.base import ContentFile, File
+from django.core.files.storage import default_storage
+
+from config.backup.archive import digest_of
+from config.backup.postgres import Session, column
+from judging.files import run_outputs
+from judging.files.blobs import blob_name, local_path
+
+LAST_BACKUP = "last-backup"
+
+
+def blobs(database: Session) -> dict[str, str]:
+    """Return the name and the digest of all content that the database refers to."""
+    return {blob_name(sha256): sha256 for sha256 in column(database, "SELECT DISTINCT sha256 FROM judging_storedfile")}
+
+
+def outputs(database: Session) -> Iterator[str]:
+    """Yield the names of the runs' outputs, which have no rows."""
+    for problem in column(database, "SELECT id FROM judging_problem"):
+        folder = run_outputs.folder_of(problem)
+        with suppress(FileNotFoundError):
+            yield from (f"{folder}/{name}" for name in default_storage.listdir(folder)[1] if not name.startswith("."))
+
+
+def digest(name: str) -> str | None:
+    """Return the SHA-256 of a stored file, None if it is missing."""
+    with suppress(FileNotFoundError), default_storage.open(name) as stream:
+        return digest_of(stream)
+    return None
+
+
+def put(name: str, content: File) -> None:
+    """Store content under exactly this name."""
+    default_storage.delete(name)
+    default_storage.save(name, content)
+    if path := local_path(name):
+        with path.open("rb") as written:
+            os.fsync(written.fileno())
+        _give_to_site([path, *path.parents[: len(PurePosixPath(name).parts)]])
+
+
+def _give_to_site(paths: Iterable[Path]) -> None:
+    """Give what root wrote to the owner of the data folder, or the site could not add files beside it."""
+    if os.geteuid() == 0 and settings.DATA_DIR.exists() and (owner := settings.DATA_DIR.stat()).st_uid != 0:
+        for path in paths:
+            os.chown(path, owner.st_uid, owner.st_gid, follow_symlinks=False)
+
+
+def note_backup(made_at: datetime) -> None:
+    """Keep the time in the storage, which all servers share. The database may be of an earlier version, or read-only."""
+    put(LAST_BACKUP, ContentFile(made_at.isoformat().encode()))
+
+
+def last_backup_at() -> datetime | None:
+    with suppress(FileNotFoundError, ValueError), default_storage.open(LAST_BACKUP) as stream:
+        return datetime.fromisoformat(stream.read().decode())
+    return None

@@ -1,0 +1,61 @@
+"""Write a backup while the site runs. The dump and the list of files come from one snapshot of the database."""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+from zipfile import ZipFile
+
+import msgspec
+from django.core.files.storage import default_storage
+from django.core.management import CommandError
+from psycopg import IsolationLevel
+
+from config.backup import postgres, stored
+from config.backup.archive import DATABASE, FILES, FORMAT, MANIFEST, Manifest, add, chunks, created
+from judging.health.schema import applied_migrations, known_migrations
+
+ATTEMPTS = 10
+
+
+def write_backup(file: Path) -> tuple[Manifest, list[str]]:
+    """Return the manifest, and the names of files that are missing or damaged in the storage. Raises CommandError.
+
+    A file that is missing may have been deleted with its row after the snapshot. Then a newer snapshot is taken, which needs only
+    the files that came since. A file that two snapshots miss is lost.
+    """
+    copied: dict[str, str] = {}
+    missed_before: set[str] = set()
+    with postgres.session() as database, created(file) as archive:
+        database.isolation_level = IsolationLevel.REPEATABLE_READ
+        for _ in range(ATTEMPTS):
+            with database.transaction():
+                wanted = stored.blobs(database)
+                copied |= _copy(archive, wanted.keys() - copied.keys())
+                missing = wanted.keys() - copied.keys()
+                if missing <= missed_before:
+                    whole = {name: digest for name, digest in wanted.items() if copied.get(name) == digest}
+                    return _finish(archive, database, whole), sorted(wanted.keys() - whole.keys())
+                missed_before = missing
+        raise CommandError("Files are being deleted all the time. Back up again when `prune` has ended.")
+
+
+def _copy(archive: ZipFile, names: Iterable[str]) -> dict[str, str]:
+    """Add those files that exist, and return their digests."""
+    copied = {}
+    for name in sorted(names):
+        with suppress(FileNotFoundError), default_storage.open(name) as stream:
+            copied[name] = add(archive, FILES + name, chunks(stream))
+    return copied
+
+
+def _finish(archive: ZipFile, database: postgres.Session, blobs: dict[str, str]) -> Manifest:
+    manifest = Manifest(
+        format=FORMAT,
+        made_at=postgres.column(database, "SELECT transaction_timestamp()")[0],
+        schema=postgres.schema_of(database),
+        migrations=sorted(applied_migrations(database.cursor()) & known_migrations()),
+        files=blobs | _copy(archive, stored.outputs(database)),
+        database=add(archive, DATABASE, postgres.dump(database)),
+    )
+    archive.writestr(MANIFEST, msgspec.json.format(msgspec.json.encode(manifest)))
+    return manifest

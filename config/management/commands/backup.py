@@ -1,0 +1,43 @@
+"""`assize backup`: the database and the files in one ZIP file."""
+
+from argparse import ArgumentParser
+from pathlib import Path
+from typing import Any
+
+from django.core.management.base import BaseCommand, CommandError
+from django.template.defaultfilters import filesizeformat
+from django.utils import timezone
+
+from config.backup.failures import explained, lost_files
+from config.backup.stored import note_backup
+from config.backup.write import write_backup
+from judging.text import many
+
+
+class Command(BaseCommand):
+    help = "Write the database and all files into one ZIP file. A contest may go on meanwhile."
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("target", nargs="?", default=".", help="a new file, or a folder for a file named by the time (this folder)")
+
+    def handle(self, *, target: str, **_: Any) -> None:
+        with explained("No backup was written"):
+            file = _new_file(target)
+            manifest, lost = write_backup(file)
+        self.stdout.write(f"Wrote {file}: the database and {many(len(manifest.files), 'file')}, {filesizeformat(file.stat().st_size)}.")
+        if lost:
+            raise lost_files(lost, "The backup holds everything else. Check ASSIZE_DATA, and keep your earlier backups.")
+        with explained("The backup is whole, but its time could not be noted for `doctor`"):
+            note_backup(manifest.made_at)
+
+
+def _new_file(target: str) -> Path:
+    file = Path(target).absolute()
+    if file.is_dir() or target.endswith("/"):
+        file /= f"assize-{timezone.now():%Y%m%dT%H%M%SZ}.zip"
+    if not file.parent.is_dir():
+        raise CommandError(f"There is no folder {file.parent}. Create or mount it first.")
+    if file.exists():
+        raise CommandError(f"{file} exists. Choose another name, or name a folder.")
+    return file

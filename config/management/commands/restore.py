@@ -1,0 +1,38 @@
+"""`assize restore`: bring a backup back, and prove that it is whole."""
+
+from argparse import ArgumentParser
+from datetime import UTC
+from pathlib import Path
+from typing import Any
+
+from django.core.management import call_command
+from django.core.management.base import BaseCommand
+
+from config.backup.failures import explained, lost_files
+from config.backup.restore import restore_backup
+from config.backup.stored import note_backup
+from judging.text import many
+
+
+class Command(BaseCommand):
+    help = "Restore a backup into an empty installation, check every file's digest, migrate and audit."
+    requires_system_checks = ()
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        parser.add_argument("file", type=Path, help="the file that `backup` wrote; its SQL is run, so use only your own")
+        parser.add_argument("--replace", action="store_true", help="delete every table that the database has now")
+
+    def handle(self, *, file: Path, replace: bool, **_: Any) -> None:
+        """An audit that is not equal ends the process with its own exit code."""
+        with explained("The restore did not finish"):
+            manifest, lost = restore_backup(file, replace=replace)
+        made = f"{manifest.made_at.astimezone(UTC):%Y-%m-%d %H:%M} UTC"
+        self.stdout.write(f"Loaded the database of {made} and {many(len(manifest.files), 'file')}.")
+        call_command("migrate", verbosity=0, stdout=self.stdout, stderr=self.stderr)
+        try:
+            call_command("audit", stdout=self.stdout, stderr=self.stderr)
+        finally:
+            if lost:
+                raise lost_files(lost, "Everything else is restored. Copy them from files/ of an earlier backup.")
+        note_backup(manifest.made_at)
+        self.stdout.write("Every file matches its digest. You can start Assize.")

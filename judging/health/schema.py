@@ -1,0 +1,37 @@
+"""Tell whether the database has the tables and functions of this version."""
+
+from typing import Any
+
+import psycopg
+from django.db.backends.utils import CursorWrapper
+from django.db.migrations.loader import MigrationLoader
+
+from judging import sql
+from judging.text import many
+
+Cursor = CursorWrapper | psycopg.Cursor[Any]
+
+
+def known_migrations() -> set[tuple[str, str]]:
+    return set(MigrationLoader(None).graph.nodes)
+
+
+def applied_migrations(cursor: Cursor) -> set[tuple[str, str]]:
+    cursor.execute("SELECT 1 WHERE to_regclass('django_migrations') IS NOT NULL")
+    if cursor.fetchone() is None:
+        return set()
+    cursor.execute("SELECT app, name FROM django_migrations")
+    return set(cursor.fetchall())
+
+
+def why_migrate(cursor: Cursor) -> str | None:
+    """Return why the database needs `migrate`, None if it does not. A newer version's functions are no reason."""
+    known, applied = known_migrations(), applied_migrations(cursor)
+    if not applied:
+        return "The database has no tables of Assize."
+    if pending := known - applied:
+        return f"The database lacks {many(len(pending), 'migration')} of this version."
+    if applied == known:
+        for kind, name, _ in sql.altered_in(cursor):
+            return f"The database's {kind} {name} is not as this version needs it."
+    return None

@@ -1,0 +1,200 @@
+"""`backup` and `restore`."""
+
+import json
+import os
+import zipfile
+from contextlib import contextmanager
+
+import psycopg
+import pytest
+from django.core.files.base import ContentFile
+from django.core.files.storage import default_storage
+from django.core.management import CommandError
+from django.db import connection
+
+from config.backup import postgres, restore, stored
+from judging.files import run_outputs
+from judging.files.blobs import blob_name
+from judging.files.garbage import remove_unattached
+from judging.models import Job, StoredFile, Submission
+from tests import factories
+from tests.support.ledger import damage, equal, role_of_application
+from tests.support.operating import run, store_in
+from tests.support.queue import report
+from tests.support.releases import new_database, rows, schema, using
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def file(tmp_path):
+    """The name for a backup of one judged submission."""
+    factories.submission()
+    report(factories.claimed(factories.box()))
+    return tmp_path / "contest backup.zip"
+
+
+@pytest.fixture
+def elsewhere(settings, tmp_path):
+    """Switches to an empty database, and to a storage that is not a folder."""
+
+    @contextmanager
+    def switched():
+        store_in(settings, tmp_path / "new", "InMemoryStorage")
+        with new_database() as name, using(name):
+            yield
+
+    return switched
+
+
+def restored(file, *options):
+    connection.close()
+    return run("restore", file, *options)
+
+
+def members(file):
+    with zipfile.ZipFile(file) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
+
+
+def write(file, content):
+    with zipfile.ZipFile(file, "w") as archive:
+        for name, data in content.items():
+            archive.writestr(name, data)
+
+
+def test_a_backup_by_the_sites_role_brings_back_every_row_and_file(file, elsewhere, monkeypatch):
+    factories.UserFactory(first_name="Żółć\\.\n\\q\n", last_name="\nCREATE SCHEMA public;\n")
+    job = Job.objects.get()
+    run_outputs.keep(job.lane.problem_id, job.id, b"{}")
+    rows_before, schema_before = rows(), schema()
+    with role_of_application() as role, monkeypatch.context() as patch:
+        patch.setitem(connection.settings_dict["OPTIONS"], "options", "-c role=" + role.strip('"').replace(" ", r"\ "))
+        assert "2 files" in run("backup", file)
+    assert file.stat().st_mode & 0o077 == 0
+
+    with elsewhere():
+        assert "equal" in restored(file)
+        assert {row for row in rows() if row[0] != "judging_audit"} == rows_before
+        assert schema() == schema_before
+        assert run_outputs.read(job.lane.problem_id, job.id) == b"{}"
+        assert default_storage.open(blob_name(StoredFile.objects.get().sha256)).read() == b"print(input())\n"
+        factories.submission()
+        first, second = Submission.objects.order_by("created_at")
+        assert second.number > first.number
+        equal()
+
+
+@pytest.mark.slow
+def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewhere, monkeypatch):
+    unused, listed = factories.stored_file(b"unused"), stored.blobs
+    sources = iter([b"before the last snapshot", b"after it"])
+
+    def list_while_the_site_works(database):
+        found = listed(database)
+        remove_unattached(unused.id)
+        factories.submission(source=factories.stored_file(next(sources)))
+        return found
+
+    with monkeypatch.context() as patch:
+        patch.setattr(stored, "blobs", list_while_the_site_works)
+        run("backup", file)
+
+    with elsewhere():
+        assert "Every file matches" in restored(file)
+        assert Submission.objects.count() == StoredFile.objects.count() == 2
+        assert not default_storage.exists(blob_name(unused.sha256))
+
+
+@pytest.mark.slow
+def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, elsewhere, monkeypatch):
+    run("backup", file)
+    with elsewhere():
+        restored(file)
+        factories.submission()
+        with pytest.raises(CommandError, match="holds data"):
+            restored(file)
+        with psycopg.connect(**connection.get_connection_params()), monkeypatch.context() as patch:
+            patch.setattr(restore, "DISCONNECT_SECONDS", 0)
+            with pytest.raises(CommandError, match="is running"):
+                restored(file, "--replace")
+        assert Submission.objects.count() == 2
+
+        restored(file, "--replace")
+
+        assert Submission.objects.count() == 1
+
+
+def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
+    def interrupted():
+        yield b"CREATE TABLE half ();\n"
+        raise InterruptedError
+
+    with elsewhere(), postgres.session() as database:
+        database.execute("CREATE TABLE kept ()")
+        with pytest.raises(InterruptedError):
+            postgres.load(database, interrupted())
+        with pytest.raises(CommandError, match="division by zero"):
+            postgres.load(database, [b"SELECT 1/0;\n" * 100_000])
+        assert connection.introspection.table_names() == ["kept"]
+
+
+def test_a_damaged_or_newer_backup_is_refused_before_any_change(file, elsewhere):
+    run("backup", file)
+    whole, source = members(file), f"files/{blob_name(StoredFile.objects.get().sha256)}"
+
+    def manifest(**changes):
+        return whole | {"manifest.json": json.dumps(json.loads(whole["manifest.json"]) | changes)}
+
+    with elsewhere():
+        for content, cause in [
+            ({name: data for name, data in whole.items() if name != source}, source),
+            (whole | {source: b"other"}, "does not match"),
+            (whole | {"database.sql": whole["database.sql"][:5000]}, "does not match"),
+            (whole | {"manifest.json": "[]"}, "not a backup"),
+            (manifest(files={"../outside": ""}), "not the name of a stored file"),
+            (manifest(format=2), "newer version"),
+            (manifest(migrations=[["judging", "9999_future"]]), "newer version"),
+        ]:
+            write(file, content)
+            with pytest.raises(CommandError, match=cause):
+                restored(file)
+        os.truncate(file, 1000)
+        with pytest.raises(CommandError, match="is damaged"):
+            restored(file)
+        assert connection.introspection.table_names() == []
+        assert default_storage.listdir("") == ([], [])
+
+
+@pytest.mark.slow
+def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
+    missing, damaged = sorted(blob_name(factories.stored_file(content).sha256) for content in (b"one", b"two"))
+    default_storage.delete(missing)
+    stored.put(damaged, ContentFile(b"other"))
+
+    with pytest.raises(CommandError, match=f"{missing}\n{damaged}"):
+        run("backup", file)
+
+    assert stored.last_backup_at() is None
+    with elsewhere():
+        with pytest.raises(CommandError, match=f"{missing}\n{damaged}"):
+            restored(file)
+        assert Submission.objects.count() == 1
+
+
+@pytest.mark.slow
+def test_a_restore_fails_when_the_audit_diverges(file, elsewhere):
+    damage("UPDATE judging_result SET verdict = 'Forged'")
+    run("backup", file)
+
+    with elsewhere(), pytest.raises(SystemExit, match="1"):
+        restored(file)
+
+
+def test_a_backup_neither_overwrites_a_file_nor_leaves_half_of_one(tmp_path, elsewhere):
+    (tmp_path / "old.zip").touch()
+    with elsewhere():
+        for target, cause in [("old.zip", "exists"), ("unmounted/", "no folder"), ("", "no tables")]:
+            with pytest.raises(CommandError, match=cause):
+                run("backup", f"{tmp_path}/{target}")
+    assert list(tmp_path.iterdir()) == [tmp_path / "old.zip"]
