@@ -393,6 +393,8 @@ SERVER_THREADS = {
 CHANNEL_KEY_PREFIX = env.str("ASSIZE_CHANNEL_KEY_PREFIX", "bencher_runner_")
 # ASSIZE_CHANNEL_MAX_BYTES: the longest message there, and so the most output a run can deliver. Long ones wait on the disk.
 CHANNEL_MAX_BYTES = channel_max_bytes()
+# ASSIZE_METRICS_TOKEN: the bearer token for /metrics, which is off without one.
+METRICS_TOKEN = os.environ.get("ASSIZE_METRICS_TOKEN", "").strip()
 # ASSIZE_PUBLIC_URL: how runners and teams reach this server, such as https://judge.example; else what each request says.
 PUBLIC_URL = env.str("ASSIZE_PUBLIC_URL", "").rstrip("/")
 

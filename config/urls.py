@@ -9,6 +9,7 @@ from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 from config.admin_site import first_administrator
 from contests.admin.queue import dashboard
 from judging.api.errors import unknown_route
+from judging.api.metrics import metrics
 
 urlpatterns: list[URLPattern | URLResolver] = [
     path("admin/", include(dashboard.urls())),
@@ -19,6 +20,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/v1/", include("contests.api.urls")),
     path("api/v1/schema/", SpectacularAPIView.as_view(), name="schema"),
     path("api/v1/docs/", SpectacularSwaggerView.as_view(), name="docs"),
+    path("metrics", metrics),
     path("", include("contests.site.urls")),
     # Without a token, as the theme (contests/site/theme.py).
     path("language", csrf_exempt(set_language), name="set_language"),

@@ -11,6 +11,8 @@ from django.urls import resolve
 from judging.api.errors import PREFIX, problem, refusal_of
 
 SURFACE = (f"{PREFIX}/runner/", f"{PREFIX}/health")
+METRICS = "/metrics"
+"""Prometheus may ask each server at its own address, past the proxy."""
 
 
 class Direct:
@@ -21,7 +23,7 @@ class Direct:
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         """The view's answer, or everybody else's way."""
-        if not request.path_info.startswith(SURFACE):
+        if not request.path_info.startswith(SURFACE) and request.path_info != METRICS:
             return self._get_response(request)
         try:
             match = resolve(request.path_info)
