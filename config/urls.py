@@ -7,6 +7,7 @@ from django.views.i18n import set_language
 from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
 from config.admin_site import first_administrator
+from config.doctor.proxy import echo
 from contests.admin.queue import dashboard
 from judging.api.errors import unknown_route
 from judging.api.metrics import metrics
@@ -20,6 +21,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/v1/", include("contests.api.urls")),
     path("api/v1/schema/", SpectacularAPIView.as_view(), name="schema"),
     path("api/v1/docs/", SpectacularSwaggerView.as_view(), name="docs"),
+    path("api/doctor", echo, name="doctor"),
     path("metrics", metrics),
     path("", include("contests.site.urls")),
     # Without a token, as the theme (contests/site/theme.py).

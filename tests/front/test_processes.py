@@ -11,6 +11,8 @@ from uuid import uuid4
 
 import httpx
 import pytest
+from django.db import connection
+from psycopg.conninfo import make_conninfo
 
 from config import launch
 from config.server.process import TURN_SECONDS, settle
@@ -128,11 +130,12 @@ def test_a_request_under_way_at_the_end_is_answered():
         assert page.status == 200
 
 
-def test_one_command_serves_the_site():
+def test_one_command_serves_the_site(transactional_db):
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     command = [sys.executable, "manage.py", "serve", "--port", str(port)]
-    process = subprocess.Popen(command, cwd=launch.PROJECT, stderr=subprocess.PIPE)
+    env = os.environ | {"DATABASE_URL": make_conninfo(os.environ["DATABASE_URL"], dbname=connection.settings_dict["NAME"])}
+    process = subprocess.Popen(command, cwd=launch.PROJECT, env=env, stderr=subprocess.PIPE)
     try:
         until(lambda: _status(port) is not None or process.poll() is not None, 60)
         status = _status(port)

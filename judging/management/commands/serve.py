@@ -1,12 +1,17 @@
 """`manage.py serve`: run the site."""
 
 from argparse import ArgumentParser
+from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+import psycopg
 from django.conf import settings
-from django.core.management.base import BaseCommand
+from django.core.management.base import BaseCommand, CommandError
+from django.db import connection
 from gunicorn.app.wsgiapp import WSGIApplication  # type: ignore[import-untyped]
+
+from judging.health.schema import why_migrate
 
 
 class Command(BaseCommand):
@@ -23,8 +28,16 @@ class Command(BaseCommand):
 
     def handle(self, *, port: int | None, bind: str | None, workers: int | None, **_: Any) -> None:
         """Become gunicorn's master process, which holds the embedded database for as long as it lives."""
+        _require_migrated()
         given = {"bind": bind or (f"127.0.0.1:{port}" if port else None), "workers": workers}
         Site({name: value for name, value in given.items() if value is not None}).run()
+
+
+def _require_migrated() -> None:
+    """Ask outside the pool, which must not be forked. A database that is away is no reason to refuse: the site waits for it."""
+    with suppress(psycopg.Error), psycopg.connect(**connection.get_connection_params()) as database:
+        if reason := why_migrate(database.cursor()):
+            raise CommandError(f"{reason} Run `{settings.COMMAND} migrate` as the database's owner, then start again.")
 
 
 class Site(WSGIApplication):

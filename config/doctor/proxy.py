@@ -1,0 +1,75 @@
+"""Check the proxy's headers: call the site at its public address, and compare what arrives with what was sent."""
+
+import ssl
+from collections.abc import Iterator
+
+import httpx
+import msgspec
+from django.conf import settings
+from django.core import checks, signing
+from django.http import Http404, HttpRequest, HttpResponse
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+
+HEADER = "X-Assize-Doctor"
+CLAIMED_ADDRESS = "192.0.2.1"
+"""Reserved for documentation, so no client has it. It is sent in X-Forwarded-For, and the site must not believe it."""
+
+
+class SeenRequest(msgspec.Struct, frozen=True):
+    scheme: str
+    host: str
+    address: str
+    forwarded_for: str
+    proxies: int
+
+
+@never_cache
+def echo(request: HttpRequest) -> HttpResponse:
+    """Tell a caller with the site's secret key how its request arrived."""
+    try:
+        signing.loads(request.headers.get(HEADER, ""), salt=HEADER, max_age=3600)
+    except signing.BadSignature:
+        raise Http404 from None
+    address, forwarded = request.META.get("REMOTE_ADDR", ""), request.headers.get("X-Forwarded-For", "")
+    seen = SeenRequest(str(request.scheme), request.get_host(), address, forwarded, settings.PROXIES)
+    return HttpResponse(msgspec.json.encode(seen), "application/json")
+
+
+def check_proxy() -> Iterator[checks.CheckMessage]:
+    if not (url := settings.PUBLIC_URL):
+        if settings.PRODUCTION or settings.PROXIES:
+            remedy = "Set ASSIZE_PUBLIC_URL to the address that teams use."
+            yield checks.Warning("The proxy's headers were not tried: the site's address is unknown.", remedy, id="assize.public_url")
+        return
+    headers = {HEADER: signing.dumps("", salt=HEADER), "X-Forwarded-For": CLAIMED_ADDRESS}
+    try:
+        answer = httpx.get(url + reverse("doctor"), headers=headers, verify=ssl.create_default_context(), trust_env=False, timeout=15)
+    except (httpx.HTTPError, httpx.InvalidURL) as error:
+        remedy = "Start the site and its proxy, or correct ASSIZE_PUBLIC_URL. SSL_CERT_FILE names a private certificate authority."
+        yield checks.Error(f"Cannot reach {url}: {error}", remedy, id="assize.site")
+        return
+    try:
+        yield from compare(httpx.URL(url), msgspec.json.decode(answer.content, type=SeenRequest))
+    except msgspec.DecodeError:
+        remedy = {
+            400: "Add its name to ASSIZE_HOSTS, and let the proxy pass the Host header on.",
+            404: "Correct ASSIZE_PUBLIC_URL, or run `doctor` with the site's ASSIZE_SECRET_KEY.",
+        }.get(answer.status_code, "Start the site, and check ASSIZE_PUBLIC_URL and where the proxy sends requests.")
+        yield checks.Error(f"{url} gives an unexpected answer, with status {answer.status_code}.", remedy, id="assize.site")
+
+
+def compare(url: httpx.URL, seen: SeenRequest) -> Iterator[checks.CheckMessage]:
+    host = url.netloc.decode()
+    if seen.scheme != url.scheme:
+        remedy = "Let the proxy set X-Forwarded-Proto, and set ASSIZE_PROXIES to the number of proxies."
+        yield checks.Error(f"The site takes {url.scheme} for {seen.scheme}, so logins fail.", remedy, id="assize.scheme")
+    if seen.host != host and f"{url.scheme}://{host}" not in settings.CSRF_TRUSTED_ORIGINS:
+        remedy = "Let the proxy pass the Host header on with its port (nginx: proxy_set_header Host $http_host)."
+        yield checks.Error(f"The site takes {host} for {seen.host}, so logins fail.", remedy, id="assize.host")
+    hops = [hop for hop in seen.forwarded_for.split(",") if hop.strip() not in {CLAIMED_ADDRESS, ""}]
+    remedy = "Let each proxy add to X-Forwarded-For, and set ASSIZE_PROXIES to their number."
+    if seen.address == CLAIMED_ADDRESS:
+        yield checks.Error("Clients can choose the address that the site logs and limits.", remedy, id="assize.forged_address")
+    elif len(hops) > seen.proxies or not seen.forwarded_for:
+        yield checks.Warning("All clients appear under a proxy's address, and share its limits.", remedy, id="assize.shared_address")

@@ -1,0 +1,62 @@
+"""Register the checks, each under the tag by which `doctor` lists it."""
+
+from collections.abc import Callable, Iterable
+from typing import Any
+
+from django.conf import settings
+from django.core import checks
+from django.core.checks.registry import CheckRegistry
+
+from config.doctor import database, proxy, storage
+
+Check = Callable[[], Iterable[checks.CheckMessage]]
+
+
+def check_settings() -> Iterable[checks.CheckMessage]:
+    """Run Django's checks. Those for deployments demand HTTPS, which `start` does without."""
+    yield from checks.run_checks(include_deployment_checks=settings.PRODUCTION)
+    if settings.DEBUG:
+        yield checks.Warning("Error pages show source code and settings.", "Unset ASSIZE_DEBUG and ASSIZE_DEMO.", id="assize.debug")
+
+
+CHECKS: dict[str, Check] = {
+    "settings": check_settings,
+    "database": database.check_server,
+    "grants": database.check_grants,
+    "migrations": database.check_migrations,
+    "clock": database.check_clock,
+    "disk": storage.check_disk,
+    "storage": storage.check_storage,
+    "files": storage.check_files,
+    "proxy": proxy.check_proxy,
+    "reaper": database.check_reaper,
+    "audit": database.check_audit,
+    "backup": storage.check_backup,
+}
+REQUIRES = {
+    "grants": {"database"},
+    "migrations": {"grants"},
+    "clock": {"database"},
+    "files": {"migrations", "storage"},
+    "reaper": {"migrations"},
+    "audit": {"migrations"},
+    "backup": {"storage"},
+}
+"""A check is skipped when one that it requires has found an error, or was skipped."""
+
+
+def registry() -> CheckRegistry:
+    made = CheckRegistry()
+    for tag, check in CHECKS.items():
+        made.register(_system_check(check), tag)
+    return made
+
+
+def _system_check(check: Check) -> Callable[..., list[checks.CheckMessage]]:
+    def run(**_: Any) -> list[checks.CheckMessage]:
+        try:
+            return list(check())
+        except Exception as error:  # one broken part must not hide the findings about the others
+            return [checks.Error(f"The check failed: {error}", "Remove this cause, and run `doctor` again.", id="assize.failed")]
+
+    return run

@@ -1,0 +1,136 @@
+"""`doctor`, and `serve` on a database that needs `migrate`."""
+
+import shutil
+from contextlib import suppress
+from datetime import timedelta
+from io import StringIO
+
+import httpx
+import pytest
+import time_machine
+from django.core.management import CommandError, call_command
+from django.db import connection, transaction
+from django.utils import timezone
+from msgspec.structs import replace
+
+from config.doctor import proxy
+from tests import factories
+from tests.support.channel import serving
+from tests.support.ledger import damage, diverged, role_of_application
+from tests.support.operating import run, store_in
+from tests.support.queue import report
+from tests.support.releases import new_database, using
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+def doctor():
+    output = StringIO()
+    with suppress(CommandError):
+        call_command("doctor", stdout=output)
+    return " ".join(output.getvalue().split())
+
+
+def test_following_the_remedies_ends_the_warnings(tmp_path):
+    factories.submission()
+    report(factories.claimed(factories.box()))
+    before = run("doctor")
+    with pytest.raises(CommandError, match="reaper, audit, backup"):
+        run("doctor", "--fail-level=WARNING")
+
+    for command in (["reap"], ["audit", "--since-mark"], ["backup", tmp_path]):
+        assert f"manage.py {command[0]}" in before
+        run(*command)
+
+    assert doctor().endswith("ok storage ok files ok proxy ok reaper ok audit ok backup")
+    with time_machine.travel(timezone.now() + timedelta(days=3, minutes=1)):
+        later = doctor()
+    assert "The last backup is 3 days old" in later
+    assert "WARNING clock" in later
+
+
+def test_without_a_database_the_rest_is_still_checked():
+    with using("no_such_database"):
+        said = doctor()
+        with pytest.raises(CommandError, match="Not in order: database"):
+            run("doctor")
+    assert '"no_such_database" does not exist Remedy' in said
+    assert "skipped migrations" in said
+    assert "ok storage" in said
+
+
+def test_too_few_and_too_many_rights_are_found(settings):
+    settings.EMBEDDED = False
+    assert "can switch off the triggers" in doctor()
+    with role_of_application("SELECT, INSERT, DELETE"):
+        assert "lacks UPDATE on" in doctor()
+    with role_of_application():
+        said = doctor()
+    assert "REVOKE TEMPORARY" in said
+    assert "ERROR" not in said
+
+
+@pytest.mark.parametrize(
+    ("change", "finding"),
+    [
+        ("DELETE FROM django_migrations WHERE name = '0002_tests_done'", "ERROR migrations: The database lacks 1 migration"),
+        ("DROP FUNCTION judge_server", "ERROR migrations: The database's function judge_server"),
+        ("INSERT INTO django_migrations (app, name, applied) VALUES ('judging', '9999', now())", "WARNING migrations: A newer version"),
+    ],
+)
+def test_a_database_of_another_version_is_found(change, finding):
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute(change)
+        assert finding in doctor()
+        transaction.set_rollback(True)
+
+
+def test_serve_refuses_a_database_that_needs_migrating(monkeypatch):
+    monkeypatch.setattr("gunicorn.app.base.Application.run", lambda _: pytest.fail("it serves"))
+    with new_database() as name, using(name), pytest.raises(CommandError, match=r"no tables.*manage\.py migrate"):
+        run("serve")
+
+
+def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp_path, monkeypatch):
+    factories.stored_file()
+    store_in(settings, tmp_path / "other")
+    assert "ERROR files: The storage lacks 1 of 1" in doctor()
+    (tmp_path / "no folder").touch()
+    store_in(settings, tmp_path / "no folder")
+    assert "ERROR storage: A file cannot be written" in doctor()
+    full = shutil.disk_usage(tmp_path)._replace(free=1024)
+    monkeypatch.setattr(shutil, "disk_usage", lambda _: full)
+    assert "ERROR disk: Only 1.0 KB" in doctor()
+
+
+def test_a_divergence_is_an_error():
+    factories.submission()
+    damage("UPDATE judging_submission SET late = true")
+    diverged()
+    assert "ERROR audit" in doctor()
+
+
+@pytest.mark.parametrize(
+    ("fault", "findings"),
+    [
+        ({}, []),
+        ({"forwarded_for": "198.51.100.7"}, []),
+        ({"scheme": "http"}, ["assize.scheme"]),
+        ({"host": "judge.example"}, ["assize.host"]),
+        ({"proxies": 0}, ["assize.shared_address"]),
+        ({"forwarded_for": ""}, ["assize.shared_address"]),
+        ({"proxies": 2, "address": proxy.CLAIMED_ADDRESS}, ["assize.forged_address"]),
+    ],
+)
+def test_each_wrong_header_of_a_proxy_has_its_finding(fault, findings):
+    right = proxy.SeenRequest("https", "judge.example:8443", "198.51.100.7", f"{proxy.CLAIMED_ADDRESS}, 198.51.100.7", proxies=1)
+    assert [found.id for found in proxy.compare(httpx.URL("https://judge.example:8443"), replace(right, **fault))] == findings
+
+
+@pytest.mark.slow
+def test_a_site_that_trusts_a_missing_proxy_is_found_by_calling_it(settings):
+    with serving(ASSIZE_PROXIES="1", ASSIZE_SECRET_KEY=settings.SECRET_KEY) as site:
+        settings.PUBLIC_URL = f"http://127.0.0.1:{site.port}"
+        assert "ERROR proxy: Clients can choose the address" in doctor()
+        settings.SECRET_KEY = "of another installation"
+        assert "status 404" in doctor()
