@@ -8,6 +8,7 @@ from django.urls import reverse
 
 from tests import factories
 from tests.factories import StaffFactory, logged_in
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 
@@ -52,7 +53,7 @@ def test_sources_are_shown_to_those_who_read_sources(role, reads):
 
     page = client.get(reverse("admin:judging_submission_change", args=[receipt.submission]))
 
-    assert ("let secret = 42" in page.content.decode()) is reads
+    assert ("let secret = 42" in words(page)) is reads
 
 
 @pytest.mark.parametrize(("role", "status"), [("observer", 403), ("judge", 200)])
