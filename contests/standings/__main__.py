@@ -12,7 +12,7 @@ from typing import Any
 
 from contests.standings.on_record import Fact, Rows, facts_of_contest, problem_of_lane
 from contests.standings.published import problem_of, table_of
-from judging.ledger.replay import Divergence, Judgement, State, settled
+from judging.ledger.replay import Divergence, Judgement, State, format_1, settled
 from judging.ledger.replay.export_file import LEDGER, Unreadable, read_record, read_sealed
 from judging.ledger.replay.other_rows import SUBMISSION
 from judging.ledger.replay.replay import Reading
@@ -31,6 +31,8 @@ class Proved:
     judgements: dict[str, Judgement] = field(default_factory=dict)
     sent: dict[str, Mapping[str, Any]] = field(default_factory=dict)
     contests: dict[str, Rows] = field(default_factory=dict)
+    of_format_1: set[str] = field(default_factory=set)
+    """The submissions that the first release received."""
 
     def add(self, state: State) -> None:
         """Take in what one thread tells."""
@@ -76,6 +78,8 @@ def read_ledger(path: Path) -> Proved:
             reading = Reading(State(thread))
             for record in records:
                 reading.read(record)
+                if reading.not_upgraded and format_1.opens_job(record):
+                    proved.of_format_1.add(str(record.data["submission"]))
             state = reading.state()
             settled(state)
             proved.add(state)
@@ -106,6 +110,8 @@ def check(document: Mapping[str, Any], proved: Proved) -> None:
 def check_verdicts(document: Mapping[str, Any], proved: Proved) -> None:
     """Raise Difference at the first verdict that the ledger does not prove. The first release published no rules and no ranking."""
     for result in document["results"]:
+        if result["submission"] not in proved.of_format_1:
+            raise Difference(f"the file has no rules and no ranking, but submission {result['submission']} is not from the first release")
         _must_agree(result, _verdict_facts(result, proved))
 
 
@@ -129,10 +135,10 @@ def _facts(result: Mapping[str, Any], proved: Proved, problems: Mapping[str, str
 
 
 def _verdict_facts(result: Mapping[str, Any], proved: Proved) -> Iterator[Fact]:
+    judged = proved.judgements.get(result.get("job", ""))
+    yield "the verdict", result.get("verdict"), judged and judged.verdict
+    yield "the score", result.get("score"), judged and judged.score
     if "job" in result:
-        judged = proved.judgements.get(result["job"])
-        yield "the verdict", result["verdict"], judged and judged.verdict
-        yield "the score", result["score"], judged and judged.score
         yield "the judged submission", result["submission"], judged and str(judged.submission)
 
 

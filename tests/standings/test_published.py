@@ -13,6 +13,7 @@ from contests import publishing
 from contests.models import Activity, Participant
 from contests.publishing import Override
 from contests.standings import Scoring
+from contests.standings.published import table_of
 from judging import queue
 from judging.ledger.audit import audit
 from judging.queue import Report
@@ -106,6 +107,26 @@ def test_a_verdict_that_the_ledger_does_not_have_is_named(published):
 
     assert code == 1
     assert "the verdict is published as Accepted; the ledger has Wrong answer" in said
+
+
+def test_a_verdict_without_a_job_is_named(published):
+    def forge(document):
+        del document["results"][0]["job"]
+        document["results"][0]["verdict"] = "Accepted"
+        document["standings"] = table_of(document)
+
+    code, said = changed(published, forge)
+
+    assert (code, "the verdict is published as Accepted" in said) == (1, True), said
+
+
+def test_results_cannot_pass_for_the_first_releases_to_be_checked_less(published):
+    def forge(document):
+        del document["rules"], document["standings"], document["results"][0]
+
+    code, said = changed(published, forge)
+
+    assert (code, "no rules and no ranking" in said) == (1, True), said
 
 
 def test_an_earlier_time_of_sending_is_named(published):
