@@ -7,11 +7,11 @@ from collections.abc import Iterable
 from uuid import UUID
 
 import structlog
-from django.db.models import BigIntegerField, Count, F
+from django.db.models import Count, F
 
 from judging.ledger.append import Change
 from judging.ledger.records import Record
-from judging.ledger.replay import Divergence, State
+from judging.ledger.replay import Divergence, State, format_1
 from judging.ledger.replay.replay import Reading
 from judging.models import Delivery, LedgerRecord, Submission
 from judging.queue.lock import LockedThread, lock_thread
@@ -67,7 +67,6 @@ def _replay(thread: UUID) -> tuple[State, dict[UUID, str]]:
 
 
 def _add_record(locked: LockedThread, row: JobRow) -> None:
-    # Jobs of the first release had no place in the queue. The replay sorts them by a number that does not fit the column.
-    place = row.place if row.place <= BigIntegerField.MAX_BIGINT else 0
+    place = format_1.stored_place(row)
     move = Move(RecordType.RESTORED, row.id, locked.at, {"place": place}, locked.thread.n + len(locked.changes) + 1)
     locked.changes.append(Change(move, "system", None, row._replace(place=place)))

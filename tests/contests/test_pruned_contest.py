@@ -123,7 +123,7 @@ def test_nothing_is_restored_from_a_damaged_ledger(finished, clock):
 
 @pytest.mark.parametrize(
     ("kind", "forged", "words"),
-    [("reclaimed", {"type": "restored"}, "not reclaimed"), ("restored", {"data": {"place": -1}}, "another row")],
+    [("reclaimed", {"type": "restored"}, "not reclaimed"), ("restored", {"data": {"place": -1}}, "another place")],
 )
 def test_the_audit_accepts_only_the_row_that_was_removed(finished, clock, kind, forged, words):
     prune_as_released(finished, clock)

@@ -48,6 +48,11 @@ def _order(row: JobRow) -> int:
     return (row.created_at - datetime.min.replace(tzinfo=UTC)) // timedelta(microseconds=1) << 128 | row.id.int
 
 
+def stored_place(row: JobRow) -> int:
+    """Return a row's place as the table holds it: 0 for a job that was removed before the upgrade could give it one."""
+    return 0 if row.place == _order(row) else row.place
+
+
 def digest(text: RowText) -> bytes:
     """Return the digest of a job's row without its place."""
     return hashlib.sha256(f"{{{','.join(_COVERED(text.members))}}}".encode()).digest()

@@ -208,7 +208,9 @@ class Reading:
         """Bring back the row that was removed. The record names its place, because jobs of format 1 had none."""
         if tale is None or tale.removed is None:
             raise Illegal("restored while it was not reclaimed")
-        row = tale.removed._replace(place=int(str(record.data["place"])))
+        row = tale.removed._replace(place=format_1.stored_place(tale.removed))
+        if record.data["place"] != row.place:
+            raise Illegal("restored to another place than it had")
         text = RowText.of(row)
         if text.digest(record.v) != record.after:
             raise Divergence(Kind.DIGEST, OTHERWISE, _place(record), sealed_otherwise(record, None, row), row=row)
