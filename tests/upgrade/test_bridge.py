@@ -102,13 +102,14 @@ def test_the_choices_of_operators_are_kept_or_named(capsys):
     ]
 
 
-def test_a_package_with_an_interactor_is_named(settings, tmp_path, capsys):
+@pytest.mark.parametrize(("source", "is_named"), [("open(argv[2])", False), ("open(argv[2]); open('log', 'w')", True)])
+def test_only_an_interactor_that_the_runner_would_misread_is_named(settings, tmp_path, capsys, source, is_named):
     settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": tmp_path}}}
     stored = tmp_path / blob_name(ProblemVersion.objects.values_list("package__sha256", flat=True).get(problem__slug="final"))
     stored.parent.mkdir(parents=True)
     with zipfile.ZipFile(stored, "w") as package:
-        package.writestr("interactor/guess.py", "")
+        package.writestr("interactor/guess.py", source)
 
     call_command("migrate", verbosity=0)
 
-    assert "Check the interactor of final, version 1" in capsys.readouterr().out
+    assert ("Check the interactor of final, version 1" in capsys.readouterr().out) is is_named
