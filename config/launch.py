@@ -49,8 +49,8 @@ def prepare(argv: Sequence[str]) -> None:
             _prepare_demo(argv[1:])
         elif command == "start":
             _prepare_start(argv[1:])
-        elif command not in INSTALLING:
-            _fall_back_to_demo()
+        else:
+            _fall_back_to_demo(command)
         start_database()
     except (dev_postgres.Impossible, NotForThis) as reason:
         sys.exit(str(reason))
@@ -126,10 +126,14 @@ def _usual_demo_folder() -> Path:
     return data_folder() if not beside.exists() and folders.is_demo(data_folder()) else beside
 
 
-def _fall_back_to_demo() -> None:
+def _fall_back_to_demo(command: str) -> None:
     """Let commands such as `audit` find the demo's data, as long as there is no other."""
     if os.environ.get("ASSIZE_DATA") or os.environ.get("DATABASE_URL") or folders.has_database(data_folder()):
         return
-    if folders.has_database(_beside_data_folder()):
-        os.environ["ASSIZE_DATA"] = str(_beside_data_folder())
+    if not folders.has_database(demo := _beside_data_folder()):
+        return
+    if command in INSTALLING:
+        sys.stderr.write(f"From now on commands use a new database in {data_folder()}. For the data so far, set ASSIZE_DATA={demo}.\n")
+    else:
+        os.environ["ASSIZE_DATA"] = str(demo)
         sys.stderr.write(f"Using the demo's data in {data_folder()}.\n")

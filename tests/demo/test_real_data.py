@@ -75,6 +75,15 @@ def test_commands_use_the_demos_folder_only_until_there_is_a_real_one(usual):
     assert [folder_of(command) for command in ("audit", "migrate", "audit", "demo")] == [demo, usual, usual, demo]
 
 
+def test_the_command_that_leaves_the_demos_folder_says_where_its_data_stays(usual, capsys):
+    demo = folder_of("demo")
+
+    folder_of("migrate")
+    folder_of("migrate")
+
+    assert capsys.readouterr().err.count(f"ASSIZE_DATA={demo}") == 1
+
+
 def test_a_releases_demo_opens_where_it_is(seeded, released):
     lakes.seed()
 
