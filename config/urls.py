@@ -3,6 +3,7 @@
 from django.contrib import admin
 from django.urls import URLPattern, URLResolver, include, path, re_path
 from django.views.decorators.csrf import csrf_exempt
+from django.views.generic import RedirectView
 from django.views.i18n import set_language
 from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
@@ -16,6 +17,8 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("admin/", include(dashboard.urls())),
     path("admin/setup/", first_administrator.create, name="first_administrator"),
     path("admin/contest/", include("contests.admin.urls")),
+    # The first release listed accounts that were locked out here.
+    re_path(r"^admin/axes/", RedirectView.as_view(pattern_name="admin:auth_user_changelist")),
     path("admin/", admin.site.urls),
     path("api/v1/", include("judging.api.urls")),
     path("api/v1/", include("contests.api.urls")),

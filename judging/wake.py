@@ -1,10 +1,11 @@
 """The earlier name of `judging.notify`, for programs that were written against the first release."""
 
 import sys
+from functools import wraps
+from typing import Any
 
-from judging.notify import Concerns, Event, Everyone, Fits, Hub, Judged, Listener, Waiter, Work, announce, attach, soon
+from judging.notify import Concerns, Event, Everyone, Fits, Hub, Judged, Listener, Poll, Waiter, Work, announce, attach, soon
 from judging.notify import Ended as Cause
-from judging.notify import Poll as Look
 
 __all__ = [
     "Cause",
@@ -23,6 +24,17 @@ __all__ = [
     "soon",
     "take_turns",
 ]
+
+
+class Look(Poll):
+    """Accepts `handout`, the earlier name of `delivery`."""
+
+    of: Any = Poll.of  # The server makes a Poll, not a Look.
+
+    @wraps(Poll.__init__)
+    def __init__(self, *fields: Any, handout: Any = None, **named: Any) -> None:
+        super().__init__(*fields, **named)
+        self.delivery = handout or self.delivery
 
 
 def take_turns() -> None:

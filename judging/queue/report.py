@@ -1,6 +1,7 @@
 """report: the holder's result ends the job; its infrastructure failure sends it back."""
 
 from dataclasses import dataclass
+from typing import Any
 from uuid import UUID
 
 from django.conf import settings
@@ -25,8 +26,17 @@ _FIELDS = Result._meta.concrete_fields
 STORE = f"INSERT INTO judging_result ({', '.join(str(field.column) for field in _FIELDS)}) VALUES ({', '.join(['%s'] * len(_FIELDS))})"
 
 
+class _EitherOrder(type):
+    """Accepts the first release's positional arguments. Its second was the reason, which must not be taken for `unjudgeable`."""
+
+    def __call__(cls, *fields: Any, **named: Any) -> Any:
+        if len(fields) > 1 and isinstance(fields[1], str):
+            fields = (fields[0], False, *fields[1:])
+        return super().__call__(*fields, **named)
+
+
 @dataclass(frozen=True, slots=True)
-class Report:
+class Report(metaclass=_EitherOrder):
     """A runner's report on a delivery. `extra` and `props` are compact JSON or empty, and their size is checked already.
 
     `unjudgeable` says of an infrastructure failure that no runner can ever judge the job as it is; `failure_reason` is then a

@@ -4,11 +4,14 @@ import os
 import re
 import subprocess
 import sys
+from uuid import uuid4
 
 import pytest
 
 from config.launch import PROJECT
 from judging import queue
+from judging.notify import Poll
+from judging.wake import Look
 from runners.models import Pool, Runner
 from tests import factories
 from tests.compatibility import surface
@@ -69,6 +72,29 @@ def test_a_runner_registers_with_any_readable_tags_and_gets_their_work(client):
     assert queue.claim(runner.id).row.id == job
     for page in ("/admin/runners/pool/", f"/admin/runners/runner/{runner.id}/change/"):
         assert all(tag in words(admin.get(page)) for tag in tags), page
+
+
+def test_a_report_takes_its_fields_in_the_order_of_either_release():
+    failure, accepted = queue.Report(infrastructure_failure=True, failure_reason="disk full"), queue.Report(verdict="Accepted", score=1.0)
+
+    assert [queue.Report(*fields) for fields in [(True, "disk full"), (True, False, "disk full")]] == [failure] * 2
+    assert [queue.Report(*fields, score=1.0) for fields in [(False, "", "Accepted"), (False, False, "", "Accepted")]] == [accepted] * 2
+
+
+def test_a_look_takes_a_handout_and_finds_the_servers_poll():
+    handout, poll = (uuid4(), uuid4()), Poll()
+
+    assert Look(handout=handout).delivery == Look(None, None, None, handout).handout == handout
+    assert Look.of({"asgi.scope": {"assize.poll": poll}}) is poll
+
+
+@pytest.mark.django_db
+def test_the_addresses_of_lockouts_lead_to_the_accounts():
+    admin = factories.logged_in(factories.UserFactory(superuser=True))
+
+    for address in ("/admin/axes/", "/admin/axes/accessattempt/7/change/"):
+        page = admin.get(address, follow=True)
+        assert (page.status_code, page.redirect_chain) == (200, [("/admin/auth/user/", 302)])
 
 
 def test_a_pool_takes_and_tells_its_sizes_in_bytes():
