@@ -7,7 +7,7 @@ import httpx
 import msgspec
 from django.conf import settings
 from django.core import checks, signing
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
 
@@ -30,7 +30,7 @@ def echo(request: HttpRequest) -> HttpResponse:
     try:
         signing.loads(request.headers.get(HEADER, ""), salt=HEADER, max_age=3600)
     except signing.BadSignature:
-        raise Http404 from None
+        return HttpResponse(status=404)
     address, forwarded = request.META.get("REMOTE_ADDR", ""), request.headers.get("X-Forwarded-For", "")
     seen = SeenRequest(str(request.scheme), request.get_host(), address, forwarded, settings.PROXIES)
     return HttpResponse(msgspec.json.encode(seen), "application/json")
@@ -61,6 +61,9 @@ def check_proxy() -> Iterator[checks.CheckMessage]:
 
 def compare(url: httpx.URL, seen: SeenRequest) -> Iterator[checks.CheckMessage]:
     host = url.netloc.decode()
+    if url.scheme == "http" and settings.SESSION_COOKIE_SECURE:
+        remedy = "Put a proxy with TLS in front, and name its address in ASSIZE_PUBLIC_URL."
+        yield checks.Warning("The site's address is plain HTTP, but its logins need HTTPS.", remedy, id="assize.plain_http")
     if seen.scheme != url.scheme:
         remedy = "Let the proxy set X-Forwarded-Proto, and set ASSIZE_PROXIES to the number of proxies."
         yield checks.Error(f"The site takes {url.scheme} for {seen.scheme}, so logins fail.", remedy, id="assize.scheme")

@@ -6,6 +6,7 @@ from typing import Any
 from django.conf import settings
 from django.core import checks
 from django.core.checks.registry import CheckRegistry
+from django.templatetags.static import static
 
 from config.doctor import database, proxy, storage
 
@@ -17,6 +18,11 @@ def check_settings() -> Iterable[checks.CheckMessage]:
     yield from checks.run_checks(include_deployment_checks=settings.PRODUCTION)
     if settings.DEBUG:
         yield checks.Warning("Error pages show source code and settings.", "Unset ASSIZE_DEBUG and ASSIZE_DEMO.", id="assize.debug")
+    try:
+        static("site/site.js")
+    except ValueError:
+        remedy = f"Run `{settings.COMMAND} collectstatic --noinput`, and restart the site."
+        yield checks.Error("The static files were not collected, so every page fails.", remedy, id="assize.static")
 
 
 CHECKS: dict[str, Check] = {

@@ -103,6 +103,19 @@ def test_a_wrong_folder_a_broken_storage_and_a_full_disk_are_found(settings, tmp
     assert "ERROR disk: Only 1.0 KB" in doctor()
 
 
+def test_uncollected_static_files_are_found(settings, tmp_path):
+    settings.STATIC_ROOT = tmp_path
+    settings.STORAGES = settings.STORAGES | {"staticfiles": {"BACKEND": "whitenoise.storage.CompressedManifestStaticFilesStorage"}}
+    assert "manage.py collectstatic" in doctor()
+
+
+def test_plain_http_is_a_finding_only_where_cookies_need_https(settings):
+    direct = httpx.URL("http://hall"), proxy.SeenRequest("http", "hall", "198.51.100.7", proxy.CLAIMED_ADDRESS, proxies=0)
+    assert list(proxy.compare(*direct)) == []
+    settings.SESSION_COOKIE_SECURE = True
+    assert [found.id for found in proxy.compare(*direct)] == ["assize.plain_http"]
+
+
 def test_a_divergence_is_an_error():
     factories.submission()
     damage("UPDATE judging_submission SET late = true")

@@ -1,5 +1,6 @@
 """`assize doctor`: what is wrong with this installation, and the remedy."""
 
+import logging
 from argparse import ArgumentParser
 from typing import Any
 
@@ -17,6 +18,7 @@ class Command(BaseCommand):
         parser.add_argument("--fail-level", choices=["ERROR", "WARNING"], default="ERROR", help="exit with 1 from this level on (ERROR)")
 
     def handle(self, *, fail_level: str, **_: Any) -> None:
+        logging.getLogger("httpx").setLevel(logging.WARNING)
         registered = registry()
         broken: set[str] = set()
         failed = []
