@@ -309,15 +309,28 @@ SECURE_HSTS_SECONDS = number("ASSIZE_HSTS_SECONDS", 31_536_000 if PRODUCTION els
 # This site cannot know if the domain's other hosts speak https too, so it does not promise it for them.
 SILENCED_SYSTEM_CHECKS = ["security.W005", "security.W021"]
 
+
+def _file_storage() -> dict[str, Any]:
+    """ASSIZE_S3_*: keep files in a bucket instead of the data folder. Without keys, boto would search the network for some."""
+    options = {"URL": "endpoint_url", "BUCKET": "bucket_name", "ACCESS_KEY": "access_key", "SECRET_KEY": "secret_key"}
+    given = {option: os.environ.get(f"ASSIZE_S3_{name}", "").strip() for name, option in options.items()}
+    # The demo and the tests delete files that their own database does not name.
+    if DEMO or TESTING or not any(given.values()):
+        return {"BACKEND": "django.core.files.storage.FileSystemStorage", "OPTIONS": {"location": DATA_DIR / "files"}}
+    if missing := [f"ASSIZE_S3_{name}" for name, option in options.items() if not given[option]]:
+        raise ImproperlyConfigured(f"To keep files in S3, also set {', '.join(missing)}.")
+    if not given["endpoint_url"].startswith(("http://", "https://")):
+        raise ImproperlyConfigured("ASSIZE_S3_URL must begin with https:// or http://.")
+    given["region_name"] = env.str("ASSIZE_S3_REGION", "") or "us-east-1"
+    return {"BACKEND": "judging.files.s3.BucketStorage", "OPTIONS": given | {"session_profile": None, "security_token": None}}
+
+
 STATIC_URL = "static/"
 # Names by content need a collectstatic, which only an installation does; elsewhere files are served from where they lie.
 STATIC_ROOT = (BASE_DIR if launch.IN_CHECKOUT else DATA_DIR) / "staticfiles" if PRODUCTION else None
 _static = "whitenoise.storage.CompressedManifestStaticFilesStorage" if PRODUCTION else ""
 STORAGES: dict[str, Any] = {
-    "default": {
-        "BACKEND": "django.core.files.storage.FileSystemStorage",
-        "OPTIONS": {"location": DATA_DIR / "files"},
-    },
+    "default": _file_storage(),
     "staticfiles": {"BACKEND": _static or "django.contrib.staticfiles.storage.StaticFilesStorage"},
 }
 # Bodies that arrive wait here until they are whole. The system's own folder for such files is often in memory.

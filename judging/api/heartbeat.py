@@ -48,8 +48,8 @@ class HealthCheck(ApiView):
             raise StorageUnavailable(trouble.sentence)
         with limited(DATABASE_SECONDS):
             maintenance = _notice(Installation.read())
-        if not files.storage_works(within=STORAGE_SECONDS):
-            raise StorageUnavailable("The file storage takes no file: its disk may be full.")
+        if sentence := files.storage_trouble(within=STORAGE_SECONDS):
+            raise StorageUnavailable(sentence)
         return document(Health(status="ok", storage="ok", maintenance=maintenance))
 
     @described("readReadiness", answers={200: Ready}, problems=(405, 500, 503))

@@ -9,8 +9,8 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, ForeignObjectRel, OuterRef, ProtectedError, QuerySet
 
-from judging.files.blobs import local_path, remove_unless_referred_to
-from judging.files.uploads import FOLDER
+from judging.files.blobs import remove_unless_referred_to
+from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
 from judging.transactions import one_transaction
 from runners.database import Clock
@@ -57,8 +57,8 @@ def remove_unattached(file: UUID) -> bool:
 
 def _remove_old_drafts() -> None:
     """Remove what killed processes left behind, by the clock of the machine whose files they are."""
-    folder = local_path(FOLDER)
-    if folder is None or not folder.is_dir():
+    folder = drafts_folder()
+    if not folder.is_dir():
         return
     before = time.time() - settings.LIMITS.unattached.total_seconds()
     for draft in folder.iterdir():

@@ -12,6 +12,7 @@ from types import TracebackType
 from typing import Protocol, Self
 from uuid import UUID
 
+from django.conf import settings
 from django.core.files import File
 from django.core.files.storage import default_storage
 
@@ -49,7 +50,9 @@ class Draft:
         self._most = most_bytes
         self._hash = hashlib.sha256()
         with storage():
-            self._file = tempfile.NamedTemporaryFile(dir=_drafts_folder(), delete=False)  # noqa: SIM115 - closed by __exit__
+            folder = drafts_folder()
+            folder.mkdir(parents=True, exist_ok=True)
+            self._file = tempfile.NamedTemporaryFile(dir=folder, delete=False)  # noqa: SIM115 - closed by __exit__
 
     def __enter__(self) -> Self:
         return self
@@ -88,6 +91,9 @@ class Draft:
             uploaded_by=uploaded_by,
             created_at=Clock(),
         )
+        if local_path(FOLDER) is None:
+            # An upload can take longer than a transaction may be idle. Under the lock it is only checked.
+            self._move(row.sha256)
         try:
             with one_transaction():
                 lock(row.sha256)
@@ -103,9 +109,9 @@ class Draft:
         """Give the content its name. On a local disk by a rename: no reader ever sees a part of it."""
         self.flush()
         with storage():
-            os.fsync(self._file.fileno())
             local = local_path(blob_name(sha256))
             if local is not None:
+                os.fsync(self._file.fileno())
                 local.parent.mkdir(parents=True, exist_ok=True)
                 Path(self._file.name).replace(local)
             elif not default_storage.exists(blob_name(sha256)):
@@ -147,13 +153,22 @@ _trying = ThreadPoolExecutor(1, thread_name_prefix="storage")
 
 def storage_works(*, within: float) -> bool:
     """Return whether content can be written and asked for now. A storage that does not answer within so many seconds does not work."""
+    return storage_trouble(within=within) is None
+
+
+def storage_trouble(*, within: float) -> str | None:
+    """Say why the storage does not work, or return None."""
     tried = _trying.submit(_try_storage)
     try:
         tried.result(within)
-    except (StorageUnavailable, TimeoutError):
+    except TimeoutError:
         tried.cancel()
-        return False
-    return True
+        return f"The file storage is slow: it did not answer within {within:g} seconds."
+    except StorageUnavailable:
+        if local_path(FOLDER) is None:
+            return "The file storage takes no file: check its address, bucket and keys, and this server's disk."
+        return "The file storage takes no file: its disk may be full."
+    return None
 
 
 def _try_storage() -> None:
@@ -162,7 +177,11 @@ def _try_storage() -> None:
         draft.write(b"?")
         draft.flush()
         with storage():
-            default_storage.exists(blob_name(draft.sha256))
+            if local_path(FOLDER) is not None:
+                default_storage.exists(blob_name(draft.sha256))
+                return
+            with suppress(FileNotFoundError):
+                default_storage.listdir(FOLDER)  # `exists` cannot tell a missing bucket from a missing file
 
 
 def clean_name(text: str) -> str:
@@ -186,9 +205,6 @@ def _chunks(content: Readable | Iterable[bytes]) -> Iterator[bytes]:
         yield chunk
 
 
-def _drafts_folder() -> Path | None:
-    """On the store's own file system, so that moving is renaming; None: the system's folder for such files."""
-    folder = local_path(FOLDER)
-    if folder is not None:
-        folder.mkdir(parents=True, exist_ok=True)
-    return folder
+def drafts_folder() -> Path:
+    """On the store's own file system, so that moving is renaming. For a storage elsewhere, in the data folder."""
+    return local_path(FOLDER) or settings.DATA_DIR / FOLDER
