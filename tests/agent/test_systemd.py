@@ -6,7 +6,7 @@ import pytest
 
 from runners.agent.errors import Unavailable
 from runners.agent.sandbox import cgroup
-from runners.agent.sandbox.hierarchy import open_hierarchy
+from runners.agent.sandbox.hierarchy import find_hierarchy, open_hierarchy
 
 APPS = "user.slice/user-1000.slice/user@1000.service/app.slice"
 TERMINAL = f"{APPS}/terminal.scope"
@@ -67,6 +67,20 @@ def test_a_runner_stays_in_a_delegated_group(machine, group):
     machine.start_in(group, "Delegate=yes OOMPolicy=continue")
 
     assert open_hierarchy().parent == machine.top / group
+
+
+@pytest.mark.parametrize(
+    ("marked", "controllers", "stays"), [(True, "cpu memory pids", True), (True, "pids", False), (False, "cpu memory pids", False)]
+)
+def test_root_stays_in_its_unit_only_if_that_is_delegated(machine, monkeypatch, marked, controllers, stays):
+    unit = "system.slice/judge.service"
+    machine.start_in(unit)
+    (machine.top / unit / "cgroup.controllers").write_text(controllers)
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    if marked:
+        monkeypatch.setattr(os, "getxattr", lambda *asked: {(machine.top / unit, "user.delegate"): b"1"}[asked])
+
+    assert find_hierarchy().parent == machine.top / (unit if stays else cgroup.PARENT)
 
 
 def test_a_group_that_the_operator_names_is_used(machine):

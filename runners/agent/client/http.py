@@ -15,6 +15,7 @@ import httpcore
 import httpx
 
 from runners.agent import PRODUCT, VERSION
+from runners.agent.client import tls
 from runners.agent.client.responses import Answer, Unreachable
 from runners.agent.errors import Interrupted
 
@@ -117,7 +118,7 @@ class Http:
             headers={"User-Agent": f"{PRODUCT}/{VERSION}", "Accept-Encoding": "identity"},
             follow_redirects=False,
             # Reading the certificates of the world takes longer than a start has to, and plain HTTP has no use for them.
-            verify=server.startswith("https:"),
+            verify=tls.context() if server.startswith("https:") else False,
         )
         self._deadline = make_punctual(self._client)
 
@@ -163,7 +164,7 @@ def _reached() -> Iterator[None]:
     try:
         yield
     except (httpx.HTTPError, httpx.InvalidURL, ValueError) as error:
-        raise Unreachable(f"{type(error).__name__}: {error}"[:300]) from error
+        raise Unreachable(tls.describe(error)) from error
 
 
 def _patience(silence_s: float) -> httpx.Timeout:

@@ -16,6 +16,7 @@ from websockets.exceptions import ConnectionClosed, InvalidHandshake, InvalidSta
 from websockets.sync.client import ClientConnection, connect
 
 from runners.agent import PRODUCT, VERSION
+from runners.agent.client import tls
 from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import CONNECT_S, Http
 from runners.agent.client.identity import Identity
@@ -142,7 +143,7 @@ class ChannelApi(Api):
         except InvalidStatus as error:
             raise _refusal(error) from error
         except (InvalidHandshake, InvalidURI, OSError, TimeoutError) as error:
-            raise Unreachable(f"the channel: {type(error).__name__}: {error}"[:300]) from error
+            raise Unreachable(f"the channel: {tls.describe(error)}") from error
         return self._line
 
     def _read_key(self) -> str:

@@ -41,10 +41,11 @@ def _controllers(unified: Path) -> set[str]:
 
 
 def _parent2(unified: Path, parent: str | None, own: str | None) -> Path:
-    """Return what was asked; for root a group at the top; for others the agent's own group, which must be delegated."""
+    """Return what was asked; else the agent's own group. Root takes one at the top unless its own is delegated."""
     if parent:
         return unified / parent.strip("/")
-    if os.geteuid() == 0:
-        return unified / cgroup.PARENT
     path = own if own is not None else cgroup.own_path()
-    return unified / path.strip("/").removesuffix(f"/{AGENT_LEAF}")
+    group = unified / path.strip("/").removesuffix(f"/{AGENT_LEAF}")
+    if os.geteuid() == 0 and not (systemd.is_marked_delegated(group) and set(cgroup.NEEDED) <= _controllers(group)):
+        return unified / cgroup.PARENT
+    return group

@@ -31,6 +31,14 @@ def is_delegated(group: Path) -> bool:
     return "Delegate=yes" in properties and not properties & {"OOMPolicy=stop", "OOMPolicy=kill"}
 
 
+def is_marked_delegated(group: Path) -> bool:
+    """Return True if systemd 251 or newer marks the group as delegated. Root can write any group, so access tells it nothing."""
+    try:
+        return os.getxattr(group, "user.delegate") == b"1"
+    except OSError:
+        return False
+
+
 def _user_unit(group: Path) -> str | None:
     """Return the unit of the user's own systemd that holds the group, or None if the group is not below that systemd."""
     below = str(group).partition(f"/user@{os.geteuid()}.service/")[2]
