@@ -26,6 +26,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/v1/docs/", SpectacularSwaggerView.as_view(), name="docs"),
     path("api/doctor", echo, name="doctor"),
     path("metrics", metrics),
+    path("runner/", include("config.deploy.runner_downloads")),
     path("", include("contests.site.urls")),
     # Without a token, as the theme (contests/site/theme.py).
     path("language", csrf_exempt(set_language), name="set_language"),

@@ -102,7 +102,7 @@ def test_the_unit_does_not_take_from_bubblewrap_what_it_needs(name):
 
 def test_the_manual_tests_the_machine_as_the_service_will_use_it():
     (line,) = re.findall(r"(?m)^systemd-run .* doctor$", MANUAL.replace("\\\n", " "))
-    unit = dict(settings())
+    unit = {name: value.replace("/opt/assize", "/opt/assize-runner") for name, value in settings()}  # as the installer does
 
     assert f"--uid={unit['User']} --working-directory={unit['WorkingDirectory']} " in line
     assert f" {unit['ExecStart'].partition(' run ')[0]} doctor" in line

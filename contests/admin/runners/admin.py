@@ -78,7 +78,7 @@ class RunnerPages(Keys):
     """Every key that ever introduced itself and was not forgotten."""
 
     change_form_template = "operators/runners/detail.html"
-    list_before_template = "operators/runners/reserve.html"
+    list_before_template = "operators/runners/add.html"
     list_display: Any = ["name_and_key", "standing", "judges", "pools", "seen", "holds", "done"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, ("external", BooleanRadioFilter)]
     list_filter_submit = True

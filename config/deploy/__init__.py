@@ -1,0 +1,1 @@
+"""The files of an installation. See docs/operate/install.md."""

@@ -1,0 +1,99 @@
+# A whole site on one host. It reads its settings from the file .env in this folder: see docs/operate/install.md.
+name: assize
+
+x-server: &server
+  build:
+    context: ../..
+    dockerfile: config/deploy/Dockerfile
+    target: server
+  init: true
+  restart: unless-stopped
+  environment: &settings
+    DATABASE_URL: postgresql://assize:${ASSIZE_SITE_PASSWORD:?}@database/assize
+    ASSIZE_SECRET_KEY: ${ASSIZE_SECRET_KEY:?}
+    ASSIZE_HOSTS: ${ASSIZE_HOST:?},server
+    ASSIZE_PUBLIC_URL: https://${ASSIZE_HOST:?}
+    ASSIZE_PROXIES: "1"
+  networks: [default, database]
+  volumes:
+    - data:/var/lib/assize
+  depends_on:
+    migrate:
+      condition: service_completed_successfully
+
+services:
+  database:
+    image: docker.io/library/postgres:16-bookworm
+    restart: unless-stopped
+    shm_size: 256mb
+    environment:
+      POSTGRES_PASSWORD: ${POSTGRES_PASSWORD:?}
+      ASSIZE_OWNER_PASSWORD: ${ASSIZE_OWNER_PASSWORD:?}
+      ASSIZE_SITE_PASSWORD: ${ASSIZE_SITE_PASSWORD:?}
+    networks: [database]
+    volumes:
+      - database:/var/lib/postgresql/data
+      - ./database.sql:/docker-entrypoint-initdb.d/assize.sql:ro
+    healthcheck:
+      # Over TCP, which opens only after the first start has made the roles.
+      test: [CMD, pg_isready, --host, 127.0.0.1, --username, postgres]
+      interval: 2s
+      retries: 60
+
+  migrate:
+    <<: *server
+    command: [assize, migrate]
+    restart: "no"
+    environment:
+      <<: *settings
+      DATABASE_URL: postgresql://assize_owner:${ASSIZE_OWNER_PASSWORD:?}@database/assize
+      ASSIZE_DB_STATEMENT_MS: "0"
+    depends_on:
+      database:
+        condition: service_healthy
+
+  server:
+    <<: *server
+    stop_grace_period: 30s
+
+  jobs:
+    <<: *server
+    command: [python, -m, config.deploy.jobs]
+
+  runner:
+    build:
+      context: ../..
+      dockerfile: config/deploy/Dockerfile
+      target: runner
+    command: [run, --server, "http://server:8000", --state, /state, --name, runner-1, --cgroup, /]
+    # The sandbox makes namespaces and control groups.
+    privileged: true
+    cgroup: private
+    restart: unless-stopped
+    stop_grace_period: 30s
+    volumes:
+      - runner:/state
+
+  caddy:
+    image: docker.io/library/caddy:2
+    restart: unless-stopped
+    environment:
+      ASSIZE_HOST: ${ASSIZE_HOST:?}
+      ASSIZE_TLS: ${ASSIZE_TLS:-}
+      ASSIZE_UPSTREAM: server:8000
+    ports:
+      - "80:80"
+      - "443:443"
+    volumes:
+      - certificates:/data
+      - ./Caddyfile:/etc/caddy/Caddyfile:ro
+
+networks:
+  database:
+    internal: true
+
+volumes:
+  certificates:
+  data:
+  database:
+  runner:

@@ -1,0 +1,69 @@
+#!/bin/sh
+# Make this Debian or Ubuntu machine a runner of the server whose address is the argument.
+# A second run upgrades the runner to the server's version, and keeps its key and settings.
+set -eu
+umask 022
+PATH=$PATH:/usr/sbin
+
+PREFIX=/opt/assize-runner
+SETTINGS=/etc/assize-runner.env
+
+refuse() {
+  echo "$1" >&2
+  exit 2
+}
+
+install_program() {
+  wget -nv -O "$scratch/source.tar.gz" "$server/runner/source.tar.gz"
+  tar -xzf "$scratch/source.tar.gz" -C "$scratch"
+  apt-get update
+  # Without --no-upgrade, a second run could change the compilers in the middle of a contest.
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends --no-upgrade \
+    bubblewrap ca-certificates default-jdk-headless g++ gcc libseccomp2 nodejs python3-venv util-linux
+  [ ! -e /etc/systemd/system/assize-runner.service ] || systemctl stop assize-runner
+  python3 -m venv "$PREFIX/.venv"
+  "$PREFIX/.venv/bin/pip" install --quiet "$scratch/assize-runner"
+  ln -sf "$PREFIX/.venv/bin/assize-runner" /usr/local/bin/
+}
+
+install_service() {
+  id assize-runner >/dev/null 2>&1 || useradd --system --home-dir /nonexistent --shell /usr/sbin/nologin assize-runner
+  [ -e "$SETTINGS" ] || printf 'ASSIZE_SERVER=\nASSIZE_TAGS=default\nASSIZE_WORKERS=1\n' >"$SETTINGS"
+  sed -i "s|^ASSIZE_SERVER=.*|ASSIZE_SERVER=$server|" "$SETTINGS"
+  # /opt/assize may hold a runner that was copied there by hand, and Python would prefer that one.
+  sed "s|/opt/assize|$PREFIX|" "$scratch/assize-runner/assize-runner.service" >/etc/systemd/system/assize-runner.service
+  systemctl daemon-reload
+  systemctl enable assize-runner
+}
+
+# Show the log up to the line with the key's fingerprint, or with what went wrong.
+start_service() {
+  since=$(date +%s)
+  systemctl restart assize-runner
+  echo "The runner tests its sandbox and its languages."
+  for _ in $(seq 180); do
+    sleep 1
+    journalctl --quiet --unit assize-runner --since "@$since" --output cat >"$scratch/log"
+    grep -qE 'waiting for approval|approved:|not reached|Remedy|Failed with result' "$scratch/log" && break
+  done
+  cat "$scratch/log"
+  grep -qE 'waiting for approval|approved:' "$scratch/log" || refuse "The runner is not ready. See: journalctl -u assize-runner"
+}
+
+main() {
+  case "${1:-}" in
+    http://?* | https://?*) server=${1%/} ;;
+    *) refuse "Give the server's address, such as https://judge.example.org." ;;
+  esac
+  [ "$(id -u)" = 0 ] || refuse "Run this as root: first enter 'sudo -i' or 'su -'."
+  command -v apt-get >/dev/null && command -v systemctl >/dev/null ||
+    refuse "This needs apt-get and systemd. Elsewhere: pip install $server/runner/source.tar.gz"
+  scratch=$(mktemp -d)
+  trap 'rm -r "$scratch"' EXIT
+  install_program
+  install_service
+  start_service
+}
+
+# Called last, so that a download that broke off does nothing.
+main "$@" </dev/null

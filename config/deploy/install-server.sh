@@ -1,0 +1,106 @@
+#!/bin/sh
+# Install PostgreSQL, the site, its periodic jobs and Caddy on Debian 12 or newer.
+# A second run upgrades the site, and keeps the data and the settings.
+set -eu
+umask 022
+PATH=$PATH:/usr/local/bin:/usr/sbin
+
+USAGE="Usage: sh install-server.sh NAME [--own-authority], with a name such as judge.example.org"
+deploy=$(dirname "$(readlink -f "$0")")
+host=${1:-}
+
+refuse() {
+  echo "$1" >&2
+  exit 2
+}
+
+secret() {
+  python3 -c 'import secrets; print(secrets.token_hex(32))'
+}
+
+install_program() {
+  apt-get update
+  DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends ca-certificates caddy cron postgresql python3-venv wget
+  id assize >/dev/null 2>&1 || useradd --system --home-dir /var/lib/assize --shell /usr/sbin/nologin assize
+  install -d -o assize -g assize -m 0700 /var/lib/assize /var/backups/assize
+  [ ! -e /etc/systemd/system/assize.service ] || systemctl stop assize
+  python3 -m venv /opt/assize-server
+  /opt/assize-server/bin/pip install --quiet --constraint "$deploy/../../requirements.txt" "$deploy/../.."
+  install "$deploy/assize.sh" /usr/local/bin/assize
+}
+
+create_database_and_settings() (
+  ASSIZE_OWNER_PASSWORD=$(secret)
+  ASSIZE_SITE_PASSWORD=$(secret)
+  export ASSIZE_OWNER_PASSWORD ASSIZE_SITE_PASSWORD
+  port=$(runuser -u postgres -- psql -Atc 'SHOW port')
+  runuser -u postgres -- psql --quiet <"$deploy/database.sql"
+  install -m 0600 /dev/stdin /etc/assize-owner.env <<EOF
+DATABASE_URL='postgresql://assize_owner:$ASSIZE_OWNER_PASSWORD@127.0.0.1:$port/assize'
+ASSIZE_DB_STATEMENT_MS='0'
+EOF
+  install -m 0640 -g assize /dev/stdin /etc/assize.env <<EOF
+# Both systemd and a shell read this file, so quote every value.
+DATABASE_URL='postgresql://assize:$ASSIZE_SITE_PASSWORD@127.0.0.1:$port/assize'
+ASSIZE_SECRET_KEY='$(secret)'
+ASSIZE_HOSTS='$host'
+ASSIZE_PUBLIC_URL='https://$host'
+ASSIZE_PROXIES='1'
+ASSIZE_DATA='/var/lib/assize'
+EOF
+)
+
+start_site() {
+  assize migrate
+  assize collectstatic --noinput
+  [ -e /etc/cron.d/assize ] || install -m 0644 "$deploy/assize.cron" /etc/cron.d/assize
+  install -m 0644 "$deploy/assize.service" /etc/systemd/system/
+  systemctl daemon-reload
+  systemctl enable assize
+  systemctl restart assize
+}
+
+start_proxy() {
+  if [ ! -e /etc/caddy/assize ] || [ -n "$tls" ]; then
+    sed "s/{\$ASSIZE_HOST}/$host/; s/{\$ASSIZE_TLS}/$tls/" "$deploy/Caddyfile" >/etc/caddy/assize
+  fi
+  grep -qx 'import /etc/caddy/assize' /etc/caddy/Caddyfile || printf '\nimport /etc/caddy/assize\n' >>/etc/caddy/Caddyfile
+  systemctl restart caddy
+  if [ -n "$tls" ]; then
+    install -m 0644 /var/lib/caddy/.local/share/caddy/pki/authorities/local/root.crt /usr/local/share/ca-certificates/assize.crt
+    update-ca-certificates
+  fi
+}
+
+wait_for_site() {
+  for _ in $(seq 20); do
+    wget -q --tries 1 --timeout 5 -O /dev/null "https://$host/api/v1/health" && return
+    sleep 3
+  done
+  refuse "https://$host does not answer. Does the name lead here, and are ports 80 and 443 open? See: journalctl -u caddy -u assize"
+}
+
+case "$host" in
+  '' | -* | *[!A-Za-z0-9.-]*) refuse "$USAGE" ;;
+esac
+case "$#:${2:-}" in
+  1:) tls= ;;
+  2:--own-authority) tls='tls internal' ;;
+  *) refuse "$USAGE" ;;
+esac
+[ "$(id -u)" = 0 ] || refuse "Run this as root."
+if [ -e /etc/assize.env ]; then
+  [ -e /etc/assize-owner.env ] || refuse "This site was installed by hand. Upgrade it as docs/operate/install.md says."
+  grep -qF "$host" /etc/assize.env || refuse "This site has another name. Change it in /etc/assize.env and /etc/caddy/assize first."
+elif [ -e /var/lib/assize/postgres ]; then
+  refuse "/var/lib/assize holds the data of 'assize start'. Back it up, move the folder away, install, and restore the backup."
+fi
+
+cd /
+install_program
+systemctl start postgresql
+[ -e /etc/assize.env ] || create_database_and_settings
+start_site
+start_proxy
+wait_for_site
+echo "Assize runs at https://$host/admin/. A new site needs an administrator: assize createsuperuser, then assize operator_otp NAME"

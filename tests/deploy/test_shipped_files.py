@@ -1,0 +1,63 @@
+"""The files of config/deploy, read by the programs that they are for."""
+
+import json
+import re
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from config.launch import PROJECT
+from config.standalone.parts import JOBS
+from runners.agent.cli import parser
+from tests.support import needs
+from tests.support.deployment import DEPLOY, from_conda_forge
+
+
+def test_compose_opens_only_the_proxy_and_keeps_the_owners_password_from_the_site(tmp_path):
+    names = ("ASSIZE_HOST", "ASSIZE_SECRET_KEY", "ASSIZE_SITE_PASSWORD", "ASSIZE_OWNER_PASSWORD", "POSTGRES_PASSWORD")
+    command = [from_conda_forge("docker-compose"), "-f", DEPLOY / "compose.yaml", "config", "--format", "json"]
+    services = json.loads(subprocess.check_output(command, env={"HOME": str(tmp_path)} | {name: name.lower() for name in names}))[
+        "services"
+    ]
+
+    assert {name for name, service in services.items() if "ports" in service} == {"caddy"}
+    assert {name for name, service in services.items() if "assize_owner_password" in str(service)} == {"database", "migrate"}
+    assert parser().parse_args(services["runner"]["command"]).server == "http://server:8000"
+    for service in services.values():
+        assert all(Path(volume["source"]).is_file() for volume in service["volumes"] if volume["type"] == "bind")
+        if build := service.get("build"):
+            assert f" AS {build['target']}\n" in Path(build["context"], build["dockerfile"]).read_text()
+
+
+@pytest.mark.parametrize("unit", [DEPLOY / "assize.service", PROJECT / "runners/agent/assize-runner.service"], ids=["site", "runner"])
+def test_systemd_understands_the_unit(unit, tmp_path):
+    needs.programs("systemd-analyze", install="systemd")
+    copy = tmp_path / unit.name
+    copy.write_text(re.sub(r"ExecStart=\S+", "ExecStart=/bin/true", unit.read_text()))
+    done = subprocess.run(["systemd-analyze", "verify", copy], capture_output=True, text=True, check=False)
+
+    assert (done.returncode, unit.name in done.stderr) == (0, False), done.stderr
+
+
+def test_cron_runs_the_same_jobs_as_start():
+    assert re.findall(r"(?m)^(?:[\d*/]+ +){5}assize +assize (.+?) >", (DEPLOY / "assize.cron").read_text()) == list(JOBS)
+
+
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("install-server.sh https://judge.example", "Usage"),
+        ("install-server.sh judge.example --own", "Usage"),
+        ("install-runner.sh judge.example", "server's address"),
+    ],
+)
+def test_an_installer_refuses_a_mistyped_argument(line, message, tmp_path):
+    # Without the system's programs, a script that went on could install nothing.
+    for name in ("dirname", "readlink"):
+        (tmp_path / name).symlink_to(shutil.which(name))
+    done = subprocess.run(["/bin/sh", *line.split()], cwd=DEPLOY, env={"PATH": str(tmp_path)}, capture_output=True, text=True, check=False)
+
+    assert done.returncode == 2
+    assert message in done.stderr
