@@ -1,6 +1,5 @@
 """Read a new submission: a program with a name, and the document about it."""
 
-import io
 import re
 from dataclasses import dataclass
 
@@ -10,7 +9,8 @@ from rest_framework.request import Request
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
 from contests.errors import FileName
-from judging import files, json_documents
+from contests.submissions.sources import MAX_FILES, Source, main_first
+from judging import json_documents
 from judging.errors import (
     ChecksumMismatch,
     FileRequired,
@@ -20,7 +20,6 @@ from judging.errors import (
     RequestMalformed,
 )
 from judging.files.uploads import NAME_LENGTH
-from judging.queue import SourceFile
 
 FRAMING_BYTES = 64 * 1024
 # Separators of any system, and what PostgreSQL, a terminal or a shell would trip over.
@@ -29,18 +28,10 @@ _FORBIDDEN = re.compile(r"[/\\\x00-\x1f\x7f-\x9f\ud800-\udfff\u2028\u2029]")
 
 @dataclass(frozen=True, slots=True)
 class Sent:
-    """One program as it came in. `props` is compact JSON or empty; `sha256` what its sender says of it, or None."""
+    """One program as it came in, its main file first. `props` is compact JSON or empty."""
 
-    name: str
-    content: bytes
+    sources: list[Source]
     props: str
-    sha256: str | None
-
-    def store(self) -> SourceFile:
-        """Keep it, as a submission's source. Raises ChecksumMismatch, StorageUnavailable."""
-        most: int = settings.LIMITS.submission_bytes
-        kept = files.store(io.BytesIO(self.content), name=self.name, sha256=self.sha256, most_bytes=most)
-        return SourceFile("source", self.name, kept.id, kept.sha256)
 
 
 def sent(request: Request) -> Sent:
@@ -50,10 +41,14 @@ def sent(request: Request) -> Sent:
     and what `json_documents.compact` raises.
     """
     form = _form(request)
-    source = _source(form)
+    first, *others = _sources(form)
     # The server reads nothing in the document about the program.
     props = json_documents.compact(_field(form, "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
-    return Sent(_name(form, source), source.content, props, _sha256(_text(form, "sha256")))
+    sources = [Source(_name(first, _text(form, "fileName")), first.content, _sha256(_text(form, "sha256")))]
+    sources += [Source(_name(part), part.content) for part in others]
+    if len({source.name for source in sources}) < len(sources):
+        raise FileName("Two files have the same name.", errors={"fileName": ["different for each file"]})
+    return Sent(main_first(sources), props)
 
 
 def _form(request: Request) -> list[Part]:
@@ -73,21 +68,21 @@ def _form(request: Request) -> list[Part]:
         raise RequestMalformed from error
 
 
-def _source(form: list[Part]) -> Part:
-    """The one program: a file, or pasted code. A file field left empty by a page is none."""
+def _sources(form: list[Part]) -> list[Part]:
+    """The one program: files, or pasted code. A file field left empty by a page is none."""
     given = [part for part in form if part.name in ("file", "code") and part.content]
     if not given:
         raise FileRequired
-    if len(given) > 1:
-        raise FileTooMany
-    if len(given[0].content) > settings.LIMITS.submission_bytes:
+    if len(given) > (MAX_FILES if all(part.name == "file" for part in given) else 1):
+        raise FileTooMany(f"Send either pasted code or at most {MAX_FILES} files.")
+    if sum(len(part.content) for part in given) > settings.LIMITS.submission_bytes:
         raise PayloadTooLarge(f"A source has at most {settings.LIMITS.submission_bytes} bytes.")
-    return given[0]
+    return given
 
 
-def _name(form: list[Part], source: Part) -> str:
+def _name(source: Part, stated: str = "") -> str:
     """Return what the source is called, exactly as its author says; the server never makes one up."""
-    name = _text(form, "fileName") or (source.file_name if source.name == "file" else "") or ""
+    name = stated or (source.file_name if source.name == "file" else "") or ""
     broken = _broken_rule(name)
     if broken:
         raise FileName(f"A file name is {broken}.", errors={"fileName": [broken]})

@@ -56,7 +56,7 @@ class Program(serializers.Serializer):
     """The multipart members of a submission, for the schema; `new_submission.py` reads them."""
 
     props = serializers.CharField(required=False, help_text="A JSON object, for the problem's type to read.")
-    file = serializers.FileField(required=False)
+    file = serializers.FileField(required=False, help_text="Up to ten times. `fileName` and `sha256` are about the first.")
     code = serializers.CharField(required=False, help_text="Pasted source, instead of a file.")
     fileName = serializers.CharField(required=False, help_text="The source's name; required with `code`.")
     sha256 = serializers.CharField(required=False, help_text="Of the source, 64 hexadecimal digits.")

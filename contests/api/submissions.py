@@ -17,6 +17,7 @@ from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity
 from contests.submissions import submit
+from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, sent_to, submissions_in
 from judging.errors import MalformedRequest, NotFound
 from judging.models import Submission
@@ -50,7 +51,7 @@ class Submissions(PeopleView):
         submit.admit(participant, assignment, key=key, at=arrived)
         program = sent(request)
         submit.admit_language(participant, assignment, props=program.props, key=key)
-        receipt = submit.submit(participant, assignment, files=(program.store(),), props=program.props, key=key, at=arrived)
+        receipt = submit.submit(participant, assignment, files=store_sources(program.sources), props=program.props, key=key, at=arrived)
         mine = submissions_in(participant.activity, author=participant.id, evidence=False)
         return Response(
             _told(one_of(mine, receipt.submission), evidence=False),

@@ -8,6 +8,7 @@ from django.db.models.functions import Coalesce
 from contests.errors import NotPrintable, TooManyPrintouts
 from contests.models import Activity, Participant, Printout
 from judging.errors import NotFound
+from judging.files.source_text import decode
 from judging.text import storable
 from judging.transactions import one_transaction
 from runners.database import Clock
@@ -32,9 +33,10 @@ def send(team: Participant, content: bytes, *, name: str) -> Printout:
 
 def _readable(content: bytes) -> str:
     """Return the text of a file, if it is one and short enough."""
-    if b"\x00" in content or content.startswith(b"%PDF-"):
+    text = decode(content)[0]
+    if "\x00" in text or content.startswith(b"%PDF-"):
         raise NotPrintable("Only text can be printed, such as a program. This file is of another kind.")
-    text = storable(content.decode("utf-8-sig", "replace")).replace("\r\n", "\n").strip("\n\f")
+    text = storable(text).replace("\r\n", "\n").strip("\n\f")
     if not text.strip():
         raise NotPrintable("There is nothing to print: the text is empty.")
     if (pages := pages_of(text)) > MOST_PAGES:

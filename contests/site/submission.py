@@ -19,8 +19,9 @@ from contests.standings.compute import ACCEPTED
 from contests.visibility import PAGE, counting_job, one_of, page_before, sent_to, submissions_in
 from judging import files
 from judging.files.file_responses import saved
+from judging.files.source_text import decode
 from judging.json_documents import read_object
-from judging.models import Attachment, Job, Submission
+from judging.models import Attachment, Job, Submission, SubmissionFile
 
 MOST = 256 * 1024
 MOST_REASON = 500
@@ -42,8 +43,9 @@ class Test:
 
 @dataclass(frozen=True, slots=True)
 class Program:
-    """The text that a team sent. `can_edit`: the form would give it back unchanged."""
+    """A file that a team sent. `can_edit`: the form would give the whole program back with the same text."""
 
+    name: str
     text: str
     is_cut: bool
     can_edit: bool
@@ -80,7 +82,6 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
     result = getattr(job, "result", None) if job and not job.voided_at else None
     said = read_object(result.props) if result else {}
     compilation = said.get("compilation")
-    program = _program(found)
     tests = _shown(tests_of(job), None if board.has_points else said.get("failedTest")) if job and result else []
     failed = [test for test in tests if test.status != ACCEPTED]
     runs = sample_runs(job, found.lane.config) if job and failed else {}
@@ -89,8 +90,7 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
         "compiler": str(compilation.get("log") or "") if isinstance(compilation, dict) else "",
         "tests": tests,
         "runs": [(test, runs[test.no]) for test in failed if test.no in runs],
-        "file_name": found.files.values_list("file_name", flat=True).first(),
-        "program": program,
+        "programs": _programs(found),
         "tab": "contest",
         **unread(viewer),
     }
@@ -99,8 +99,9 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
 
 @require_safe
 def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseBase:
-    """Return the whole program as the team sent it. Raises Http404 for another team's."""
-    kept = one_of(_sent(_team(request, slug)), submission).files.select_related("file").first()
+    """Return a whole file as the team sent it, by default the main one. Raises Http404 for another team's."""
+    sent = one_of(_sent(_team(request, slug)), submission).files.select_related("file")
+    kept = next((file for file in sent if request.GET.get("file") in {None, file.file_name}), None)
     if kept is None:
         raise Http404
     return saved(kept.file, name=kept.file_name)
@@ -110,21 +111,25 @@ def program_of(viewer: Viewer, submission: str) -> tuple[str, str]:
     """Return the text and the language of a program that the team has sent. Raises Http404 for any other, and if it cannot be edited."""
     asked = _id(submission)
     found = one_of(_sent(viewer), asked) if asked else None
-    program = _program(found) if found else None
+    program = next(iter(_programs(found)), None) if found else None
     if found is None or program is None or not program.can_edit:
         raise Http404
     return program.text, _language(found)
 
 
-def _program(found: Submission) -> Program | None:
-    """Return the program as far as a page shows it. An archive of answers has no text."""
-    source = found.files.first()
-    if source is None or _language(found) == ANSWERS.id:
-        return None
+def _programs(found: Submission) -> list[Program]:
+    """Return the files as far as a page shows them. An archive of answers has no text."""
+    sources = [] if _language(found) == ANSWERS.id else list(found.files.select_related("file"))
+    return [_program(source, is_alone=len(sources) == 1) for source in sources]
+
+
+def _program(source: SubmissionFile, *, is_alone: bool) -> Program:
     with files.open_file(source.file) as stream:
         content = stream.read(MOST + 1)
-    text = content[:MOST].decode(errors="replace")
-    return Program(text, is_cut=len(content) > MOST, can_edit=text.encode() == content and "\0" not in text)
+    is_cut = len(content) > MOST
+    text, encoding, replaced = decode(content[:MOST], whole=not is_cut)
+    is_exact = (encoding.startswith("utf") or text.isascii()) and not (is_cut or replaced or "\0" in text)
+    return Program(source.file_name, text, is_cut, can_edit=is_alone and is_exact)
 
 
 def _language(found: Submission) -> str:

@@ -1,7 +1,6 @@
 """The form that sends a solution: a file or pasted text is enough."""
 
 import hashlib
-import io
 import json
 import re
 from datetime import datetime
@@ -19,18 +18,17 @@ from contests.models import Assignment
 from contests.scoreboard.board import assignments_of
 from contests.site.languages import ANOTHER, ANSWERS, endings, guessed, name_of, offered
 from contests.site.viewer import Viewer
+from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
-from judging import files
 from judging.files.images import IMAGE_TYPE
+from judging.files.source_text import decode
 from judging.models import Submission
-from judging.queue import SourceFile
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.languages import Language
 from runners.keys import new_id
 
 SHORTEST_WORD = 3
 """So many letters must a file's name share with a title."""
-CRLF, LF = b"\r\n", b"\n"
 
 
 class SubmitForm(forms.Form):
@@ -73,57 +71,66 @@ class SubmitForm(forms.Form):
     def clean(self) -> dict[str, Any]:
         """Find out what is sent, to which problem, in which language. What is refused stays in the form, a file as its text."""
         given = super().clean() or {}
-        file, code = given.get("file"), given.get("code", "").replace("\r\n", "\n")
-        if not file and not code.strip():
-            raise forms.ValidationError(_("Choose a file or paste your code."))
-        content = file.read() if file else code.encode()
-        most = settings.LIMITS.submission_bytes
-        if len(content) > most:
-            self.add_error(
-                "file", _("The file has %(size)d kB; %(most)d kB are allowed.") % {"size": len(content) // 1000, "most": most // 1000}
-            )
-        if not content.strip():
+        sources = self._sources(given)
+        name, content = sources[0].name, sources[0].content
+        size, most = sum(len(source.content) for source in sources), self.most_bytes
+        if size > most:
+            self.add_error("file", _("The file has %(size)d kB; %(most)d kB are allowed.") % {"size": size // 1000, "most": most // 1000})
+        elif not decode(content)[0].strip():
             self.add_error("file", _("The file is empty."))
-        name = file.name if file else given.get("file_name", "")
         task = self._task(given, name)
         tool = self._tool(given, name, task)
         # Whoever goes back to a page and sends another program has sent two.
+        content += b"".join(f"\0{source.name}\0".encode() + source.content for source in sources[1:])
         key = hashlib.sha256(f"{given.get('key')} {task and task.id} {tool and tool.id} ".encode() + content).hexdigest()
-        found = given | {"content": content, "name": name, "task": task, "tool": tool, "key": key}
+        found = given | {"sources": sources, "name": name, "task": task, "tool": tool, "key": key}
         if not self.errors:
             self._ask(found)
-        if self.errors and len(content) <= most:
+        if self.errors and size <= most:
             self._keep(found)
         return found
 
+    def _sources(self, given: dict[str, Any]) -> list[Source]:
+        """Return the chosen files, the main one first, or else the pasted code."""
+        chosen, code = self.files.getlist("file") if given.get("file") else [], given.get("code", "").replace("\r\n", "\n")
+        if not chosen and not code.strip():
+            raise forms.ValidationError(_("Choose a file or paste your code."))
+        if len(chosen) > MAX_FILES or len({file.name for file in chosen}) < len(chosen):
+            raise forms.ValidationError(_("Choose at most %(most)d files, with different names.") % {"most": MAX_FILES})
+        return main_first([Source(file.name or "", file.read()) for file in chosen] or [Source(given.get("file_name", ""), code.encode())])
+
     def _ask(self, given: dict[str, Any]) -> None:
         """Ask before sending what is probably a mistake. The team says yes by submitting once more."""
-        task, content = given["task"], given["content"]
-        doubt = f"{task.slug} {hashlib.sha256(content.replace(CRLF, LF)).hexdigest()}"
+        task, sources = given["task"], given["sources"]
+        text = "\0".join(decode(source.content)[0] for source in sources).replace("\r\n", "\n")
+        doubt = f"{task.slug} {hashlib.sha256(text.encode()).hexdigest()}"
         if given["asked"] == doubt or is_repeat(self.team, task, given["key"]):
             return
         meant = self._named_for(given["name"])
         if meant and meant != task.slug:
             words = _("The file is named for %(meant)s. To send it to %(chosen)s, submit once more.")
             self.add_error(None, words % {"meant": meant, "chosen": task.slug})
-        elif before := self._sent_before(task, content):
+        elif before := self._sent_before(task, sources):
             at = format_html('<time data-time="{}">{}</time>', before.isoformat(), before.strftime("%H:%M"))
             self.add_error(None, format_html(_("You sent this program to {} at {}. To send it again, submit once more."), task.slug, at))
         if self.errors:
             self._show(asked=doubt)
 
-    def _sent_before(self, task: Assignment, content: bytes) -> datetime | None:
+    def _sent_before(self, task: Assignment, sources: list[Source]) -> datetime | None:
         """Return when the team sent this very program to this problem; None when it never did."""
-        same = {"author": self.team.id, "lane": task.lane_id, "files__file__sha256": hashlib.sha256(content).hexdigest()}
-        return Submission.objects.filter(**same, deleted_at=None).order_by("-created_at").values_list("created_at", flat=True).first()
+        same = Submission.objects.filter(author=self.team.id, lane=task.lane_id, deleted_at=None)
+        for source in sources:
+            same = same.filter(files__file__sha256=hashlib.sha256(source.content).hexdigest())
+        return same.order_by("-created_at").values_list("created_at", flat=True).first()
 
     def _keep(self, given: dict[str, Any]) -> None:
-        """Put a file's text into the form: a browser does not send a file again by itself. An archive has to be chosen again."""
+        """Put a file's text into the form: a browser does not send a file again by itself. What is not one text is chosen again."""
         task, tool = given["task"], given["tool"]
-        if tool is ANSWERS:
+        text, encoding, _replaced = decode(given["sources"][0].content)
+        # A text that declares its own encoding would be misread when it comes back as UTF-8.
+        if tool is ANSWERS or len(given["sources"]) > 1 or not (text.isascii() or encoding.startswith(("utf", "windows"))):
             self._show(problem=task.slug if task else "")
             return
-        text = given["content"].decode(errors="replace")
         self._show(code=text, file_name=given["name"], problem=task.slug if task else "", language=tool.id if tool else "")
 
     def _show(self, **fields: str) -> None:
@@ -164,13 +171,10 @@ def _first_word(text: str) -> str:
 
 def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> None:
     """Submit what a valid form gave. Raises a Refusal."""
-    task, tool, content = given["task"], given["tool"], given["content"]
+    task, tool = given["task"], given["tool"]
     if not viewer.access.problems:
         raise ActivityClosed
-    name = given["name"] or pasted_name(content, tool)
-    kept = files.store(
-        io.BytesIO(content), name=name, sha256=hashlib.sha256(content).hexdigest(), most_bytes=settings.LIMITS.submission_bytes
-    )
+    stored = store_sources([Source(source.name or pasted_name(source.content, tool), source.content) for source in given["sources"]])
     props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
     assert viewer.team is not None
-    submit(viewer.team, task, files=(SourceFile("source", name, kept.id, kept.sha256),), props=props, key=given["key"], at=at)
+    submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)

@@ -6,9 +6,14 @@ Nothing here is HTML: whoever renders a piece escapes it.
 import codecs
 import unicodedata
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass
 
-_MARKS = ((codecs.BOM_UTF8, "utf-8"), (codecs.BOM_UTF16_LE, "utf-16-le"), (codecs.BOM_UTF16_BE, "utf-16-be"))
+from runners.agent.judging.source_text import DECLARED, UNMARKED, WINDOWS_1252
+
+_MARKS = {name: "\ufeff".encode(name) for name in ("utf-8", "utf-32-le", "utf-32-be", "utf-16-le", "utf-16-be")}
+_DECLARABLE = ("cp", "iso8859", "koi8", "mac", "gb", "big5", "euc", "shift_jis")
+"""Python also has codecs, such as unicode_escape, that would show other text than was written."""
 _PICTURES = 0x2400
 """Unicode's pictures of the control characters lie in their order from here."""
 
@@ -30,31 +35,35 @@ class Legible:
     notes: tuple[str, ...] = ()
 
 
-def decode(raw: bytes) -> tuple[str, str, bool]:
-    """The text, the encoding's name, and whether bytes had to be replaced: by byte-order mark, else UTF-8."""
-    encoding, body = "utf-8", raw
-    for mark, name in _MARKS:
-        if raw.startswith(mark):
-            encoding, body = name, raw[len(mark) :]
-            break
-    try:
-        return body.decode(encoding), encoding, False
-    except UnicodeDecodeError:
-        return body.decode(encoding, "replace"), encoding, True
+def decode(raw: bytes, *, whole: bool = True) -> tuple[str, str, bool]:
+    """The text as a runner reads it, the encoding's name, and whether bytes had to be replaced. For `whole` see `legible`."""
+    encoding = _encoding(raw)
+    body, decoder = raw.removeprefix(_MARKS.get(encoding, b"")), codecs.getincrementaldecoder(encoding)
+    with suppress(UnicodeError):
+        return decoder().decode(body, whole), encoding, False
+    if encoding == "utf-8":
+        return body.decode(errors="surrogateescape").translate(WINDOWS_1252), "windows-1252", False
+    return body.decode(encoding, "replace"), encoding, True
+
+
+def _encoding(raw: bytes) -> str:
+    found = [name for name, mark in _MARKS.items() if raw.startswith(mark)] + [name for name, sign in UNMARKED.items() if sign.match(raw)]
+    with suppress(LookupError):
+        if (declared := DECLARED.match(raw[:1000])) and (name := codecs.lookup(declared[2].decode()).name).startswith(_DECLARABLE):
+            found += [name] if declared[2].decode(name, "replace") == declared[2].decode() else []
+    return next(iter(found), "utf-8")
 
 
 def legible(raw: bytes, *, whole: bool = True) -> Legible:
     """The bytes as lines of pieces. `whole` is False when they were cut, which may split a last character."""
-    text, encoding, replaced = decode(raw)
-    if replaced and not whole:
-        replaced = "\ufffd" in text[:-1]
-        text = text.removesuffix("\ufffd")
+    text, encoding, replaced = decode(raw, whole=whole)
     windows = text.count("\r\n")
     unified = text.replace("\r\n", "\n")
     lines = tuple(tuple(_pieces(line)) for line in unified.split("\n"))
     if len(lines) > 1 and not lines[-1]:
         lines = lines[:-1]
-    return Legible(lines, encoding.upper(), tuple(_notes(lines, replaced=replaced, windows=windows)))
+    guessed = ["It is not valid UTF-8 and was read as Windows-1252."] if encoding == "windows-1252" else []
+    return Legible(lines, encoding.upper(), (*guessed, *_notes(lines, replaced=replaced, windows=windows)))
 
 
 def _notes(lines: tuple[tuple[Piece, ...], ...], *, replaced: bool, windows: int) -> Iterator[str]:

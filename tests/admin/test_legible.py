@@ -51,7 +51,7 @@ def test_a_byte_order_mark_says_the_encoding(raw, encoding):
 
 
 def test_bytes_that_do_not_decode_are_replaced_and_told():
-    shown = legible(b"caf\xe9")
+    shown = legible("café".encode("utf-16")[:-1])
 
     assert text_of(shown) == "caf\ufffd"
     assert "not valid" in shown.notes[0]

@@ -39,6 +39,14 @@ def stored(receipt) -> bytes:
 # Sending in.
 
 
+def test_a_program_may_have_several_files_of_different_names(contest, student):
+    main, helper = ("file", "import add", "sum.py"), ("file", "x = 3", "add.py")
+
+    assert student.post(contest.sending, **multipart(main, main)).status_code == 422
+    assert student.post(contest.sending, **multipart(helper, main)).json()["fileName"] == "sum.py"
+    assert list(SubmissionFile.objects.values_list("name", "file_name")) == [("source", "sum.py"), ("beside-1", "add.py")]
+
+
 def test_what_is_sent_in_is_queued_and_found_at_the_place_named(contest, student):
     answer = student.post(contest.sending, **program())
     receipt = answer.json()
@@ -114,7 +122,7 @@ def test_pasted_code_needs_a_name(contest, student):
         ((), "file.required"),
         ((("file", "", "a.py"),), "file.required"),
         ((("code", "", None), ("fileName", "a.py", None)), "file.required"),
-        ((("file", "1", "a.py"), ("file", "2", "b.py")), "file.tooMany"),
+        (tuple(("file", "1", f"{n}.py") for n in range(11)), "file.tooMany"),
         ((("file", "1", "a.py"), ("code", "2", None)), "file.tooMany"),
         ((("file", "1", "a.py"), ("sha256", "0" * 64, None)), "checksum_mismatch"),
         ((("file", "1", "a.py"), ("sha256", "no hash", None)), "checksum_mismatch"),

@@ -71,14 +71,16 @@
   const size = (bytes) =>
     bytes < 1000 ? `${bytes} B` : bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
   function named(form) {
-    const file = form.elements.file.files[0];
+    const files = [...form.elements.file.files];
+    const [file] = files;
+    const bytes = files.reduce((sum, one) => sum + one.size, 0);
     const told = form.querySelector("[data-file]");
-    told.textContent = file ? `${file.name}, ${size(file.size)}` : told.dataset.empty;
+    told.textContent = file ? `${files.map((one) => one.name).join(", ")}, ${size(bytes)}` : told.dataset.empty;
     const choose = form.querySelector("[data-another]");
     choose.dataset.first ??= choose.textContent;
     choose.textContent = file ? choose.dataset.another : choose.dataset.first;
     // The server would not even receive it, and the browser would only say that the connection was lost.
-    form.elements.file.setCustomValidity(file?.size > Number(form.dataset.most) ? told.dataset.large : "");
+    form.elements.file.setCustomValidity(bytes > Number(form.dataset.most) ? told.dataset.large : "");
     form.elements.file.reportValidity();
     // One of both is sent, so only that one is shown.
     form.elements.code.hidden = Boolean(file);
@@ -97,8 +99,10 @@
     if (!fitting?.includes(language.value)) language.value = fitting?.[0] ?? "";
   }
   function taken(form) {
-    const file = form.elements.file.files[0];
-    if (file) guess(form, file.name);
+    const names = [...form.elements.file.files].map((file) => file.name);
+    const endings = Object.keys(JSON.parse(form.elements.language.dataset.endings));
+    const sources = names.filter((name) => endings.some((ending) => name.toLowerCase().endsWith(ending)));
+    for (const name of sources.length ? sources : names) guess(form, name);
     named(form);
   }
   function target(form) {

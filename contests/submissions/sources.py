@@ -1,0 +1,56 @@
+"""A program of one or several files: which of them starts it, and how they are stored."""
+
+import io
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from pathlib import PurePath
+
+from django.conf import settings
+
+from judging import files
+from judging.files.source_text import decode
+from judging.queue import SourceFile
+from runners.agent.judging.language_table import languages
+from runners.agent.worker.job import BESIDE
+
+MAX_FILES = 10
+ENTRY_POINT = re.compile(r"\b[Mm]ain ?(\(|=|::)|__main__|^(?i:program) \w", re.MULTILINE)
+IMPORT = re.compile(r"^(?:import|from|mod|uses|#include(?= ?\"))\b.*|\brequire.*", re.MULTILINE)
+
+
+@dataclass(frozen=True, slots=True)
+class Source:
+    """A file as it was sent. `sha256` is what its sender says of it."""
+
+    name: str
+    content: bytes
+    sha256: str | None = None
+
+
+def main_first(sources: Sequence[Source]) -> list[Source]:
+    """Put first the file that starts the program. A browser lists chosen files in an order of its own."""
+    # An empty file cannot be stored, and beside others it is as good as none.
+    sources = [source for source in sources if source.content] or sources[:1]
+    if len(sources) == 1:
+        return list(sources)
+    endings = {ending for language in languages() for ending in language.extensions}
+    texts = {source.name: decode(source.content)[0] for source in sources}
+    imports = {name: set(re.findall(r"\w+", " ".join(IMPORT.findall(text)))) for name, text in texts.items()}
+
+    def rank(source: Source) -> tuple[bool, ...]:
+        path = PurePath(source.name)
+        is_code = path.suffix.lower() in endings
+        is_imported = any(path.stem in words for name, words in imports.items() if name != source.name)
+        return not is_code, is_imported, not ENTRY_POINT.search(texts[source.name]), path.stem.strip("_").lower() != "main"
+
+    return sorted(sources, key=rank)
+
+
+def store_sources(sources: Sequence[Source]) -> tuple[SourceFile, ...]:
+    """Store the bytes unchanged. Raises ChecksumMismatch, StorageUnavailable."""
+    stored = []
+    for place, source in enumerate(sources):
+        kept = files.store(io.BytesIO(source.content), name=source.name, sha256=source.sha256, most_bytes=settings.LIMITS.submission_bytes)
+        stored.append(SourceFile(f"{BESIDE}{place}" if place else "source", source.name, kept.id, kept.sha256))
+    return tuple(stored)
