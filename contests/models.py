@@ -203,7 +203,7 @@ class Participant(models.Model):
     name = models.CharField(max_length=200)
     affiliation = models.CharField(max_length=200, blank=True, default="", help_text="The team's university, school or company.")
     groups = ArrayField(
-        models.CharField(max_length=64), default=list, blank=True, help_text="Such as a site or a country. Each has a ranking of its own."
+        models.CharField(max_length=200), default=list, blank=True, help_text="Such as a site or a country. Each has a ranking of its own."
     )
     ranked = models.BooleanField(default=True, help_text="Without this, a guest: on the scoreboard, but without a place.")
     penalty_minutes = models.SmallIntegerField(default=0, help_text="Added by the jury to the team's time.")
@@ -229,6 +229,22 @@ class Participant(models.Model):
     def called(self) -> str:
         """Return what people call it: #17 Null Pointers."""
         return f"#{self.number} {self.name}" if self.number else self.name
+
+
+class TeamProfile(models.Model):
+    """What a registration system knows of a team. No result depends on it, so it is apart from the row that the ledger records."""
+
+    team = models.OneToOneField(Participant, on_delete=models.CASCADE, primary_key=True, related_name="profile")
+    label = models.CharField(max_length=64, blank=True)
+    icpc_id = models.CharField("ICPC id", max_length=64, blank=True)
+    country = models.CharField(max_length=64, blank=True)
+    logo = models.ForeignKey("judging.StoredFile", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return str(self.team)
 
 
 class DeliveredBalloon(models.Model):

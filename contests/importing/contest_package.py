@@ -1,235 +1,110 @@
-"""A contest as other contest systems write it: one ZIP with the files of the ICPC Contest API, and the problems' packages beside them.
+"""A contest as other contest systems write it: one ZIP with its rules, its lists of teams and problems, and the problems' packages."""
 
-The files may be JSON or YAML. Members have the names of the Contest API; those of older forms are read too.
-"""
-
-import csv
-import io
-import json
-import re
-import tempfile
-import zipfile
-from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager, suppress
-from dataclasses import dataclass
-from datetime import datetime, timedelta
+import shutil
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import IO, Any
 
-from django.utils import timezone
-
 from contests.errors import PackageRefused
-from contests.models import HEX
-from contests.problems.packages import letter_at
+from contests.importing.contest_rules import ContestRules, read_rules
+from contests.importing.documents import Record, parse, records, text_of
+from contests.importing.problems import unpacked
+from contests.importing.teams.files import read_text
+from contests.importing.teams.icpc import Registration, is_icpc
+from contests.importing.teams.logos import as_png, logo_files
 from judging.text import storable
-from runners.agent.errors import Invalid
-from runners.agent.packages.archive import unpack
-from runners.agent.packages.yaml_documents import parse_yaml
 
-MOST_BYTES = 16 << 20
-"""Of one JSON file: five thousand teams have less."""
-MOST_PENALTY = timedelta(hours=10)
-LATEST_YEAR = 9000
-"""Python has no date after the year 9999, and a contest has an end, too."""
-LONGEST_GROUP = 64
-LENGTH = re.compile(r"(?P<hours>[0-9]{1,4}):(?P<minutes>[0-9]{2}):(?P<seconds>[0-9]{2})(\.[0-9]+)?")
-LETTER = r"[-a-zA-Z0-9_]{1,8}"
+MAX_FILE_MB = 16
 FORMS = (".json", ".yaml", ".yml")
-COLUMNS = ("number", "team", "affiliation", "login", "password", "seat", "group")
-
-
-@dataclass(frozen=True, slots=True)
-class PackagedProblem:
-    """A problem of the contest. `place` is the folder or ZIP with its package, None if the contest's ZIP has none."""
-
-    name: str
-    title: str
-    letter: str
-    color: str
-    place: Path | None
-
-    @contextmanager
-    def opened(self) -> Iterator[IO[bytes]]:
-        """Open the problem's package as one ZIP."""
-        assert self.place is not None
-        with self.place.open("rb") if self.place.is_file() else _zipped(self.place) as content:
-            yield content
+TEAM_FILES = (("teams2", "teams"), ("accounts",), ("groups",), ("organizations", "institutions2", "institutions"))
+NOT_IMPORTED = {"languages", "persons", "team-members", "submissions", "judgements", "runs", "clarifications", "awards", "event-feed"}
 
 
 @dataclass(frozen=True, slots=True)
 class ContestPackage:
-    """The content of a contest's ZIP. `teams` is a table for `participant_import`; `groups` has the lines of teams in several groups."""
+    """An unpacked contest. `folder` has its lists. `teams` is a table, and `logos` are PNG files by the place of a team in it."""
 
-    title: str
-    starts_at: datetime | None
-    length: timedelta | None
-    freeze: timedelta | None
-    penalty_minutes: int | None
-    problems: tuple[PackagedProblem, ...]
-    teams: str
-    groups: Mapping[int, list[str]]
-    hidden: int
+    root: Path
+    folder: Path
+    rules: ContestRules
+    teams: str = field(repr=False)
+    logos: Mapping[int, bytes] = field(repr=False)
+    notes: list[str]
 
 
 @contextmanager
 def opened(content: IO[bytes]) -> Iterator[ContestPackage]:
-    """Read a contest's ZIP, whose problems can be opened until the block ends. Raises PackageRefused with what is wrong."""
-    with tempfile.TemporaryDirectory(prefix="assize-contest-") as folder:
-        try:
-            unpack(content, Path(folder))
-            found = _read(Path(folder))
-        except Invalid as error:
-            raise PackageRefused("; ".join(error.faults[:5])) from error
-        yield found
+    """Read a contest's ZIP, whose files exist until the block ends. Raises PackageRefused with what is wrong."""
+    with unpacked(content, name="contest.zip") as root:
+        yield _read(root)
 
 
-def _read(folder: Path) -> ContestPackage:
-    places = sorted((path for form in FORMS for path in folder.rglob(f"contest{form}")), key=lambda path: len(path.parts))
+def _read(root: Path) -> ContestPackage:
+    places = [path for form in FORMS for path in sorted(root.rglob(f"contest{form}")) if path.is_file()]
     if not places:
         raise PackageRefused("It has no contest.json or contest.yaml. Problems alone are dropped in step 2.")
-    said = {str(key).replace("-", "_"): value for key, value in _members(_document(places[0]), places[0].name).items()}
-    length, teams = _length(said, "duration"), _listed(places[0].parent, "teams")
-    freeze = _length(said, "scoreboard_freeze_duration", "scoreboard_freeze_length")
-    frozen_at = _length(said, "scoreboard_freeze")
-    table, groups = _teams(places[0].parent, [team for team in teams if not team.get("hidden")])
-    return ContestPackage(
-        title=str(said.get("formal_name") or said.get("name") or "").strip()[:200],
-        starts_at=_moment(said.get("start_time")),
-        length=length,
-        freeze=length - frozen_at if length and frozen_at and not freeze else freeze,
-        penalty_minutes=_penalty(said),
-        problems=tuple(_problems(folder, _listed(places[0].parent, "problems", "problemset") or _list_in(said))),
-        teams=table,
-        groups=groups,
-        hidden=sum(bool(team.get("hidden")) for team in teams),
-    )
+    path = min(places, key=lambda path: len(path.parts))
+    if sum(one.name == path.name and len(one.parts) == len(path.parts) for one in places) > 1:
+        raise PackageRefused("It holds several contests. Make a ZIP of one.")
+    folder, notes = path.parent, list(_leave_out_history(path.parent))
+    document = _contest(parse(_text(path, notes), path.name), path.name)
+    rules = read_rules(document, notes)
+    registration = Registration(main_group=text_of(document, "main_scoreboard_group_id"))
+    registration.kinds["accounts"] += records(document.get("users"), "users")
+    table = _teams(folder, registration, notes)
+    return ContestPackage(root, folder, rules, table, _logos(root, registration, notes), notes)
 
 
-def _document(path: Path) -> Any:
-    if path.stat().st_size > MOST_BYTES:
-        raise PackageRefused(f"{path.name} is too large.")
-    if path.suffix != ".json":
-        return _storable(parse_yaml(path.read_bytes(), path.name))
-    try:
-        return _storable(json.loads(path.read_bytes()))
-    except (ValueError, RecursionError) as error:
-        raise PackageRefused(f"{path.name} is not JSON: {str(error)[:200]}.") from error
+def _leave_out_history(folder: Path) -> Iterator[str]:
+    """Name what is not imported. The ZIPs of submissions and of teams' backups go, so that they are not taken for problems."""
+    history = [folder / name for name in ("submissions", "teams") if (folder / f"{name}.json").is_file()]
+    history = [path for path in history if path.is_dir() and not path.is_symlink() and not (path / "problem.yaml").exists()]
+    if names := sorted(path.name for path in folder.iterdir() if path in history or (path.stem in NOT_IMPORTED and path.is_file())):
+        yield f"Not imported: {', '.join(names)}."
+    for path in history:
+        shutil.rmtree(path)
 
 
-def _storable(value: Any) -> Any:
-    """Return a document with every text as the database can hold it."""
-    if isinstance(value, str):
-        return storable(value)
-    if isinstance(value, Mapping):
-        return {key: _storable(one) for key, one in value.items()}
-    return [_storable(one) for one in value] if isinstance(value, list) else value
-
-
-def _members(document: Any, name: str) -> Mapping[str, Any]:
+def _contest(document: Any, name: str) -> Record:
     if not isinstance(document, Mapping):
         raise PackageRefused(f"{name} must hold one contest, with its name and times.")
-    return document
+    return {storable(str(key)).replace("-", "_"): value for key, value in document.items()}
 
 
-def _list_in(document: Mapping[str, Any]) -> list[Mapping[str, Any]]:
-    """Return the problems that an older form lists inside of another document."""
-    found = document.get("problemset") or document.get("problems") or []
-    return [row for row in found if isinstance(row, Mapping)] if isinstance(found, list) else []
+def _text(path: Path, notes: list[str]) -> str:
+    if path.stat().st_size > MAX_FILE_MB << 20:
+        raise PackageRefused(f"{path.name} has more than the limit of {MAX_FILE_MB} MB.")
+    found = read_text(path.read_bytes(), path.name)
+    notes += found.notes
+    return found.text
 
 
-def _listed(folder: Path, *names: str) -> list[Mapping[str, Any]]:
-    """Return the objects in the first file of these names; none without one."""
-    path = next((path for name in names for form in FORMS if (path := folder / f"{name}{form}").is_file()), None)
-    if path is None:
-        if any((folder / f"{name}.tsv").is_file() for name in names):
-            raise PackageRefused(f"{names[0]}.tsv is of an older form. Export the contest with {names[0]}.json.")
-        return []
-    document = _document(path)
-    rows = _list_in(document) if isinstance(document, Mapping) else document or []
-    if not isinstance(rows, list) or not all(isinstance(row, Mapping) for row in rows):
-        raise PackageRefused(f"{path.name} must hold a list of objects.")
-    return rows
+def _teams(folder: Path, registration: Registration, notes: list[str]) -> str:
+    """Fill the registration from the package's files, and return the table of teams."""
+    for names in TEAM_FILES:
+        forms = (*FORMS, ".tsv", *((".csv", ".xlsx", ".xls") if "teams" in names else ()))
+        paths = (folder / below / f"{name}{form}" for below in ("", "config", "registration") for form in forms for name in names)
+        if path := next(filter(Path.is_file, paths), None):
+            text = _text(path, notes)
+            if "teams" in names and not is_icpc(text, path.name):
+                registration.kinds["accounts"].clear()
+                notes.append(f"Teams and their logins are read from {path.name} alone.")
+                return text
+            registration.add(text, path.name)
+    notes += registration.notes()
+    return registration.table()
 
 
-def _length(said: Mapping[str, Any], *names: str) -> timedelta | None:
-    """Return a length of time. YAML reads 5:00:00 as a number of seconds."""
-    value = next((said[name] for name in names if said.get(name) is not None), None)
-    found = LENGTH.fullmatch(value) if isinstance(value, str) else None
-    if found:
-        return timedelta(hours=int(found["hours"]), minutes=int(found["minutes"]), seconds=int(found["seconds"]))
-    if value is None or (isinstance(value, (int, float)) and 0 <= value < 10**8):
-        return timedelta(seconds=int(value)) if value else None
-    raise PackageRefused(f"{names[0]} must be hours, minutes and seconds, such as 5:00:00.")
-
-
-def _penalty(said: Mapping[str, Any]) -> int | None:
-    """Return the minutes of a rejected try, which older forms write as a number."""
-    value = said.get("penalty_time", said.get("penalty"))
-    if type(value) is int and 0 <= value < 600:
-        return value
-    length = _length({"penalty_time": value}, "penalty_time")
-    if length and length > MOST_PENALTY:
-        raise PackageRefused(f"penalty_time must be at most {MOST_PENALTY}.")
-    return None if length is None else int(length / timedelta(minutes=1))
-
-
-def _moment(value: Any) -> datetime | None:
-    """Return the start. One without a time zone is in the importing person's."""
-    if value is None:
-        return None
-    with suppress(ValueError):
-        at = datetime.fromisoformat(value) if isinstance(value, str) else value
-        if isinstance(at, datetime) and at.year < LATEST_YEAR:
-            return timezone.make_aware(at) if timezone.is_naive(at) else at
-    raise PackageRefused("start_time must be a date and time, such as 2026-12-18T21:00:00+01:00.")
-
-
-def _problems(folder: Path, rows: Iterable[Mapping[str, Any]]) -> Iterator[PackagedProblem]:
-    """Yield the problems in their order, each with its package: a folder or ZIP that is called like it."""
-    places = {path.parent.name.lower(): path.parent for path in folder.rglob("problem.yaml")}
-    places |= {path.stem.lower(): path for path in folder.rglob("*.zip")}
-    rows = list(rows) or [{"id": name} for name in sorted(places)]
-    for number, row in enumerate(sorted(rows, key=lambda row: row["ordinal"] if type(row.get("ordinal")) is int else 0)):
-        names = [str(row[key]) for key in ("short_name", "short-name", "id", "label", "letter") if row.get(key)]
-        color = next((str(row[key]) for key in ("rgb", "color") if re.fullmatch(HEX, str(row.get(key)))), "")
-        letter = str(row.get("label") or row.get("letter") or "")
-        letter = letter if re.fullmatch(LETTER, letter) else letter_at(number)
-        place = next((places[name.lower()] for name in names if name.lower() in places), None)
-        title = str(row.get("name") or (names[0] if names else letter))
-        yield PackagedProblem((names[0] if names else letter)[:60], title, letter, color, place)
-
-
-def _teams(folder: Path, teams: list[Mapping[str, Any]]) -> tuple[str, dict[int, list[str]]]:
-    """Return the teams as a table whose first line names the columns, and the groups of those that are in several."""
-    if not teams:
-        return "", {}
-    groups = {str(row.get("id")): str(row.get("name"))[:LONGEST_GROUP] for row in _listed(folder, "groups")}
-    universities = {str(row.get("id")): str(row.get("formal_name") or row.get("name")) for row in _listed(folder, "organizations")}
-    accounts = {str(row.get("team_id")): row for row in _listed(folder, "accounts") if row.get("team_id") is not None}
-    several: dict[int, list[str]] = {}
-    text = io.StringIO()
-    table = csv.writer(text, lineterminator="\n")
-    table.writerow(COLUMNS)
-    for line, team in enumerate(teams, start=2):
-        said = team.get("group_ids")
-        own = [groups[str(name)] for name in said if str(name) in groups] if isinstance(said, list) else []
-        account, label = accounts.get(str(team.get("id")), {}), str(team.get("label") or team.get("id") or "")
-        several |= {line: own} if len(own) > 1 else {}
-        seat = team.get("location")
-        university = universities.get(str(team.get("organization_id")), str(team.get("affiliation") or ""))
-        cells = [label if label.isdecimal() else "", team.get("display_name") or team.get("name"), university]
-        cells += [account.get("username"), account.get("password")]
-        cells += [seat.get("description") if isinstance(seat, Mapping) else seat, own[0] if own else ""]
-        table.writerow([" ".join(str(cell or "").split()) for cell in cells])
-    return text.getvalue(), several
-
-
-@contextmanager
-def _zipped(folder: Path) -> Iterator[IO[bytes]]:
-    """Pack a problem's folder."""
-    with tempfile.TemporaryFile() as content:
-        with zipfile.ZipFile(content, "w", zipfile.ZIP_DEFLATED) as archive:
-            for path in sorted(path for path in folder.rglob("*") if path.is_file()):
-                archive.write(path, path.relative_to(folder).as_posix())
-        content.seek(0)
-        yield content
+def _logos(root: Path, registration: Registration, notes: list[str]) -> dict[int, bytes]:
+    folders = {path.name: path for path in root.rglob("organizations/*")}
+    teams = registration.teams()
+    logos = {}
+    for key, organization in {text_of(team, "organization_id"): team["organization"] for team in teams}.items():
+        files = logo_files(folders.get(key), organization)
+        if files or organization.get("logo"):
+            logos[key] = next(filter(None, map(as_png, files)), b"")
+    if missing := [key for key, logo in logos.items() if not logo]:
+        notes.append(f"Logos that are not in the ZIP as PNG, JPEG, GIF or WebP of at most 16 megapixels: {', '.join(missing)}.")
+    return {place: logo for place, team in enumerate(teams) if (logo := logos.get(text_of(team, "organization_id")))}

@@ -3,7 +3,7 @@
 from itertools import count
 from uuid import UUID
 
-from contests.models import Activity, Assignment, Participant, Round
+from contests.models import Activity, Assignment, Participant, Round, TeamProfile
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
 from contests.scoreboard.board import assignments_of
@@ -20,7 +20,7 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
         free = (number for number in count(1) if number not in taken | {team.number for team in new})
         for team in new:
             number = team.number if team.number and team.number not in taken else next(free)
-            Participant.objects.create(
+            made = Participant.objects.create(
                 activity=row,
                 user_id=team.user_id,
                 number=number,
@@ -30,6 +30,8 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
                 ranked=team.ranked,
                 seat=team.seat,
             )
+            if profile := TeamProfile.objects.filter(team=team).values("label", "icpc_id", "country", "logo_id").first():
+                TeamProfile.objects.create(team=made, **profile)
     return len(new)
 
 

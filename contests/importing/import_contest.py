@@ -5,48 +5,95 @@ from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
+from django.contrib.auth.models import User
+from django.contrib.auth.password_validation import validate_password
+from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
 from contests.importing import participant_import
-from contests.importing.contest_package import ContestPackage, PackagedProblem
-from contests.models import Activity, Assignment, Participant
-from contests.problems import packages as problem_packages
+from contests.importing.contest_package import ContestPackage
+from contests.importing.contest_problems import prepare_problems, use_problem
+from contests.importing.teams.lines import Line, lines_of
+from contests.importing.teams.table import parse
+from contests.models import Activity, Participant, TeamProfile
 from contests.schedule import prepare
+from judging.files import store
 from judging.models import StoredFile
+from judging.text import many
 from judging.transactions import one_transaction
 from runners.database import database_now
 
+MIN_PASSWORD_LENGTH = 8
 
-def faults_of(package: ContestPackage) -> Iterator[str]:
-    """Yield which of its problems cannot be used, and why."""
-    for problem in package.problems:
-        if problem.place is not None:
-            try:
-                with problem.opened() as content:
-                    problem_packages.read(content, name=f"{problem.name}.zip")
-            except PackageRefused as refusal:
-                yield f"Problem {problem.letter}, {problem.title}: {refusal.detail}"
+
+def teams_in(package: ContestPackage, contest: Activity, *, only: UUID | None) -> tuple[list[Line], list[str]]:
+    """Return the checked teams, and notes. Raises PackageRefused."""
+    table = parse(package.teams)
+    lines, notes = lines_of(table), []
+    if unknown := [cell for row in table.rows[:1] for cell, column in zip(row.cells, table.columns, strict=False) if cell and not column]:
+        notes.append(f"Columns of the teams that are left out: {', '.join(unknown)}.")
+    notes += _review_passwords(lines)
+    if guests := [line.name for line in lines if not line.ranked]:
+        notes.append(f"Guests, who take no place: {', '.join(guests)}.")
+    participant_import.check(contest.id, lines, only=only, allow_weak=True)
+    return lines, notes
+
+
+def _review_passwords(lines: list[Line]) -> Iterator[str]:
+    """Teams may have a package's passwords already, so only very short ones are replaced. Yield notes."""
+    if short := [line for line in lines if 0 < len(line.password) < MIN_PASSWORD_LENGTH]:
+        yield f"The passwords of {many(len(short), 'team')} are too short. New ones are made, and shown after the import."
+    for line in short:
+        line.password = ""
+    if weak := [line.name for line in lines if line.password and _is_weak(line)]:
+        yield f"Passwords that are kept but easy to guess: those of {', '.join(weak)}. Give these teams new ones."
+
+
+def _is_weak(line: Line) -> bool:
+    try:
+        validate_password(line.password, User(username=line.login))
+    except ValidationError:
+        return True
+    return False
 
 
 def times_in(package: ContestPackage, contest: Activity) -> dict[str, Any]:
-    """Return the contest's name and times. A start that is over, or missing, leaves the contest's own."""
-    start = package.starts_at if package.starts_at and package.starts_at > database_now() else contest.opens_at
-    end = freeze = None
-    if start and package.length:
-        end = start + package.length
-        freeze = end - package.freeze if package.freeze and timedelta() < package.freeze < package.length else None
-    return {"title": package.title or contest.title, "opens_at": start, "closes_at": end, "freeze_at": freeze}
+    """Return the contest's name and times. A start that is over or missing, and a missing length, leave the contest's own."""
+    rules = package.rules
+    start = rules.starts_at if rules.starts_at and rules.starts_at > database_now() else contest.opens_at
+    shift = start - contest.opens_at if start and contest.opens_at else timedelta()
+    end, freeze = (moment + shift if moment else None for moment in (contest.closes_at, contest.freeze_at))
+    if start and rules.length:
+        end, freeze = start + rules.length, None
+    if start and end and rules.freeze and timedelta() < rules.freeze <= end - start:
+        freeze = end - rules.freeze
+    thaw = {"thaw_at": start + rules.thaw} if start and end and freeze and rules.thaw and start + rules.thaw >= end else {}
+    return {"title": rules.title or contest.title, "opens_at": start, "closes_at": end, "freeze_at": freeze, **thaw}
 
 
-def take_over(contest: Activity, package: ContestPackage, lines: list[participant_import.Line], *, only: UUID | None) -> dict[str, str]:
+def unused_times(package: ContestPackage, times: dict[str, Any]) -> Iterator[str]:
+    """Yield a note for each time of the package that `times_in` did not take."""
+    if package.rules.starts_at not in {None, times["opens_at"]}:
+        yield "The package's start is over, so the contest keeps its own."
+    if package.rules.freeze and not times["freeze_at"]:
+        yield "The freeze is not used: it is outside the contest."
+    if package.rules.thaw and "thaw_at" not in times:
+        yield "scoreboard_thaw_time is not used: it must come after a freeze and the end."
+
+
+def take_over(contest: Activity, package: ContestPackage, lines: list[Line], *, only: UUID | None) -> dict[str, str]:
     """Give a contest that has not begun these times, problems and teams, all or nothing. Return the generated passwords by login name.
 
     Raises ContestHasBegun, RosterMoved, and what adding a problem raises. Doing it again replaces the problems and adds what is missing.
     """
     # Reading and hashing take long, so they come before the transaction.
-    stored = [(problem, *_stored(problem)) for problem in package.problems if problem.place is not None]
+    problems = prepare_problems(package)
+    if problems.faults:
+        raise PackageRefused(problems.faults[0])
+    logos = {logo: store([logo], name="logo.png", mime_type="image/png", most_bytes=len(logo)) for logo in set(package.logos.values())}
+    rules = {"penalty_minutes": package.rules.penalty_minutes, "scoring": package.rules.scoring}
     accounts = participant_import.accounts_of(lines, only=only)
     try:
         with one_transaction():
@@ -54,28 +101,18 @@ def take_over(contest: Activity, package: ContestPackage, lines: list[participan
             if has_started(row, at=database_now()):
                 raise ContestHasBegun
             prepare.give_times(row, times_in(package, row))
-            if package.penalty_minutes is not None:
-                Activity.objects.filter(id=row.id).update(penalty_minutes=package.penalty_minutes)
-            for problem, read, kept in stored:
-                _use(row, problem, read, kept)
+            Activity.objects.filter(id=row.id).update(**{name: value for name, value in rules.items() if value is not None})
+            for problem in problems.ready:
+                use_problem(row, problem)
             participant_import.add_teams(row.id, lines, accounts)
-            for line in lines:
-                if line.number in package.groups:
-                    Participant.objects.filter(activity=row, user__username=line.login).update(groups=package.groups[line.number])
+            for place, logo in package.logos.items():
+                _set_logo(row, lines[place].login, logos[logo])
     except IntegrityError as error:
         raise RosterMoved from error
     return accounts.generated
 
 
-def _stored(problem: PackagedProblem) -> tuple[problem_packages.Package, StoredFile]:
-    """Read and store a problem's package."""
-    name = f"{problem.name}.zip"
-    with problem.opened() as content:
-        return problem_packages.read(content, name=name), problem_packages.keep(content, name=name)
-
-
-def _use(contest: Activity, problem: PackagedProblem, read: problem_packages.Package, kept: StoredFile) -> None:
-    """Add a problem under its own letter, unless another problem has that."""
-    task = problem_packages.use(contest, read, kept)
-    letter = task.slug if problem_packages.with_letter(contest, problem.letter, but=task.id) else problem.letter
-    Assignment.objects.filter(id=task.id).update(slug=letter, color=problem.color.upper() or task.color)
+def _set_logo(contest: Activity, login: str, logo: StoredFile) -> None:
+    team = Participant.objects.select_for_update(no_key=True, of=["self"]).get(activity=contest, user__username=login)
+    TeamProfile.objects.update_or_create(team=team, defaults={"logo": logo})
+    team.save(update_fields=["name"])  # the scoreboard's cache notices only a write to this row

@@ -12,6 +12,7 @@ from uuid import UUID
 
 from django.db import connection
 from django.db.models import Max, QuerySet
+from django.urls import reverse
 from django.utils.safestring import SafeString
 
 from contests.access import Access, clock_start
@@ -28,6 +29,14 @@ COLORS = (
     *("#D7263D", "#1F6FEB", "#FFD400", "#FFFFFF", "#FF8A1F", "#7B3FB5"),
     *("#1E9E4A", "#111111", "#FF9EC4", "#6FD3E3", "#8B5A2B", "#94A3B8"),
 )
+
+
+@dataclass(frozen=True, slots=True)
+class Affiliation:
+    """A team's university and country, and the address of its logo."""
+
+    text: str = ""
+    logo: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,7 +78,7 @@ class Board:
     rules: Rules
     start: datetime
     version: str
-    affiliations: Mapping[str, str]
+    affiliations: Mapping[str, Affiliation]
     groups: tuple[str, ...]
     """Of all teams, whichever group this board shows."""
     penalties: tuple[tuple[str, int, str], ...] = ()
@@ -200,10 +209,18 @@ def _computed(activity: Activity, tasks: list[Assignment], access: Access, *, no
         rules=rules,
         start=start,
         version=version,
-        affiliations={str(id_): name for id_, name in Participant.objects.filter(activity=activity).values_list("id", "affiliation")},
+        affiliations=_affiliations(activity),
         groups=tuple(sorted({name for team in parts["teams"] for name in team.groups})),
         penalties=_penalties(activity, table) if rules.scoring not in POINTS else (),
     )
+
+
+def _affiliations(activity: Activity) -> dict[str, Affiliation]:
+    rows = Participant.objects.filter(activity=activity).values_list("id", "affiliation", "profile__country", "profile__logo")
+    return {
+        str(team): Affiliation(" · ".join(filter(None, (name, country))), reverse("logo", args=[activity.slug, logo]) if logo else "")
+        for team, name, country, logo in rows
+    }
 
 
 def _penalties(activity: Activity, table: Standings) -> tuple[tuple[str, int, str], ...]:

@@ -11,7 +11,7 @@ from django.utils.safestring import SafeString
 from django.utils.translation import get_language, ngettext
 from django.utils.translation import gettext as _
 
-from contests.scoreboard.board import POINTS, Balloon, Board, Rendered
+from contests.scoreboard.board import POINTS, Affiliation, Balloon, Board, Rendered
 from contests.standings.compute import MINUTE, Cell, Row, Scoring
 
 KEPT = 20_000
@@ -51,7 +51,7 @@ class Line:
     balloons: tuple[Balloon, ...]
     scoring: Scoring
     first: frozenset[str]
-    affiliation: str
+    affiliation: Affiliation
     won: int
     is_own: bool
     is_blank: bool
@@ -119,7 +119,7 @@ def _line(board: Board, row: Row, *, known: Row | None = None, is_own: bool = Fa
         balloons=board.balloons,
         scoring=board.scoring,
         first=frozenset(problem for problem, team in board.table.first.items() if team == row.team.id),
-        affiliation=board.affiliations.get(row.team.id, ""),
+        affiliation=board.affiliations.get(row.team.id, Affiliation()),
         won=board.places_won(row),
         is_own=is_own,
         is_blank=not board.has_results,

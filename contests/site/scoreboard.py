@@ -2,15 +2,16 @@
 
 import hashlib
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
-from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotModified
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse, HttpResponseNotModified
 from django.shortcuts import render
 from django.utils.translation import get_language
 from django.views.decorators.http import require_safe
 
 from contests import publishing
-from contests.models import Participant, Publication
+from contests.models import Participant, Publication, TeamProfile
 from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
 from contests.site.cells import reached, rows_of
@@ -18,6 +19,7 @@ from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
+from judging.files import open_file
 from judging.text import storable
 
 HALL_COLUMN = 30
@@ -83,6 +85,15 @@ def colors(request: HttpRequest, slug: str) -> HttpResponse:
     return HttpResponse(
         balloon_colors.stylesheet(board.balloons), content_type="text/css", headers={"Cache-Control": "private, max-age=60"}
     )
+
+
+@require_safe
+def logo(request: HttpRequest, slug: str, file: UUID) -> FileResponse:
+    """Return a team's logo to those who may see the contest."""
+    found = TeamProfile.objects.filter(team__activity=viewer_of(request, slug).contest, logo=file).select_related("logo").first()
+    if found is None or found.logo is None:
+        raise Http404
+    return FileResponse(open_file(found.logo), content_type="image/png", headers={"Cache-Control": "private, max-age=86400, immutable"})
 
 
 def _context(viewer: Viewer, group: str | None) -> dict[str, Any]:

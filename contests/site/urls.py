@@ -12,6 +12,7 @@ OF_A_CONTEST = [
     path("/scoreboard", scoreboard.page, name="scoreboard"),
     path("/results", scoreboard.results, name="results"),
     path("/hall", scoreboard.hall, name="hall"),
+    path("/logos/<uuid:file>.png", scoreboard.logo, name="logo"),
     path("/colors.css", scoreboard.colors, name="colors"),
     path("/problems", problem.listed, name="problems"),
     path("/problems/<slug:letter>", problem.page, name="problem"),

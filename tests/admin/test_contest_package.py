@@ -9,6 +9,7 @@ from typing import Any
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone
+from PIL import Image
 
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
@@ -16,7 +17,7 @@ from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.reading import words
+from tests.support.reading import attributes, words
 
 pytestmark = pytest.mark.django_db
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)
@@ -187,11 +188,11 @@ def test_a_start_that_is_over_leaves_the_contest_s_own(client, contest):
         ({"contest": CONTEST | {"start_time": "9999-12-31T23:00:00Z"}}, "start_time must be a date and time"),
         ({"contest": CONTEST | {"start_time": "soon"}}, "start_time must be a date and time"),
         ({"contest": CONTEST | {"start_time": 7}}, "start_time must be a date and time"),
-        ({"teams": {"id": 1}, "problems": None}, ""),
+        ({"teams": {"id": 1}, "problems": None}, "teams.json must hold a list of objects."),
         ({"teams": [1]}, "teams.json must hold a list of objects."),
-        ({"teams": None, "teams__tsv": "teams\t1\n"}, "teams.tsv is of an older form."),
+        ({"contest": CONTEST | {"duration": 5}}, "duration must be hours, minutes and seconds"),
         ({"teams": [*TEAMS, {"id": "17", "label": "17", "name": "Twin"}]}, "Twin: "),
-        ({"teams": [{"id": [], "label": {}, "name": None, "group_ids": 5}]}, ""),
+        ({"teams": [{"id": [], "label": {}, "name": None, "group_ids": 5}]}, "Team 1 of the list has no name."),
         ({"problems": [{"ordinal": "x", "rgb": 5, "label": "../x", "name": {}}]}, ""),
     ],
 )
@@ -247,3 +248,117 @@ def test_a_contest_that_has_begun_is_left_alone(client, contest):
 
     assert "Teams know the problems by their letters now." in words(answer)
     assert Activity.objects.get().title == "Final"
+
+
+SUM = {"problem.yaml": "license: cc0", "data/secret/1.in": "1 2\n", "data/secret/1.ans": "3\n"}
+
+
+def archive_of(files):
+    content = io.BytesIO()
+    with zipfile.ZipFile(content, "w") as archive:
+        for name, file in files.items():
+            archive.writestr(name, file if isinstance(file, str | bytes) else json.dumps(file))
+    return content.getvalue()
+
+
+def below(folder, files):
+    return {f"{folder}/{name}": file for name, file in files.items()}
+
+
+def picture(form):
+    content = io.BytesIO()
+    Image.new("RGB", (320, 320), "teal").save(content, form)
+    return content.getvalue()
+
+
+def imported(client, contest, files):
+    """Import the files, and return the words of the preview."""
+    shown = choose(client, contest, archive_of(files))
+    assert "Import all of this" in words(shown), words(shown)
+    client.post(address(contest), {"kept": shown.context["form"]["kept"].value()})
+    contest.refresh_from_db()
+    return words(shown)
+
+
+@pytest.mark.parametrize(
+    "files",
+    [SUM, SUM | {".timelimit": "1"}, {"package.zip": archive_of(SUM)}, SUM | {"attachments/a.zip": archive_of({"tool.py": "1"})}],
+    ids=["no limit", "own limit", "zipped", "attachment"],
+)
+def test_a_problem_gets_what_the_contest_says_of_it(client, contest, files):
+    listed = {"id": "a", "name": "Tides", "rgb": "#00f", "time_limit": 3.5, "memory_limit": 256, "package": [{"filename": "package.zip"}]}
+    folder = below("problems/a", files | {"statement.pdf": picture("PDF")})
+
+    imported(client, contest, {"contest.json": CONTEST, "problems.json": [listed], **folder})
+
+    task = Assignment.objects.get()
+    assert (task.problem.title, task.color, task.statement_pdfs.get().file.name) == ("Tides", "#0000FF", "statement.pdf")
+    assert json.loads(task.lane.config) == {"limits": {"timeMs": 3500, "memoryBytes": 256 << 20}}
+
+
+def test_rules_and_teams_are_kept_and_the_rest_is_named(client, contest):
+    thaw, university = START + timedelta(hours=7), "Institute" + " of the Sea" * 10
+    rules = {"scoreboard_type": "score", "scoreboard_thaw_time": thaw.isoformat(), "main_scoreboard_group_id": "no", "banner": [1]}
+    owls = {"id": "1", "label": "A7", "icpc_id": "88", "name": "Owls", "group_ids": ["no"], "organization_id": "sea"}
+    files = {
+        "contest.json": CONTEST | rules,
+        "teams.json": [owls, {"id": "640221", "name": "Visitors"}],
+        "organizations.json": [{"id": "sea", "formal_name": university, "country": "NOR"}],
+        "organizations/sea/logo.320x320.jpg": picture("JPEG"),
+        "accounts.yaml": "- {username: owls, password: 01234567, team_id: 1}\n- {username: jury1, type: judge}\n"
+        "- {username: visitors, password: two  spaces, team_id: 640221}",
+        "languages.json": [],
+    }
+
+    seen = imported(client, contest, files)
+
+    first, second = Participant.objects.order_by("name")
+    assert all(word in seen for word in ("jury1", "languages.json", "banner", "easy to guess"))
+    assert (contest.scoring, contest.thaw_at) == ("best", thaw)
+    assert (first.profile.label, first.profile.icpc_id, first.ranked, second.profile.label, second.ranked) == (
+        "A7",
+        "88",
+        True,
+        "640221",
+        False,
+    )
+    assert first.user.check_password("01234567")
+    assert second.user.check_password("two  spaces")
+    Activity.objects.update(opens_at=timezone.now() - timedelta(minutes=1))
+    board = client.get("/contests/final/scoreboard")
+    assert f"{university} · NOR" in words(board)
+    (logo,) = attributes(board, ".team img", "src")
+    assert Image.open(io.BytesIO(client.get(logo).getvalue())).size == (160, 160)
+    assert "logos/1.png" in zipfile.ZipFile(io.BytesIO(client.get("/admin/contest/final/everything.zip").getvalue())).namelist()
+    client.logout()
+    assert client.get(logo).status_code in {302, 404}
+
+
+def test_a_folder_of_pc2_with_tsv_files_is_imported(client, contest):
+    start = contest.opens_at
+    files = {
+        "contest.yaml": "name: Coast Cup\nstart-time: 2018-11-03 9:00:00 CST\nduration: 3:00",
+        "teams.tsv": "teams\t1\n4\t\t9\tOwls\tPort College\tPC\tNOR\n",
+        "groups.tsv": "groups\t1\n9\tCoast\n",
+        "problemset.yaml": "problems: [{letter: K, short-name: sum}]",
+    }
+
+    assert "start_time is not used" in imported(client, contest, below("config", files | below("sum", SUM)))
+
+    assert (contest.opens_at, contest.closes_at) == (start, start + timedelta(hours=3))
+    assert list(Participant.objects.values_list("number", "affiliation", "groups")) == [(4, "Port College", ["Coast"])]
+    assert Assignment.objects.get().slug == "K"
+
+
+@pytest.mark.parametrize("has_times", [False, True])
+def test_a_contest_of_cms_is_imported(client, contest, has_times):
+    end = START + timedelta(hours=2) if has_times else contest.closes_at
+    times = {"start": int(START.timestamp()), "stop": int(end.timestamp())} if has_times else {}
+    document = {"name": "oi", "description": "Olympiad", "tasks": ["sum"], "users": [{"username": "u1", "password": "p1"}], **times}
+    settings = {"name": "sum", "title": "Sum", "time_limit": 1, "memory_limit": 256, "n_input": 1, "infile": "", "outfile": ""}
+    task = {"task.yaml": settings, "input/input0.txt": "1 2\n", "output/output0.txt": "3\n"}
+
+    assert "too short" in imported(client, contest, {"contest.yaml": document, **below("sum", task)})
+
+    assert (contest.title, contest.closes_at, contest.scoring) == ("Olympiad", end, "subtasks")
+    assert (Assignment.objects.get().problem.title, Participant.objects.get().user.username) == ("Sum", "u1")

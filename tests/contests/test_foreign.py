@@ -54,6 +54,7 @@ DOORS = {
     "contests/<slug:slug>/scoreboard": ["GET /contests/{slug}/scoreboard"],
     "contests/<slug:slug>/results": ["GET /contests/{slug}/results"],
     "contests/<slug:slug>/hall": ["GET /contests/{slug}/hall"],
+    "contests/<slug:slug>/logos/<uuid:file>.png": ["GET /contests/{slug}/logos/{submission}.png"],
     "contests/<slug:slug>/colors.css": ["GET /contests/{slug}/colors.css"],
     "contests/<slug:slug>/problems": ["GET /contests/{slug}/problems"],
     "contests/<slug:slug>/problems/<slug:letter>": ["GET /contests/{slug}/problems/A", "GET /contests/ours-cup/problems/{problem}"],

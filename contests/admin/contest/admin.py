@@ -203,7 +203,7 @@ class ActivityPages(Settled):
     @act(
         "Add teams",
         permission="contests.add_participant",
-        text="Paste a table or choose a CSV file. Its first line names the columns: number, team, affiliation, login, password, seat, "
+        text="Paste a table or choose a file. Its first line names the columns: number, team, affiliation, login, password, seat, "
         "group. Names alone will do, one in a line. Without a login or password, new ones are made. Nothing is saved before you have "
         "seen every line.",
         submit="Go on",

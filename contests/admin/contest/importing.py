@@ -5,25 +5,24 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.conf import settings
 from django.contrib import admin
 from django.core import signing
-from django.utils.html import format_html, format_html_join
+from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget
 
-from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog
 from contests.errors import PackageRefused
-from contests.importing import contest_package, import_contest, participant_import
+from contests.importing import contest_package, import_contest
 from contests.importing.contest_package import ContestPackage
+from contests.importing.contest_problems import prepare_problems
+from contests.importing.teams.lines import Line
+from contests.problems import packages
 from judging.errors import PayloadTooLarge
-from judging.files import open_file, remove_unattached, store
+from judging.files import open_file, remove_unattached
 from judging.models import StoredFile
-from judging.text import many
 
 SALT = "contest package"
 MOST_FAULTS = 20
-MOST_JOINING = 50
 
 
 class Importing(Dialog):
@@ -43,7 +42,7 @@ class Importing(Dialog):
     @property
     def submit(self) -> str:
         """Return what the button says: it saves only what was shown."""
-        return "Import all of this" if self.found and not self.errors.get("file") else ""
+        return "Import all of this" if self.data.get("kept") and not self.errors.get("file") else ""
 
     def effects(self) -> Iterator[object]:
         """Yield what the package holds."""
@@ -57,10 +56,11 @@ class Importing(Dialog):
             return said
         try:
             with open_file(kept) as content, contest_package.opened(content) as package:
-                lines = participant_import.read(package.teams)
-                participant_import.check(self.row.id, lines, only=admin.site.organization(self.request))  # type: ignore[attr-defined]
-                self.found = [*self._contents(package, lines)]
-                faults = [*import_contest.faults_of(package), *(f"{line.name}: {'; '.join(line.faults)}" for line in lines if line.faults)]
+                only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+                lines, notes = import_contest.teams_in(package, self.row, only=only)
+                faults = [f"{line.name}: {'; '.join(line.faults)}" for line in lines if line.faults]
+                if said.get("file") and not faults:
+                    faults = self._preview(package, lines, notes)
         except PackageRefused as refusal:
             lines, faults = [], [refusal.detail]
         for fault in faults[:MOST_FAULTS]:
@@ -77,9 +77,9 @@ class Importing(Dialog):
         """Keep the file that was chosen, or return the one that was shown before."""
         try:
             if said.get("file"):
-                return store(said["file"].file, name="contest.zip", most_bytes=settings.LIMITS.upload_bytes)
+                return packages.keep(said["file"].file, name="contest.zip")
             found = StoredFile.objects.filter(id=UUID(signing.loads(said.get("kept") or "", salt=SALT))).first()
-        except PayloadTooLarge as refusal:
+        except (PackageRefused, PayloadTooLarge) as refusal:
             self.add_error("file", refusal.detail)
             return None
         except signing.BadSignature:
@@ -88,20 +88,16 @@ class Importing(Dialog):
             self.add_error("file", "Choose a ZIP file.")
         return found
 
-    def _contents(self, package: ContestPackage, lines: list[participant_import.Line]) -> Iterator[object]:
-        times = import_contest.times_in(package, self.row)
-        start, end, freeze = (times[name] for name in ("opens_at", "closes_at", "freeze_at"))
-        until = format_html(" to {}", html.minute(end)) if end else ""
-        frozen = format_html(", scoreboard freezes at {}", html.minute(freeze)) if freeze else ""
-        yield format_html("<b>{}</b> {}{}{}", times["title"], html.minute(start), until, frozen)
-        names = format_html_join(", ", "{} {}", ((problem.letter, problem.title) for problem in package.problems if problem.place))
-        yield format_html("<b>{}</b> {}", many(sum(problem.place is not None for problem in package.problems), "problem"), names)
-        if missing := [f"{problem.letter} {problem.title}" for problem in package.problems if problem.place is None]:
-            yield f"Not in the ZIP: the packages of {', '.join(missing)}. Drop their ZIP files in step 2."
-        yield format_html("<b>{}</b> {}", many(len(lines), "team"), ", ".join(line.name for line in lines[:200]))
-        if known := [line for line in lines if line.joins]:
-            yield f"{many(len(known), 'login')} known from other contests: the account joins, and its password stays."
-            for line in known[:MOST_JOINING]:
-                yield format_html('<span class="az-warn">{}: {}, {}</span>', line.name, line.login, line.note)
-        if package.hidden:
-            yield f"{many(package.hidden, 'hidden team')} left out."
+    def _preview(self, package: ContestPackage, lines: list[Line], notes: list[str]) -> list[str]:
+        """Show what the package holds, and return the faults of its problems."""
+        times, problems = import_contest.times_in(package, self.row), prepare_problems(package)
+        context = {
+            "times": times,
+            "rules": package.rules,
+            "problems": [f"{problem.package.letter} {problem.package.title}".strip() for problem in problems.ready],
+            "teams": [line.name for line in lines],
+            "joining": [line for line in lines if line.joins],
+        }
+        summary = render_to_string("operators/contest/import_preview.html", context)
+        self.found = [summary, *import_contest.unused_times(package, times), *problems.notes, *notes, *package.notes]
+        return problems.faults

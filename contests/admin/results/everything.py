@@ -13,12 +13,13 @@ from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, safe_name,
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
-from contests.models import Clarification
+from contests.models import Clarification, TeamProfile
 from contests.publishing import newest
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE
 from contests.visibility import submissions_in
+from judging.files import open_file
 from judging.text import instant
 
 
@@ -33,12 +34,13 @@ def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHt
     rows = rows_of(contest, sent, board.balloons, now=viewer.now)
     folders = {row.submission.id: safe_name(f"{row.name}-{row.balloon.letter}-{row.team.removeprefix('#')}") for row in rows}
     published = newest(contest)
-    texts = {
+    texts: dict[str, str | bytes] = {
         "scoreboard.csv": _scoreboard(board),
         "submissions.csv": _submissions(rows, folders),
-        "teams.csv": csv_table(("number", "team", "affiliation", "login", "seat"), _teams(viewer)),
+        "teams.csv": _teams(viewer),
         "clarifications.csv": csv_table(("asked", "team", "question", "answer"), _clarifications(viewer)),
         **({"results.json": published.document, "results.anchor": published.anchor} if published else {}),
+        **dict(_logos(viewer)),
     }
     return zipped(folders, texts=texts, name=contest.slug)
 
@@ -58,8 +60,23 @@ def _submissions(rows: Iterable[Row], folders: Mapping[UUID, str]) -> str:
     return csv_table(("folder", "contest time", "team", "problem", "language", "verdict"), told)
 
 
-def _teams(viewer: Viewer) -> Iterable[Sequence[object]]:
-    return ((team.number, team.name, team.affiliation, team.user.username, team.seat) for team in teams_of(viewer.contest))
+def _teams(viewer: Viewer) -> str:
+    """Return a table that *Add teams* reads again."""
+    teams = teams_of(viewer.contest)
+    width = max([1, *map(len, teams.values_list("groups", flat=True))])
+    fields = ("number", "name", "affiliation", "user__username", "seat", "profile__label", "profile__icpc_id", "profile__country")
+    rows = (
+        [*cells, "" if ranked else "yes", *groups, *[""] * (width - len(groups))]
+        for *cells, ranked, groups in teams.values_list(*fields, "ranked", "groups")
+    )
+    return csv_table(("number", "team", "affiliation", "login", "seat", "label", "icpc id", "country", "guest", *["group"] * width), rows)
+
+
+def _logos(viewer: Viewer) -> Iterable[tuple[str, bytes]]:
+    for profile in TeamProfile.objects.filter(team__activity=viewer.contest).select_related("logo", "team"):
+        if profile.logo:
+            with open_file(profile.logo) as content:
+                yield f"logos/{profile.team.number or profile.team_id}.png", content.read()
 
 
 def _clarifications(viewer: Viewer) -> Iterable[Sequence[object]]:

@@ -4,6 +4,8 @@ import csv
 import io
 from collections.abc import Iterable, Sequence
 
+from contests.importing.teams.lines import FORMULA
+
 
 def csv_table(heading: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
     """Return a CSV file. A cell that a spreadsheet would run as a formula begins with an apostrophe."""
@@ -15,4 +17,4 @@ def csv_table(heading: Sequence[str], rows: Iterable[Sequence[object]]) -> str:
 
 
 def _harmless(cell: object) -> object:
-    return f"'{cell}" if isinstance(cell, str) and cell[:1] in {"=", "+", "-", "@", "\t", "\r"} else cell
+    return f"'{cell}" if isinstance(cell, str) and FORMULA.match(cell) else cell

@@ -32,7 +32,7 @@ def safe_name(name: str) -> str:
 
 
 def zipped(
-    submissions: Sequence[UUID] | Mapping[UUID, str], *, rest: str = "", texts: Mapping[str, str] | None = None, name: str = ""
+    submissions: Sequence[UUID] | Mapping[UUID, str], *, rest: str = "", texts: Mapping[str, str | bytes] | None = None, name: str = ""
 ) -> StreamingHttpResponse:
     """The sources of these submissions, each in a folder of its id, or of the name that is given for it.
 
@@ -68,7 +68,7 @@ class _Outgoing(io.RawIOBase):
         return taken
 
 
-def _pieces(submissions: Sequence[UUID] | Mapping[UUID, str], texts: Mapping[str, str]) -> Iterator[bytes]:
+def _pieces(submissions: Sequence[UUID] | Mapping[UUID, str], texts: Mapping[str, str | bytes]) -> Iterator[bytes]:
     outgoing, ids = _Outgoing(), list(submissions)
     folders = submissions if isinstance(submissions, Mapping) else {}
     with zipfile.ZipFile(outgoing, "w", zipfile.ZIP_DEFLATED) as archive:

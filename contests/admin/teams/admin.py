@@ -16,18 +16,22 @@ from contests.admin.shared import html
 from contests.admin.shared.actions import Done, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.teams.changing_team import Changing
+from contests.admin.teams.changing_team import PROFILE_FIELDS, Changing, refuse_control_characters
 from contests.admin.teams.erasing import Erasing
 from contests.admin.teams.team_sheet import Renewing, sheet
-from contests.models import Participant
+from contests.models import Participant, TeamProfile
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound, StillUsed
 from judging.models import Submission
 from judging.text import many
-from judging.transactions import remove_unused
+from judging.transactions import one_transaction, remove_unused
 
 
 class TeamForm(forms.ModelForm):
+    def clean(self) -> dict[str, Any] | None:
+        refuse_control_characters(self)
+        return super().clean()
+
     def clean_number(self) -> int | None:
         """Refuse another team's number. Django checks that only where the contest is a field of the form."""
         number: int | None = self.cleaned_data["number"]
@@ -82,8 +86,11 @@ class ParticipantPages(WithJuryPage):
         icon="edit",
     )
     def adjust(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        if not Participant.objects.filter(id=row.id).update(**{name: value for name, value in said.items() if name != "reason"}):
-            raise NotFound
+        own = {name: value for name, value in said.items() if name not in {"reason", *PROFILE_FIELDS}}
+        with one_transaction():
+            if not Participant.objects.filter(id=row.id).update(**own):
+                raise NotFound
+            TeamProfile.objects.update_or_create(team=row, defaults={name: said[name] for name in PROFILE_FIELDS if name in request.POST})
         return f"{said['name']} was changed."
 
     @act(

@@ -7,11 +7,20 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWi
 
 from contests.access import has_started
 from contests.admin.shared.actions import Reason
+from contests.importing.teams.lines import has_control_character
 from contests.models import Participant
 from contests.scoreboard.board import POINTS
 from runners.database import database_now
 
 MOST_MINUTES = 10_000
+PROFILE_FIELDS = ("label", "icpc_id", "country")
+
+
+def refuse_control_characters(form: forms.BaseForm) -> None:
+    """Apply the rule of *Add teams* to a form's texts."""
+    for name in ("name", "affiliation", "seat", "groups", *PROFILE_FIELDS):
+        if has_control_character("".join(form.cleaned_data.get(name) or "")):
+            form.add_error(name, "It has a control character, which may be invisible. Type it again.")
 
 
 class Changing(Reason):
@@ -23,6 +32,9 @@ class Changing(Reason):
     name = forms.CharField(max_length=200, widget=UnfoldAdminTextInputWidget)
     affiliation = forms.CharField(max_length=200, required=False, widget=UnfoldAdminTextInputWidget)
     seat = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    label = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    icpc_id = forms.CharField(label="ICPC id", max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    country = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
     ranked = forms.BooleanField(
         label="Takes a place", required=False, widget=UnfoldBooleanSwitchWidget, help_text="Without it the team is a guest."
     )
@@ -42,13 +54,15 @@ class Changing(Reason):
         help_text="Everybody reads this below the scoreboard.",
     )
 
-    field_order = ("name", "affiliation", "seat", "ranked", "penalty_minutes", "penalty_reason", "reason")
+    field_order = ("name", "affiliation", "seat", *PROFILE_FIELDS, "ranked", "penalty_minutes", "penalty_reason", "reason")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         row: Participant = self.row
         self.named = row.name
-        self.initial.update({name: getattr(row, name) for name in self.fields if name != "reason"})
+        self.initial.update({name: getattr(row, name) for name in self.fields if name not in {"reason", *PROFILE_FIELDS}})
+        if hasattr(row, "profile"):
+            self.initial.update({name: getattr(row.profile, name) for name in PROFILE_FIELDS})
         if row.activity.scoring in POINTS:
             # Added minutes change nothing where only points decide the places.
             del self.fields["penalty_minutes"], self.fields["penalty_reason"]
@@ -60,6 +74,7 @@ class Changing(Reason):
     def clean(self) -> dict[str, Any]:
         """Require a reason for added minutes. Clear it when no minutes are added."""
         given = super().clean() or {}
+        refuse_control_characters(self)
         if "reason" in given:
             given["reason"] = given["reason"] or given.get("penalty_reason", "")
         if "penalty_minutes" in given:

@@ -1,29 +1,34 @@
 """The dialog that takes a table of teams in: first every line and every fault, then all or none."""
 
+import hashlib
 from collections.abc import Iterable
 from typing import Any
 
 from django import forms
 from django.contrib import admin
-from django.utils.html import format_html, format_html_join
-from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextareaWidget
+from django.template.loader import render_to_string
+from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget
 
 from contests.access import has_started
-from contests.admin.shared import html
 from contests.admin.shared.actions import Reason
+from contests.errors import PackageRefused
 from contests.importing import participant_import
-from contests.importing.participant_import import MOST_LINES, Line
-from judging.files.source_text import decode
+from contests.importing.teams.columns import TITLES
+from contests.importing.teams.encodings import CODE_PAGES
+from contests.importing.teams.files import read_files
+from contests.importing.teams.lines import Line, lines_of
+from contests.importing.teams.table import Table, parse
 from judging.text import many
 from runners.database import database_now
 
-MOST_BYTES = 1024 * 1024
+MAX_FILES_MB = 8
+MAX_TABLE_MB = 1
 SEEN = "seen"
 MOST_SHOWN = 300
 
 
 class Roster(Reason):
-    """A table, pasted or from a file; then what it would do. Sent again as it was shown, it is saved."""
+    """A table, pasted or from files; then what it would do. Sent again as it was shown, it is saved."""
 
     table = forms.CharField(
         label="Table",
@@ -38,15 +43,25 @@ class Roster(Reason):
             }
         ),
     )
-    file = forms.FileField(label="Or a CSV file", required=False, widget=UnfoldAdminFileFieldWidget)
+    file = forms.FileField(
+        label="Or a file",
+        required=False,
+        widget=UnfoldAdminFileFieldWidget,
+        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of teams, accounts, groups and organizations together.",
+    )
     sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
+    read_as = forms.CharField(required=False, widget=forms.HiddenInput)
     data: Any
+    files: Any
     field_order = ("table", "file", "reason")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         self.lines: list[Line] = []
+        self.notes: list[str] = []
+        self.data = self.data.copy()
+        self.fields["file"].widget.attrs["multiple"] = True
         if not has_started(self.row, at=database_now()):
             del self.fields["reason"]
 
@@ -56,35 +71,32 @@ class Roster(Reason):
         return f"Save {many(len(self.lines), 'team')}" if self.data.get("sure") and self.lines else ""
 
     def effects(self) -> Iterable[object]:
-        if not self.lines:
-            return
         if self.submit:
             yield "Nothing is saved yet. Look at the lines, then save them."
+        yield from self.notes
         if joining := sum(line.joins for line in self.lines):
             yield f"{many(joining, 'team')} will use an account that exists already. Look at the lines marked below."
-        ordered = sorted(self.lines, key=lambda line: (not line.faults, not line.joins))
-        rows = ((line.number_of_team or "", line.name, line.affiliation, line.login, _judgement(line)) for line in ordered[:MOST_SHOWN])
-        table = format_html_join("", "<tr><td>{}</td><td>{}</td><td>{}</td><td>{}</td><td>{}</td></tr>", rows)
-        heading = format_html_join("", "<th>{}</th>", ((word,) for word in ("No.", "Team", "Affiliation", "Login", "")))
-        yield format_html('<div class="az-scroll"><table class="az-table az-rows"><tr>{}</tr>{}</table></div>', heading, table)
+        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins)):
+            yield render_to_string("operators/teams/import_preview.html", {"lines": ordered[:MOST_SHOWN]})
         if len(ordered) > MOST_SHOWN:
-            yield f"… and {len(ordered) - MOST_SHOWN} more lines without a fault."
+            yield f"… and {len(ordered) - MOST_SHOWN} more lines."
 
     def clean(self) -> dict[str, Any]:
         """The lines. Refuses while one has a fault, and until they were seen."""
         said: dict[str, Any] = super().clean() or {}
-        self.lines = participant_import.read(self._text(said))
+        try:
+            self.lines = lines_of(self._with_choices(parse(self._text(said))))
+        except PackageRefused as refusal:
+            self.data["sure"] = ""
+            raise forms.ValidationError(refusal.detail) from refusal
         participant_import.check(self.row.id, self.lines, only=admin.site.organization(self.request))  # type: ignore[attr-defined]
         faulty = sum(bool(line.faults) for line in self.lines)
         if not self.lines:
             self.add_error("table", "There is no line in it.")
-        elif len(self.lines) > MOST_LINES:
-            self.add_error("table", f"At most {MOST_LINES} lines at once.")
         elif faulty:
             self.add_error("table", f"{faulty} of {len(self.lines)} lines cannot be taken in. Nothing was kept.")
         elif not said.get("sure") or self._was_another(said):
             self.add_error("sure", "These lines were not shown yet.")
-        self.data = self.data.copy()
         self.data[SEEN] = participant_import.mark_of(self.lines)
         self.data["sure"] = "" if faulty or not self.lines else "on"
         return said | {"lines": self.lines}
@@ -94,22 +106,57 @@ class Roster(Reason):
         return SEEN in self.data and said.get(SEEN) != participant_import.mark_of(self.lines)
 
     def _text(self, said: dict[str, Any]) -> str:
-        """Return what was written, or the file, whose text is put into the table to be seen and sent again."""
-        file = said.get("file")
-        if file is None:
-            return str(said.get("table") or "")
-        if file.size > MOST_BYTES:
-            self.add_error("file", "At most a mebibyte.")
-            return ""
-        text, _, _ = decode(file.read())
-        self.data = self.data.copy()
-        self.data["table"] = text
+        """Return what was written, or the files, as a table. It is put into the form to be seen and sent again."""
+        files = self.files.getlist("file")
+        if sum(file.size for file in files) > MAX_FILES_MB << 20:
+            raise PackageRefused(f"At most {MAX_FILES_MB} MB of files at once.")
+        found = read_files([(file.name, file.read()) for file in files] or [("The text", said.get("table", "").encode())])
+        if len(found.text.encode()) > MAX_TABLE_MB << 20:
+            raise PackageRefused(f"At most {MAX_TABLE_MB} MB of text at once: divide the list.")
+        if files:
+            self.data["read_as"] = self.data["encoding"] = found.code_page
+        self.notes += found.notes
+        self.data["table"] = text = self._in_chosen_encoding(found.text)
         return text
 
+    def _in_chosen_encoding(self, text: str) -> str:
+        before = self.data.get("read_as")
+        if before not in CODE_PAGES:
+            return text
+        chosen = self._ask("encoding", "Encoding of the file", CODE_PAGES, before)
+        try:
+            text = text if chosen == before else text.encode(before).decode(chosen)
+        except UnicodeError as error:
+            raise PackageRefused(f"The table is not in {CODE_PAGES[chosen]}. Choose another encoding, or save it as UTF-8.") from error
+        self.data["read_as"] = chosen
+        return text
 
-def _judgement(line: Line) -> object:
-    if line.joins and not line.faults:
-        return format_html('<span class="az-warn">{}</span>', line.note)
-    if not line.faults:
-        return format_html('<span class="az-faint">{}</span>', line.note)
-    return format_html('{} <span class="az-bad">{}</span>', html.badge(f"line {line.number}", "bad"), "; ".join(line.faults))
+    def _with_choices(self, table: Table) -> Table:
+        """Ask which column is which, unless the headings say it."""
+        self.notes += [f"Line {row.number} is above the headings and left out: {row.filled[0][:100]}" for row in table.titles]
+        guessed, used = dict(enumerate(table.columns)), table.used
+        if not used or (table.has_headings and all(map(guessed.get, used)) and {"name", "login"} & set(table.columns)):
+            return table
+        first = dict(enumerate(table.rows[0].cells))
+        # Answers about one table must not be applied to the next.
+        mark = hashlib.sha256(repr(first).encode()).hexdigest()[:8]
+        kinds = {"headings": "Headings", "team": "A team"}
+        table.has_headings = self._ask(f"first_{mark}", "The first line", kinds, "headings" if table.has_headings else "team") != "team"
+        if len(used) == 1 and table.columns == ["name"]:
+            return table
+        labels = {place: f"Column {place + 1}: {first.get(place, '')[:40]}".removesuffix(": ") for place in used}
+        choices = {"": "Choose…", **TITLES, "-": "Leave it out"}
+        defaults = {place: guessed.get(place) or ("-" if table.has_headings and first.get(place) else "") for place in used}
+        chosen = {place: self._ask(f"column_{place}_{mark}", labels[place], choices, defaults[place]) for place in used}
+        table.columns = [chosen.get(place, "") for place in range(used[-1] + 1)]
+        left_out = "; ".join(labels[place] for place in used if chosen[place] == "-")
+        self.notes.append("Check below which column is which." + (f" Left out: {left_out}." if left_out else ""))
+        return table
+
+    def _ask(self, name: str, label: str, choices: dict[str, str], default: str) -> str:
+        """Add a question to the dialog, and return its answer so far."""
+        self.fields[name] = forms.ChoiceField(label=label, choices=list(choices.items()), required=False, widget=UnfoldAdminSelectWidget)
+        self.order_fields([one for one in self.fields if one not in self.base_fields])
+        if self.data.get(name) not in choices:
+            self.data[name] = default
+        return str(self.data[name])

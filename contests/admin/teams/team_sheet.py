@@ -17,7 +17,9 @@ from contests.models import Activity, Participant
 
 def teams_of(contest: Activity, *, logins: Iterable[str] | None = None) -> QuerySet[Participant]:
     """Return the teams in the order of their numbers; those with these logins, if any are given."""
-    found = Participant.objects.filter(activity=contest).select_related("user").order_by(F("number").asc(nulls_last=True), "name")
+    found = (
+        Participant.objects.filter(activity=contest).select_related("user", "profile").order_by(F("number").asc(nulls_last=True), "name")
+    )
     return found if logins is None else found.filter(user__username__in=list(logins))
 
 

@@ -30,6 +30,10 @@ class Entry:
     color: str = ""
     time_limit: str = ""
     title: str = ""
+    memory_limit: str = ""
+    files: tuple[str, ...] = ()
+    """The names of its package and statement in a contest package."""
+    unused: tuple[str, ...] = ()
 
 
 def entries_in(folder: Path) -> list[Entry]:
@@ -71,7 +75,19 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         file=file,
         names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
-        color=next((color.upper() for color in values("rgb", "color") if re.fullmatch(HEX, color)), ""),
+        color=next((color.upper() for color in map(_six_digits, values("rgb", "color")) if re.fullmatch(HEX, color)), ""),
         time_limit=next(iter(values("time_limit", "time-limit", "timelimit")), ""),
         title=next(iter(values("name")), ""),
+        memory_limit=next(iter(values("memory_limit", "memory-limit")), ""),
+        files=(*_file_names(row.get("package")), *_file_names(row.get("statement"))),
+        unused=tuple(key for key in ("output_limit", "code_limit", "max_score", "attachments") if row.get(key)),
     )
+
+
+def _six_digits(color: str) -> str:
+    digits = color.removeprefix("#")
+    return "#" + ("".join(2 * digit for digit in digits) if len(digits) == 3 else digits)
+
+
+def _file_names(references: object) -> list[str]:
+    return [str(one.get("filename")) for one in references if isinstance(one, Mapping)] if isinstance(references, list) else []

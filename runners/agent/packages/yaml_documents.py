@@ -52,18 +52,26 @@ class _PlainLoader(yaml.SafeLoader):
             raise yaml.YAMLError(f"larger than {megabytes(2 * MAX_BYTES)} with its aliases written out")
 
 
+class _TextLoader(_PlainLoader):
+    """Leaves numbers, times and truth values as they are written."""
+
+
+for _tag in ("int", "float", "bool", "timestamp", "value"):
+    _TextLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _TextLoader.construct_yaml_str)
+
+
 def _check_keys(node: yaml.MappingNode) -> None:
     met = Counter(key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode))
     if (twice := next((key for key, times in met.items() if times > 1), None)) is not None:
         raise yaml.YAMLError(f"the key {twice!r} occurs twice")
 
 
-def parse_yaml(raw: bytes, name: str) -> Any:
+def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
     if len(raw) > MAX_BYTES:
         raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
     try:
-        return yaml.load(raw.decode(marked_encoding(raw)), Loader=_PlainLoader)
+        return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader if as_text else _PlainLoader)
     except UnicodeDecodeError as error:
         raise Invalid("package", [f"{name}: not readable YAML: its encoding is unknown; save it as UTF-8"]) from error
     except UNREADABLE as error:

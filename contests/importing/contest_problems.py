@@ -1,0 +1,121 @@
+"""The problems of a contest package, with the limits and statements that the contest lays over their own."""
+
+import json
+from contextlib import suppress
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from contests.errors import PackageRefused
+from contests.importing.contest_package import ContestPackage
+from contests.importing.formats import format_of
+from contests.importing.problems import Found, Search, prepare
+from contests.importing.problems.finding import NOTHING
+from contests.importing.problems.listing import Entry, entries_in
+from contests.models import Activity, Assignment
+from contests.pools.routing import configure
+from contests.problems import packages
+from contests.problems.statements.pdf import pdf_fault
+from contests.problems.statements.sources import MAX_FILE_MB
+from judging.files import store
+from judging.json_documents import read_object
+from judging.models import StoredFile
+
+MAX_MEMORY_MIB = 65536
+
+
+@dataclass(frozen=True, slots=True)
+class PreparedProblem:
+    package: packages.Package
+    file: StoredFile
+    limits: dict[str, int]
+    statement: StoredFile | None
+
+
+@dataclass(slots=True)
+class ContestProblems:
+    ready: list[PreparedProblem] = field(default_factory=list)
+    faults: list[str] = field(default_factory=list)
+    notes: list[str] = field(default_factory=list)
+
+
+def prepare_problems(package: ContestPackage) -> ContestProblems:
+    """Convert, check and store the problems, outside a transaction. Raises PackageRefused."""
+    problems, entries = ContestProblems(), entries_in(package.folder)
+    folders = {path.name.casefold(): path for path in package.folder.glob("problems/*") if path.is_dir()}
+    own = {entry: folders[name.casefold()] for entry in entries for name in reversed(entry.names) if name.casefold() in folders}
+    for entry, folder in own.items():
+        _lift_package(folder, entry)
+    missing = list(entries)
+    for found in Search().problems_in(package.root):
+        if (found.fault == NOTHING and not found.entry.file) or found.fault.startswith(f"{found.entry.file} lists it"):
+            continue
+        missing = [entry for entry in missing if entry != found.entry]
+        if entries and not found.entry.file and found.name != package.root.name:
+            problems.notes.append(f"{found.name} is left out: {entries[0].file} does not list it.")
+        else:
+            _add(problems, found, own.get(found.entry))
+    if names := ", ".join(f"{entry.letter} {entry.title or entry.names[0]}".strip() for entry in missing):
+        problems.notes.append(f"Not in the ZIP: the packages of {names}. Drop their ZIP files in step 2.")
+    return problems
+
+
+def _lift_package(folder: Path, entry: Entry) -> None:
+    """Move problems/c/package.zip to problems/c.zip, where it has its problem's name."""
+    archives = [path for path in folder.glob("*.zip") if path.is_file() and not path.is_symlink()]
+    named = [path for path in archives if path.name in entry.files] or archives
+    if len(named) == 1 and not format_of(folder):
+        named[0].replace(folder.with_name(f"{folder.name}.zip"))
+
+
+def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
+    entry = found.entry
+    name = f"Problem {', '.join(filter(None, (entry.letter, entry.title or found.name)))}"
+    try:
+        # The contest's limit is laid over the package's own, so the package stays as it is.
+        package, file = prepare(replace(found, entry=replace(entry, time_limit="")))
+        problems.ready.append(PreparedProblem(package, file, _limits(entry), _statement(folder, entry) if folder else None))
+    except PackageRefused as refusal:
+        problems.faults.append(f"{name}: {refusal.detail}")
+    if entry.unused:
+        problems.notes.append(f"{name}: not used from {entry.file}: {', '.join(entry.unused)}.")
+
+
+def _limits(entry: Entry) -> dict[str, int]:
+    limits = {}
+    if entry.time_limit:
+        limits["timeMs"] = round(1000 * _number(entry.time_limit, "time_limit", 0.001, packages.MAX_SECONDS))
+    if entry.memory_limit:
+        limits["memoryBytes"] = round(2**20 * _number(entry.memory_limit, "memory_limit", 1, MAX_MEMORY_MIB))
+    return limits
+
+
+def _number(text: str, key: str, least: float, most: int) -> float:
+    with suppress(ValueError):
+        if least <= float(text) <= most:
+            return float(text)
+    raise PackageRefused(f"{key} must be a number from {least} to {most}.")
+
+
+def _statement(folder: Path, entry: Entry) -> StoredFile | None:
+    path = next((path for path in sorted(folder.glob("*.pdf")) if path.name in {"statement.pdf", *entry.files} and path.is_file()), None)
+    if path is None:
+        return None
+    with path.open("rb") as content:
+        if fault := f"A statement may have {MAX_FILE_MB} MB." if path.stat().st_size > MAX_FILE_MB << 20 else pdf_fault(content):
+            raise PackageRefused(f"{path.name}: {fault}")
+        return store(content, name=path.name, mime_type="application/pdf", most_bytes=MAX_FILE_MB << 20)
+
+
+def use_problem(contest: Activity, problem: PreparedProblem) -> None:
+    """Add a problem under its own letter, unless another problem has that. Runs in the caller's transaction."""
+    package = problem.package
+    task = packages.use(contest, package, problem.file)
+    letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
+    Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color)
+    if problem.limits:
+        config = dict(read_object(task.lane.config))
+        before = config.get("limits")
+        config["limits"] = (before if isinstance(before, dict) else {}) | problem.limits
+        configure(task, config=json.dumps(config, separators=(",", ":")))
+    if problem.statement:
+        task.statement_pdfs.update_or_create(language="", defaults={"file": problem.statement})

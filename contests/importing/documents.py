@@ -1,0 +1,42 @@
+"""Read a contest's JSON and YAML files. Numbers and times stay the text that was written: 0123 may be a password."""
+
+import json
+from collections.abc import Mapping
+from typing import Any
+
+from contests.errors import PackageRefused
+from judging.text import storable
+from runners.agent.errors import Invalid
+from runners.agent.packages.yaml_documents import parse_yaml
+
+Record = Mapping[str, Any]
+
+
+def parse(text: str, name: str) -> Any:
+    """Return the document. Raises PackageRefused."""
+    try:
+        return json.loads(text, parse_int=str, parse_float=str)
+    except (ValueError, RecursionError) as error:
+        if name.lower().endswith(".json"):
+            raise PackageRefused(f"{name} is not JSON: {str(error)[:200]}.") from error
+    try:
+        return parse_yaml(text.encode(), name, as_text=True)
+    except Invalid as error:
+        raise PackageRefused("; ".join(error.faults)) from error
+
+
+def records(document: Any, name: str) -> list[Record]:
+    """Return a document that is a list of objects. Raises PackageRefused for any other."""
+    rows = document or []
+    if not isinstance(rows, list) or not all(isinstance(row, Mapping) for row in rows):
+        raise PackageRefused(f"{name} must hold a list of objects.")
+    return rows
+
+
+def text_of(record: Record, *keys: str) -> str:
+    """Return the first of these members that has a text, as the database can hold it."""
+    return next((storable(record[key]) for key in keys if isinstance(record.get(key), str) and record[key]), "")
+
+
+def is_set(record: Record, key: str) -> bool:
+    return record.get(key) is True or text_of(record, key).lower() in {"true", "yes", "on", "1"}

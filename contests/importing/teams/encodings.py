@@ -1,0 +1,50 @@
+"""Decode a list of teams. Excel saves CSV in the computer's own code page and does not say which."""
+
+import re
+from contextlib import suppress
+
+from charset_normalizer import from_bytes
+
+from contests.errors import PackageRefused
+from runners.agent.judging.source_text import UNMARKED
+from runners.agent.text import marked_encoding
+
+CODE_PAGES = {
+    "cp1252": "Western European (Windows-1252)",
+    "cp1250": "Central European (Windows-1250)",
+    "cp1251": "Cyrillic (Windows-1251)",
+    "cp1253": "Greek (Windows-1253)",
+    "cp1254": "Turkish (Windows-1254)",
+    "cp1255": "Hebrew (Windows-1255)",
+    "cp1256": "Arabic (Windows-1256)",
+    "cp1257": "Baltic (Windows-1257)",
+    "cp1258": "Vietnamese (Windows-1258)",
+    "cp874": "Thai (Windows-874)",
+    "cp932": "Japanese (Shift JIS)",
+    "gb18030": "Simplified Chinese (GBK)",
+    "cp950": "Traditional Chinese (Big5)",
+    "cp949": "Korean (Windows-949)",
+    "mac_roman": "Western European (Mac)",
+    "cp850": "Western European (DOS)",
+}
+NOT_WESTERN = re.compile(r"[^\x00-\x7f]{4}|[£¥³¹¼¾¯]\w|\w[¿Ÿ]\w")
+"""What other code pages look like in Windows-1252. Without such a sign it wins: a few names are too little for statistics."""
+
+
+def decode(raw: bytes, name: str) -> tuple[str, str]:
+    """Return the text, and its code page if that was guessed. Raises PackageRefused."""
+    encoding = next((encoding for encoding, sign in UNMARKED.items() if sign.match(raw)), marked_encoding(raw))
+    with suppress(UnicodeError):
+        return raw.decode(encoding), ""
+    if b"\0" not in raw and not raw.startswith(b"%PDF"):
+        with suppress(UnicodeError):
+            if not NOT_WESTERN.search(text := raw.decode("cp1252")):
+                return text, "cp1252"
+        for guess in from_bytes(raw, cp_isolation=list(CODE_PAGES), threshold=1):
+            if guess.encoding in CODE_PAGES:
+                return str(guess), guess.encoding
+    raise PackageRefused(f"{name} is not text in a known encoding. Save it as an Excel workbook or as CSV in UTF-8.")
+
+
+def guess_note(name: str, code_page: str) -> str:
+    return f"{name} is not UTF-8 and was read as {CODE_PAGES[code_page]}. Check the letters of the names."

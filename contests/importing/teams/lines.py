@@ -1,0 +1,131 @@
+"""The teams of a table, each with the faults that show without the database."""
+
+import re
+import unicodedata
+from collections import Counter
+from collections.abc import Iterator
+from dataclasses import dataclass, field
+
+from contests.errors import PackageRefused
+from contests.importing.teams.columns import TITLES
+from contests.importing.teams.table import UNNAMED, Row, Table
+
+MAX_LENGTHS = {"name": 200, "affiliation": 200, "group": 200, "seat": 64, "label": 64, "icpc_id": 64, "country": 64}
+NUMBER = re.compile(r"#?0*([1-9][0-9]{0,4})(?:[.,]0{0,2})?")
+FORMULA = re.compile(r"'*[-=+@\t\r]")
+"""Exports put an apostrophe before such a cell, so that no spreadsheet runs it."""
+YES, NO = {"yes", "y", "true", "x", "1"}, {"no", "n", "false", "0", ""}
+REORDERING = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069\u200e\u200f\u061c")
+"""Characters that would move the text beside a name."""
+
+
+@dataclass(slots=True)
+class Line:
+    """One line of the table. `faults` say why it cannot be taken in; `note` what taking it in will do."""
+
+    number: int
+    login: str
+    name: str
+    password: str = field(repr=False, default="")
+    faults: list[str] = field(default_factory=list)
+    note: str = "new account"
+    joins: bool = False
+    """Joins with an account that exists already."""
+    made_up: bool = False
+    """The table names no login."""
+    number_of_team: int | None = None
+    affiliation: str = ""
+    groups: list[str] = field(default_factory=list)
+    seat: str = ""
+    ranked: bool = True
+    profile: dict[str, str] = field(default_factory=dict)
+    """Fields of its TeamProfile."""
+
+    @property
+    def details(self) -> list[str]:
+        """Return what a preview has no column for."""
+        named = self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
+        return [f"{TITLES[column]} {text}" for column, text in named.items() if text] + ([] if self.ranked else ["Guest"])
+
+
+def lines_of(table: Table) -> list[Line]:
+    """Raises PackageRefused if the columns make no sense."""
+    if not {"name", "login"} & set(table.columns):
+        raise PackageRefused("Choose which column has the names of the teams.")
+    if twice := [title for column, title in TITLES.items() if column != "group" and table.columns.count(column) > 1]:
+        raise PackageRefused(f"Only one column can be {twice[0]}.")
+    lines = [_line(row, table) for row in table.teams]
+    _mark_repeats(lines)
+    return lines
+
+
+def has_control_character(text: str) -> bool:
+    return any(unicodedata.category(character) in {"Cc", "Cs"} or character in REORDERING for character in text)
+
+
+def _line(row: Row, table: Table) -> Line:
+    pairs = [(column, _text(cell, column)) for column, cell in zip(table.columns, row.cells, strict=False) if column in TITLES]
+    cells = dict.fromkeys(TITLES, "") | dict(pairs)
+    cells["number"] = unicodedata.normalize("NFKC", cells["number"])
+    number = NUMBER.fullmatch(cells["number"])
+    if not number and not cells["label"]:
+        cells["label"], cells["number"] = cells["number"], ""
+    # As accounts are stored, so that no two spellings of one name pass for two accounts.
+    login = unicodedata.normalize("NFKC", cells["login"])
+    groups = [text for column, text in pairs if column == "group"] if "group" in table.columns else [cells["country"]]
+    return Line(
+        row.number,
+        login,
+        cells["name"] or login,
+        cells["password"],
+        list(dict.fromkeys([*_faults_of_row(row, table, cells), *_faults_of_texts([*pairs, ("label", cells["label"])])])),
+        made_up=not login,
+        number_of_team=int(number[1]) if number else None,
+        affiliation=cells["affiliation"],
+        groups=list(dict.fromkeys(filter(None, groups))),
+        seat=cells["seat"],
+        ranked=cells["guest"].lower() not in YES,
+        profile={column: cells[column] for column in ("label", "icpc_id", "country") if cells[column]},
+    )
+
+
+def _text(cell: str, column: str) -> str:
+    if column == "password":
+        return cell if cell.strip() else ""
+    return unicodedata.normalize("NFC", cell.removeprefix("'") if FORMULA.match(cell) else cell).strip()
+
+
+def _faults_of_row(row: Row, table: Table, cells: dict[str, str]) -> Iterator[str]:
+    is_unnamed = not table.has_headings and table.columns[:2] == UNNAMED[:2]
+    if not cells["login"] and (is_unnamed or not cells["name"]):
+        yield "no login name" if is_unnamed else "no name of a team"
+    if row.fault:
+        yield row.fault
+    headings = table.rows[0].cells if table.has_headings else []
+    if any(cell and not any(table.columns[place : place + 1] + headings[place : place + 1]) for place, cell in enumerate(row.cells)):
+        yield f"{'more than three columns' if is_unnamed else 'a column without a heading'}: choose which is which"
+    if cells["number"] and not NUMBER.fullmatch(cells["number"]):
+        yield f"{cells['number'][:20]} is no number of a team"
+    if cells["guest"].lower() not in YES | NO:
+        yield "Guest must be yes or no"
+
+
+def _faults_of_texts(pairs: list[tuple[str, str]]) -> Iterator[str]:
+    for column, text in pairs:
+        if column in MAX_LENGTHS and len(text) > MAX_LENGTHS[column]:
+            yield f"{TITLES[column]} has more than {MAX_LENGTHS[column]} characters"
+        if has_control_character(text):
+            yield f"{TITLES[column]} has a control character or a line break"
+
+
+def _mark_repeats(lines: list[Line]) -> None:
+    first: dict[str, int] = {}
+    numbers: dict[int, int] = {}
+    met = Counter(line.login for line in lines if line.login)
+    for line in lines:
+        if met[line.login] > 1:
+            before = first.setdefault(line.login, line.number)
+            where = f", first in line {before}" if before != line.number else ""
+            line.faults.append(f"this login name comes more than once{where}")
+        if line.number_of_team is not None and numbers.setdefault(line.number_of_team, line.number) != line.number:
+            line.faults.append(f"team number {line.number_of_team} is also in line {numbers[line.number_of_team]}")
