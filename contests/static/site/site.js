@@ -220,8 +220,19 @@
   document.addEventListener("click", ({ target: button }) => {
     if (button.matches?.("[data-print]")) print();
     if (button.matches?.("[data-notices]")) Notification.requestPermission().then(offerNotices);
-    if (button.matches?.("[data-copy]")) navigator.clipboard?.writeText(button.parentElement.querySelector("pre").textContent);
+    if (button.matches?.("[data-copy]")) copy(button.parentElement.querySelector("pre"));
   });
+  function copy(node) {
+    if (navigator.clipboard) return navigator.clipboard.writeText(node.textContent);
+    // Over plain HTTP only a selection can be copied, and that alone would lose the last line break.
+    node.oncopy = (event) => {
+      event.clipboardData.setData("text/plain", node.textContent);
+      event.preventDefault();
+    };
+    getSelection().selectAllChildren(node);
+    document.execCommand("copy");
+    node.oncopy = null;
+  }
   // The menu of languages closes like any other.
   const closeMenus = (except) => document.querySelectorAll(".menu[open]").forEach((menu) => (menu.open = menu.contains(except)));
   document.addEventListener("click", ({ target }) => closeMenus(target));
