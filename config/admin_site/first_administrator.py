@@ -20,6 +20,7 @@ from django.views.decorators.cache import never_cache
 from unfold.widgets import BASE_INPUT_CLASSES
 
 from contests.accounts import demo_passwords
+from contests.models import Activity
 
 
 class AdministratorForm(UserCreationForm):
@@ -63,7 +64,7 @@ def create(request: HttpRequest) -> HttpResponse:
         return _page(request, None)
     login(request, account, backend=settings.AUTHENTICATION_BACKENDS[0])
     request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
-    return redirect("admin:index")
+    return redirect("admin:index" if Activity.objects.exists() else "admin:contests_activity_add")
 
 
 def _page(request: HttpRequest, form: AdministratorForm | None) -> HttpResponse:

@@ -1,5 +1,6 @@
 """The installation's own runner. It judges in the sandbox or not at all."""
 
+import os
 import shutil
 import sys
 from pathlib import Path
@@ -59,8 +60,9 @@ def runner_of(key: Path) -> Runner | None:
 
 def bubblewrap(say: Say) -> dict[str, str]:
     """Return the environment in which a runner finds bubblewrap, after downloading it if the machine has none."""
+    found = shutil.which(os.environ.get("ASSIZE_BWRAP") or "bwrap")
     try:
-        return {"ASSIZE_BWRAP": shutil.which("bwrap") or str(conda_forge.obtain(BUBBLEWRAP) / "bwrap")}
+        return {"ASSIZE_BWRAP": found or str(conda_forge.obtain(BUBBLEWRAP) / "bwrap")}
     except conda_forge.Unavailable as error:
         say(str(error))
         return {}

@@ -19,7 +19,9 @@ from contests.accounts import demo_passwords
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
 from contests.demo.programs import ENDING, POLL_SECONDS, READY_SECONDS, answers
+from contests.problems.statements.pandoc import find_pandoc
 from judging import queue
+from runners import conda_forge
 from runners.agent.errors import Unavailable
 from runners.errors import Refusal
 
@@ -73,6 +75,7 @@ class Supervisor:
                 LocalRunner(self._listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say)
             )
         self._parts.append(PeriodicJobs(self._logs, self._say))
+        self._obtain_pandoc()
         self._announce(urls, setup)
 
     def _wait_for_port(self) -> None:
@@ -121,6 +124,13 @@ class Supervisor:
             if time.monotonic() > deadline:
                 raise Died(f"The site does not answer:\n{site.child.last_words()}")
             time.sleep(POLL_SECONDS)
+
+    def _obtain_pandoc(self) -> None:
+        """Download it now: the hall may have no internet when a statement needs it."""
+        try:
+            find_pandoc()
+        except conda_forge.Unavailable as error:
+            self._say(f"{error}\nStatements in LaTeX need it. Install pandoc, or start once with internet.")
 
     def _announce(self, urls: list[str], setup: str | None) -> None:
         self._say(f"\nTeams  {' or '.join(urls)}\nJury   {self._listener.local_url}/admin/\nLogs   {self._logs}\n")
