@@ -1,6 +1,8 @@
 """The parts of `start`. tests/browser/test_start.py runs the whole."""
 
+import contextlib
 import os
+import shutil
 import socket
 import sys
 
@@ -17,6 +19,7 @@ from contests.accounts import demo_passwords
 from contests.demo.processes import Died
 from runners import conda_forge
 from runners.agent.client.identity import load_identity
+from runners.agent.sandbox import BoxSettings, Command, Limits, open_box
 from runners.models import Runner, RunnerState
 from tests.factories import RunnerFactory, UserFactory
 from tests.support.patience import until
@@ -132,3 +135,14 @@ def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypa
     assert said[0] == "no network for bubblewrap"
     assert "DOES NOT JUDGE" in said[1]
     assert "Remedy: " in said[1]
+
+
+@pytest.mark.box
+def test_a_downloaded_bubblewrap_runs_programs_that_do_not_see_it(folder, tmp_path, monkeypatch):
+    (folder / "bin").mkdir()
+    bwrap = shutil.copy(shutil.which(os.environ.get("ASSIZE_BWRAP", "bwrap")), folder / "bin")
+    monkeypatch.setenv("ASSIZE_BWRAP", bwrap)
+    command = Command(("/bin/sh", "-c", f"test -e {bwrap} || echo hidden"), Limits(5000, 1 << 30, 100))
+
+    with contextlib.closing(open_box(BoxSettings(tmp_path, f"d{os.getpid()}"))) as box, contextlib.closing(box.run(command, bool)) as ran:
+        assert ran.stdout.read() == b"hidden\n"

@@ -54,7 +54,7 @@ def open_box(settings: BoxSettings) -> Box:
     hierarchy = open_hierarchy(settings.cgroup)
     sweep(hierarchy, settings.key)
     box = BwrapBox(
-        bwrap=bwrap,
+        bwrap=os.path.realpath(bwrap),
         hierarchy=hierarchy,
         key=settings.key,
         uid=settings.uid if os.geteuid() == 0 else None,

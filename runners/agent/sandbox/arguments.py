@@ -25,12 +25,15 @@ DEVICES = ("null", "zero", "full", "random", "urandom", "tty")
 DEVICE_LINKS = {"fd": "", "stdin": "/0", "stdout": "/1", "stderr": "/2"}
 
 
-def system_view(sees: Sequence[str]) -> list[str]:
+def system_view(sees: Sequence[str], bwrap: str) -> list[str]:
     """Return how bubblewrap makes the place from which boxes are started: what it needs itself, and below SYSTEM what programs see.
 
     `sees` are the patterns of further files and folders that programs see.
     """
     view = ["--unshare-user", "--die-with-parent", *_programs(""), "--bind", "/proc", "/proc", "--dir", "/tmp"]
+    if not bwrap.startswith("/usr/"):  # a downloaded one has its libraries beside it
+        libraries = str(Path(bwrap).parent.parent / "lib")
+        view += ["--ro-bind", bwrap, bwrap, "--ro-bind-try", libraries, libraries]
     for name in ("", "/dev", "/dev/shm", "/etc", "/proc", HOME):
         view += ["--dir", f"{SYSTEM}{name}"]
     view += _programs(SYSTEM)

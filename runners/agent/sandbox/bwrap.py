@@ -61,7 +61,7 @@ class BwrapBox(VesselBox):
     def starter(self, sees: tuple[str, ...]) -> Starter:
         """Return what starts the boxes in which these files can be seen."""
         if sees not in self._starters:
-            self._starters.setdefault(sees, Starter(self.uid, [self.bwrap, *system_view(sees)]))
+            self._starters.setdefault(sees, Starter(self.uid, [self.bwrap, *system_view(sees, self.bwrap)]))
         return self._starters[sees]
 
     def prepare(self, commands: Sequence[Command]) -> Prepared:
