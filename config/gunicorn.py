@@ -18,7 +18,7 @@ from config import launch
 from config.environment import env, number
 
 if not env.str("DATABASE_URL", ""):
-    raise SystemExit("A server needs DATABASE_URL. To try Assize out: python3 manage.py demo")
+    raise SystemExit(f"A server needs DATABASE_URL. `{launch.COMMAND} start` and `{launch.COMMAND} demo` bring a database of their own.")
 
 # A waiting runner is an open file; twice as many may be open while one half comes back.
 OPEN_FILES = 65536

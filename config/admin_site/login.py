@@ -28,7 +28,7 @@ class OperatorLogin(OTPAuthenticationFormMixin, AuthenticationForm):
 
     otp_error_messages = OTPAuthenticationFormMixin.otp_error_messages | {
         "invalid_token": WRONG,
-        "device_required": "This account has no second factor yet. On the server: python3 manage.py operator_otp NAME",
+        "device_required": f"This account has no second factor yet. On the server: {settings.COMMAND} operator_otp NAME",
     }
     error_messages = AuthenticationForm.error_messages | {"invalid_login": WRONG}
 

@@ -136,7 +136,7 @@ def _readiness(activity: Activity, audited: list[UUID], basis: Basis) -> Readine
         open=_open(audited),
         last_audit=last_audit(),
         proof=proof_of(audited),
-        command=f"manage.py audit --activity {activity.slug}",
+        command=f"{settings.COMMAND} audit --activity {activity.slug}",
         sum=digest(basis),
     )
 

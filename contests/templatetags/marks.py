@@ -3,6 +3,7 @@
 from typing import Any
 
 from django import template
+from django.conf import settings
 from django.contrib import admin
 from django.db.models import Model
 
@@ -19,6 +20,12 @@ for piece in (html.minute, html.fingerprint, html.need):
     register.simple_tag(piece)
 for change in (html.spoken, html.page_of, html.with_warnings, document, shown, current_contest):
     register.filter(change)
+
+
+@register.simple_tag
+def command() -> str:
+    """Return what this program is called here: `assize` or `manage.py`."""
+    return settings.COMMAND
 
 
 @register.inclusion_tag("operators/shared/acts.html", takes_context=True)

@@ -81,7 +81,7 @@ def _check_pools() -> Iterator[str]:
         if architecture not in {"x86_64", "aarch64"} or not 1 <= cpu <= 256 or not all(0 < size <= 2**50 for size in sizes):
             raise CommandError(
                 f"The pool {name} must have the architecture x86_64 or aarch64, 1 to 256 processors, and at most 1 PiB of memory"
-                " and of disk. Change it with the release that you had, then run `manage.py migrate` again."
+                f" and of disk. Change it with the release that you had, then run `{settings.COMMAND} migrate` again."
             )
         if (system, sandbox) != ("linux", "firecracker"):
             yield f"The pool {name} no longer names a system ({system}) and a sandbox ({sandbox})."

@@ -7,6 +7,8 @@ from enum import StrEnum
 from typing import NamedTuple
 from uuid import UUID
 
+from django.conf import settings
+
 from judging.health.blame import NOBODY, Blame
 from judging.text import many
 
@@ -108,9 +110,11 @@ def alarms(facts: Facts) -> list[Alarm]:
 def _of_the_ledger(facts: Facts) -> Iterable[Alarm]:
     if facts.audit.diverged:
         where = f"q={facts.audit.thread}" if facts.audit.thread else ""
-        yield Alarm(f"The audit log diverges: {facts.audit.diverged} After mending it: `manage.py audit`.", Mend.LEDGER, filter=where)
+        yield Alarm(
+            f"The audit log diverges: {facts.audit.diverged} After mending it: `{settings.COMMAND} audit`.", Mend.LEDGER, filter=where
+        )
     if facts.audit.behind and (facts.audit.at is None or facts.now - facts.audit.at > AUDIT_LATE):
-        words = "The audit log was not checked since the last verdicts. Is `manage.py audit --since-mark` in cron?"
+        words = f"The audit log was not checked since the last verdicts. Is `{settings.COMMAND} audit --since-mark` in cron?"
         yield Alarm(words, Mend.LEDGER, red=False)
 
 
@@ -140,7 +144,7 @@ def _short(reason: str) -> str:
 def _of_the_queue(facts: Facts) -> Iterable[Alarm]:
     if facts.last_sweep_at is None or facts.now - facts.last_sweep_at > SWEEP_LATE:
         yield Alarm(
-            "Submissions of lost machines do not come back: nothing has looked for them lately. Is `manage.py reap` in cron?",
+            f"Submissions of lost machines do not come back: nothing has looked for them lately. Is `{settings.COMMAND} reap` in cron?",
             Mend.MAINTENANCE,
         )
     if facts.external_waits:

@@ -40,7 +40,7 @@ class Sweeping(Reason):
     def effects(self) -> Iterable[object]:
         over = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=Clock()).count()
         yield f"{many(over, 'submission')} to be taken back now."
-        yield "If this has not happened for minutes, neither cron nor a server runs `manage.py reap`: this button does it once."
+        yield f"If this has not happened for minutes, neither cron nor a server runs `{settings.COMMAND} reap`: this button does it once."
 
 
 def _is(*levels: Maintenance) -> Any:

@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin import RelatedFieldListFilter
 from django.contrib.auth.admin import GroupAdmin, UserAdmin
@@ -144,7 +145,7 @@ class SecondFactorPages(Watched):
     list_display: Any = ["user", "name", "since", "used"]
     list_select_related = ["user"]
     search_fields = ("user__username",)
-    when_empty = "Nobody has a second factor. On the server: python3 manage.py operator_otp NAME"
+    when_empty = f"Nobody has a second factor. On the server: {settings.COMMAND} operator_otp NAME"
     actions_detail = ["remove"]
 
     since = column("Since", lambda device: html.moment(device.created_at))

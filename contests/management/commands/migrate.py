@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from django.conf import settings
 from django.core.management import CommandError
 
 from contests.submissions.retention import restore_pruned
@@ -24,7 +25,7 @@ class Command(migrate.Command):
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""
         if bridge.is_needed():
             if options["fake"] or options["prune"]:
-                raise CommandError("This database is of the first release. Run `manage.py migrate` without options first.")
+                raise CommandError(f"This database is of the first release. Run `{settings.COMMAND} migrate` without options first.")
             if options["verbosity"]:
                 self.stdout.write("This database is of the first release: `migrate` upgrades it before the migrations.")
             if not options["plan"] and not options["check_unapplied"]:

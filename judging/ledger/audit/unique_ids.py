@@ -4,6 +4,7 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from uuid import UUID
 
+from django.conf import settings
 from django.db import connection
 
 from judging import sql
@@ -91,7 +92,7 @@ def impossible_moments() -> Iterator[Divergence]:
 def guards() -> Iterator[Divergence]:
     """Functions and triggers of the database that are not this version's: rows could have been changed past them."""
     for kind, name, found in sql.altered():
-        words = f"a {kind} of the database is not this version's; `manage.py migrate` installs it again"
+        words = f"a {kind} of the database is not this version's; `{settings.COMMAND} migrate` installs it again"
         yield Divergence(Kind.TABLE, words, Place(NO_THREAD, 0), Difference(f"{kind} {name}", "in force", found))
 
 

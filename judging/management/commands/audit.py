@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any, NoReturn, TextIO
 from uuid import UUID
 
+from django.conf import settings
 from django.core.management.base import BaseCommand
 from django.db import Error, connection
 from psycopg.errors import UndefinedColumn, UndefinedFunction, UndefinedTable
@@ -112,7 +113,7 @@ class Command(BaseCommand):
 
     def _give_up(self, error: Exception, *, as_json: bool) -> NoReturn:
         outdated = isinstance(error.__cause__, UndefinedColumn | UndefinedFunction | UndefinedTable)
-        words = "the database lacks tables or columns of this version; run `manage.py migrate`" if outdated else str(error)
+        words = f"the database lacks tables or columns of this version; run `{settings.COMMAND} migrate`" if outdated else str(error)
         if as_json:
             self.stdout.write(json.dumps({"result": "could not run", "exit": COULD_NOT_RUN, "words": words}))
         else:

@@ -3,6 +3,7 @@
 import base64
 from typing import Any
 
+from django.conf import settings
 from django.contrib.auth import get_user_model
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 from django.db import transaction
@@ -25,7 +26,7 @@ class Command(BaseCommand):
         """Replace the operator's devices by new ones, in one step."""
         user = get_user_model().objects.filter(username=options["user"], is_staff=True).first()
         if user is None:
-            raise CommandError(f"There is no operator called {options['user']}. Make one: manage.py createsuperuser")
+            raise CommandError(f"There is no operator called {options['user']}. Make one: {settings.COMMAND} createsuperuser")
         if TOTPDevice.objects.filter(user=user).exists() and not options["replace"]:
             raise CommandError(f"{options['user']} has a second factor already; --replace makes a new one.")
         with transaction.atomic():
