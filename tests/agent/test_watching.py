@@ -123,6 +123,7 @@ def test_an_old_bubblewrap_is_refused(monkeypatch):
 
 
 STATUS = "Seccomp:\t2\nNoNewPrivs:\t1\nCapEff:\t0000000000000000\nCapBnd:\t0000000000000000\n    lo: " + "0 " * 16 + "\n"
+STATUS += "".join(f"{name}:\t0000000000000000\n" for name in ("CapPrm", "CapInh", "CapAmb"))
 
 
 @pytest.mark.parametrize(

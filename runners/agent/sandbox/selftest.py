@@ -14,6 +14,10 @@ OLDEST = (0, 8)
 PROBE = Limits(cpu_ms=30_000, memory_bytes=64 << 20, output_bytes=1 << 20)
 """A probe usually ends within a tenth of a second. The long time is for emulated and very slow machines."""
 
+OLD_CAPABILITIES = (1 << 37) - 1
+"""conda-forge's bubblewrap drops only these from the bounding set. That set limits what a program can gain by exec, and with
+no_new_privs and all other sets empty it gains nothing."""
+
 OUT_OF_TIME = {Ended.CPU, Ended.IDLE, Ended.STARVED}
 LOOK_AROUND = "cat /proc/self/status /proc/net/dev; tr '\\0' '\\n' </proc/1/environ; touch /usr/x /x 2>/dev/null && echo WRITABLE; exit 7"
 REMEDY_NAMESPACES = "allow unprivileged user namespaces: sysctl user.max_user_namespaces=10000, and on Ubuntu an AppArmor profile for bwrap"
@@ -72,8 +76,10 @@ def _probe(box: BwrapBox, script: str) -> Outcome:
 
 def _wrongs(said: str) -> list[tuple[str, str]]:
     """Return what a look around inside must not find."""
-    wanted = {"Seccomp": "2", "NoNewPrivs": "1", "CapEff": "0000000000000000", "CapBnd": "0000000000000000"}
+    wanted = {"Seccomp": "2", "NoNewPrivs": "1"} | dict.fromkeys(("CapEff", "CapPrm", "CapInh", "CapAmb", "CapBnd"), "0" * 16)
     shown = dict(re.findall(r"^(\w+):\s*(\S+)", said, re.MULTILINE))
+    if "CapBnd" in shown:
+        shown["CapBnd"] = f"{int(shown['CapBnd'], 16) & OLD_CAPABILITIES:016x}"
     wrongs = [
         (f"in the box {name} is {shown.get(name)} instead of {value}", "use a kernel with seccomp and a distribution's bubblewrap")
         for name, value in wanted.items()
