@@ -8,6 +8,7 @@ import pytest
 from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import languages
 from runners.agent.packages.formats import look_over
+from runners.agent.packages.icpc.examples import examples
 from runners.agent.packages.icpc.package import read_package
 from tests.agent.icpc import legacy, new, scoring, written
 
@@ -166,7 +167,8 @@ def test_every_fault_is_listed_and_not_only_the_first(faults):
         (legacy(**{"output_validators/v.py": CHECK}), "output_validators/: not used: validation is default"),
         (legacy(CUSTOM, **{"output_validator/v.py": CHECK}), "output_validator/: in legacy it is called output_validators/"),
         (legacy("name: Sum\ntype: multi-pass\n", **{"output_validators/v.py": CHECK}), "multi-pass is of a newer format"),
-        (legacy(**{"data/secret/3.ans": "1\n"}), "data/secret/3.ans: belongs to no test"),
+        (legacy(**{"data/secret/3.ans": "1\n"}), "no .in beside them: data/secret/3.ans"),
+        (legacy(**{"data/secret/3.hint": "1\n"}), "data/secret/3.hint: belongs to no test"),
         (legacy(**{"data/secret/why": "1\n"}), "data/secret/why: not part of the format"),
         (legacy(**{"data/secret/testdata.yaml": "range: 0 1\n"}), "range: ignored, the problem is not scoring"),
         (new(yaml="colour: red\n"), "problem.yaml:5: unknown key 'colour'"),
@@ -288,3 +290,18 @@ def test_a_zip_is_looked_over_without_judging_and_its_hidden_time_limit_is_found
     assert said_of(io.BytesIO(b"PK"), "icpc@1").faults[0].startswith("not a zip")
     assert said_of(packed(legacy()), "standard-io@1").faults == ("config.yml is missing",)
     assert look_over(packed(legacy()), "fun@1") is None
+
+
+@pytest.mark.parametrize(
+    ("sources", "start"),
+    [
+        ({"add.pp": "unit add;", "sum.pas": "{ Sums. }\nProgram sum(input, output);"}, "sum.pas"),
+        ({"add.rs": "pub fn add() {}", "sum.rs": "mod add;\nfn main() {}"}, "sum.rs"),
+        ({"Add.java": "class Add {}", "Sum.java": "class Sum { public static void main(String[] words) {} }"}, "Sum.java"),
+        ({"demo.pas": "program demo;", "main.pas": "begin end."}, "main.pas"),
+    ],
+)
+def test_a_solution_of_several_files_starts_from_its_main_program(read, sources, start):
+    package = read(legacy(**{f"submissions/accepted/parts/{name}": text for name, text in sources.items()}))
+
+    assert [one.source for one in examples(package) if one.name == "accepted/parts"] == [start]

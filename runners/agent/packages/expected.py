@@ -179,4 +179,4 @@ class Promised:
 
 def broken(demands: Iterable[Demand], unclear: str, judgement: Judgement) -> list[str]:
     """Return what of a promise a judgement does not keep, in sentences."""
-    return [unclear] if unclear else [sentence for demand in demands for sentence in demand.broken(judgement)]
+    return [unclear] if unclear else list(dict.fromkeys(sentence for demand in demands for sentence in demand.broken(judgement)))

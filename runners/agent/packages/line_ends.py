@@ -4,10 +4,11 @@ import re
 from collections.abc import Iterator
 from pathlib import Path
 
+from runners.agent.packages.validation import first_names
+
 TESTS = ("tests/*", "data/sample/**/*", "data/secret/**/*")
 SIGNS = {"Windows line ends (CR LF)": re.compile(rb"\r\n"), "a byte order mark": re.compile(rb"\A(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)")}
 END_BYTES = 1 << 16
-MOST_NAMED = 20
 
 
 def saved_on_windows(root: Path) -> Iterator[str]:
@@ -19,8 +20,7 @@ def saved_on_windows(root: Path) -> Iterator[str]:
             if pattern.search(text):
                 found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
-        more = f" and {len(names) - MOST_NAMED} more" if len(names) > MOST_NAMED else ""
-        yield f"warning: right programs may fail on tests with {sign}: {', '.join(names[:MOST_NAMED])}{more}"
+        yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
 
 
 def _both_ends(path: Path) -> bytes:

@@ -106,3 +106,8 @@ class PackageReading(Reading):
     def unknown_key(self, where: str, sentence: str) -> None:
         """Note a key that means nothing here."""
         self.note(where, sentence)
+
+
+def first_names(names: list[str], most: int = 20) -> str:
+    """List the first names for a note, and count the others."""
+    return ", ".join(names[:most]) + (f" and {len(names) - most} more" if len(names) > most else "")

@@ -10,7 +10,7 @@ from runners.agent.packages.icpc.grading import DEFAULT, Grading, read_grading
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version
 from runners.agent.packages.icpc.plans import Plan
 from runners.agent.packages.icpc.settings import FILES, Flags, Settings, SettingsReader
-from runners.agent.packages.validation import Reading
+from runners.agent.packages.validation import Reading, first_names
 
 SAMPLE, SECRET = "sample", "secret"
 VISIBLE = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,254}")
@@ -55,6 +55,7 @@ class DataReader:
         self._general = metadata.flags
         self._needs_answers = not (metadata.interactive or metadata.multi_pass)
         self._reading = reading
+        self._without_input: list[str] = []
         self._settings = SettingsReader(self._data, metadata, reading)
         self._top = Settings(grading=read_grading(metadata.grading, FILE, DEFAULT, reading))
         self.gradings: dict[str, Grading] = {}
@@ -74,7 +75,9 @@ class DataReader:
         if not found:
             self._reading.fault("data", "there are no tests")
         elif not any(case.group == SECRET for case in found):
-            self._reading.note("data/secret", "there are no tests, so the samples decide")
+            self._reading.note("warning: data/secret", "there are no tests, so the samples decide")
+        if lost := self._without_input:
+            self._reading.note("warning: tests are left out, since these answers have no .in beside them", first_names(lost))
         return tuple(replace(case, number=number) for number, case in enumerate(found, start=1))
 
     def groups(self) -> set[str]:
@@ -155,6 +158,9 @@ class DataReader:
         if name in FILES or name.endswith(".in") or name.startswith("."):
             return
         if path.is_dir() and not name.endswith(".files"):
+            return
+        if path.suffix == ".ans" and path.stem not in inputs and path.is_relative_to(self._data / SECRET):
+            self._without_input.append(self._name(path))
             return
         for extension in (*BESIDE, *PICTURES, ".ans", ".yaml", ".files"):
             if name.endswith(extension):

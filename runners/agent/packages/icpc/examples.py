@@ -1,6 +1,7 @@
 """The example submissions of an ICPC package, and what each is said to get."""
 
 import json
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from typing import Any
@@ -24,6 +25,7 @@ OF_VERDICTS = frozenset({"permitted", "required", "message"})
 DESCRIPTIONS = frozenset({"README.md", "README.txt"})
 NO_SOURCES = frozenset({"", ".md", ".txt", ".yaml", ".json", ".class", ".out", ".exe"})
 SOURCE_BYTES = 1 << 20
+MAIN_PROGRAM = re.compile(rb"\b(?:void|int|fn|func?) +main *\(|^(?i:program) +\w+ *[(;]", re.MULTILINE)
 
 
 def examples(package: Package) -> list[Promised]:
@@ -126,5 +128,7 @@ def _source(files: Mapping[str, Path], language: Language | None, matching: Mapp
             if name in files:
                 return name
     sources = [name for name in files if language and language.takes(name)]
+    if language and not set(sources) & set(language.entry):
+        sources = [name for name in sources if MAIN_PROGRAM.search(_beginning(files[name]))] or sources
     ordered = entry_first(language, sources) if language and sources else ()
     return next(iter(ordered or sorted(sources) or sorted(files)), "")
