@@ -313,3 +313,10 @@ def test_an_input_validator_sees_the_files_of_a_test(tmp_path):
 
 def test_a_capital_c_is_cpp(promised):
     assert promised(new() | {"submissions/accepted/big.C": ""}, "accepted/big.C").language == "cpp"
+
+
+@pytest.mark.parametrize(("score_tag", "is_kept"), [(b"@EXPECTED_SCORE@: 80", True), (b"", False)])
+def test_correct_allows_a_part_of_the_points_only_beside_a_promised_score(score_tag, is_kept):
+    partial = replace(scored(80, "AC", "AC", "AC"), verdict=Verdict.PARTIAL)
+
+    assert all(not demand.broken(partial) for demand in by_tags(b"@EXPECTED_RESULTS@: CORRECT\n" + score_tag)) is is_kept

@@ -7,7 +7,8 @@ import pytest
 from contests.importing.formats import Format, convert, format_of
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import promised_by
-from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, dmoj, pairs, polygon, tps, write_files
+from runners.agent.packages.icpc.package import read_package
+from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, dmoj, domjudge, pairs, polygon, tps, write_files
 
 PLAIN = pairs("{}.in", "{}.out")
 
@@ -31,6 +32,9 @@ def subtasks(package):
         (cms(), Format.CMS),
         (tps(), Format.TPS),
         (dmoj(), Format.DMOJ),
+        (domjudge(), Format.DOMJUDGE),
+        (domjudge() | {"submissions/accepted/add.py": ADD}, Format.NATIVE),
+        (domjudge() | {"data/secret/testdata.yaml": "grader_flags: accept_if_any_accepted"}, Format.NATIVE),
         (pairs("data/secret/{}.in", "data/secret/{}.ans"), Format.NATIVE),
         (pairs("proben/{}.in", "proben/{}.out") | {"Blatt.pdf": PDF}, Format.PLAIN),
         (pairs("wrapper/{}.in", "wrapper/{}.out"), None),
@@ -197,3 +201,12 @@ def test_a_title_has_plain_spaces_and_composed_letters(tmp_path):
     package, _ = converted(tmp_path, tps(title="Zwei\u00a0Mo\u0308wen "))
 
     assert "name: Zwei Möwen\n" in (package.root / "problem.yaml").read_text(encoding="utf-8")
+
+
+def test_texts_beside_answers_are_inputs_and_the_folder_s_namesake_is_the_statement(tmp_path):
+    files = pairs("tests/case_{}.txt", "tests/case_{}.out") | {"tests/notes.txt": "soon", "sum.md": "Add."}
+
+    convert(write_files(tmp_path / "sum", files), tmp_path / "made")
+
+    assert data(read_package(tmp_path / "made")) == TESTS
+    assert (tmp_path / "made/statement/problem.en.md").read_text() == "Add."

@@ -8,7 +8,7 @@ import pytest
 from runners.agent.packages import rude_programs
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
-from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, polygon, tps, write_files
+from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
 
 pytestmark = [pytest.mark.box, pytest.mark.slow]
 
@@ -30,6 +30,21 @@ def judge(tmp_path, monkeypatch):
         return re.findall(r"tried/\S+: (.*?)(?:, \d+ ms.*)?$", out.getvalue(), re.MULTILINE)
 
     return results
+
+
+def test_a_group_of_domjudge_gives_its_points_once_and_a_rejected_program_keeps_them(judge):
+    assert judge(domjudge(), ADD, SMALL_ONLY, "print(3)") == [FULL, "Partial, 30 of 100", NOTHING]
+
+
+def test_a_validator_of_domjudge_gives_points_within_the_groups_ranges(judge):
+    files = domjudge() | {
+        "problem.yaml": "name: Sum\ntype: scoring\nvalidation: custom",
+        "output_validators/check.py": "import sys\nopen(sys.argv[3] + '/score.txt', 'w').write('5')\nsys.exit(42)",
+        "data/secret/small/testdata.yaml": "range: 0 30",
+        "data/secret/large/testdata.yaml": "range: 0 70",
+    }
+
+    assert judge(files, ADD) == ["Partial, 15 of 100"]
 
 
 def test_a_polygon_checker_decides_and_its_crash_is_no_verdict(judge):

@@ -69,3 +69,19 @@ def dmoj(more=""):
             archive.writestr(name, text)
     cases = "[{in: t/1.in, out: t/1.out, points: 10}, {points: 90, batched: [{in: t/2.in, out: t/2.out}, {in: t/3.in, out: t/3.out}]}]"
     return {"init.yml": f"archive: t.zip\ntest_cases: {cases}\n{more}", "t.zip": packed.getvalue()}
+
+
+def domjudge():
+    """A scored problem: 30 points for two small tests, and 70 for a large one."""
+    tests = {"sample/1": 1, "secret/large/1": 10**12, "secret/small/1": 2, "secret/small/2": 3}
+    return {
+        "problem.yaml": "name: Sum\ntype: scoring",
+        ".timelimit": "2",
+        "data/testdata.yaml": "on_reject: continue",
+        "data/secret/testdata.yaml": "on_reject: continue",
+        "data/secret/small/testdata.yaml": "accept_score: 30",
+        "data/secret/large/testdata.yaml": "accept_score: 70",
+        "submissions/accepted/add.py": f"# @EXPECTED_SCORE@: 100\n{ADD}",
+        **{f"data/{name}.in": f"{number} 1\n" for name, number in tests.items()},
+        **{f"data/{name}.ans": f"{number + 1}\n" for name, number in tests.items()},
+    }

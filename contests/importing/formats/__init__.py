@@ -7,7 +7,7 @@ import tempfile
 from enum import StrEnum
 from pathlib import Path
 
-from contests.importing.formats import cms, dmoj, plain, polygon, tps
+from contests.importing.formats import cms, dmoj, domjudge, plain, polygon, tps
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import write
 from runners.agent.errors import Invalid
@@ -24,6 +24,7 @@ class Format(StrEnum):
     CMS = "CMS task"
     TPS = "TPS task"
     DMOJ = "DMOJ problem"
+    DOMJUDGE = "Scored problem of DOMjudge"
     PLAIN = "Folder of tests"
 
 
@@ -42,8 +43,10 @@ IMPORTERS = {Format.POLYGON: polygon.read, Format.CMS: cms.read, Format.TPS: tps
 
 
 def format_of(folder: Path) -> Format | None:
-    """Return the format by the names of the files, or None if the folder is not one problem."""
+    """Return the format, or None if the folder is not one problem."""
     marked = next((found for name, found in MARKERS.items() if (folder / name).exists()), None)
+    if marked is Format.NATIVE and domjudge.is_scored(folder):
+        return Format.DOMJUDGE
     if marked or any((below / name).exists() for below in folder.glob("[!.]*/") for name in MARKERS):
         return marked
     return Format.PLAIN if plain.is_problem(folder) else None
@@ -61,7 +64,10 @@ def convert(folder: Path, target: Path) -> tuple[str, ...]:
     try:
         with tempfile.TemporaryDirectory(dir=target) as scratch:
             source = Source(folder.resolve(), Path(scratch).resolve())
-            write(IMPORTERS[found](source), source, target)
+            if found is Format.DOMJUDGE:
+                domjudge.rewrite(source, target)
+            else:
+                write(IMPORTERS[found](source), source, target)
         read_package(target)
     except Invalid as error:
         raise Invalid("package", [f"{found}: {fault}" for fault in error.faults]) from error

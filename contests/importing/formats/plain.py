@@ -61,7 +61,7 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     inputs, answers = _by_test(files, source.root)
     alone = [source.name(path) for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
     if alone:
-        source.notes.append(f"Left out, because the matching input or answer is missing: {listed(sorted(alone, key=natural))}.")
+        source.notes.append(f"warning: Left out, because the matching input or answer is missing: {listed(sorted(alone, key=natural))}.")
     keys = sorted(inputs.keys() & answers.keys(), key=natural)
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
         if len(rivals) > 1:
@@ -73,13 +73,16 @@ def _by_test(files: list[Path], root: Path) -> tuple[dict[str, list[Path]], dict
     """Return the inputs and the answers, by what is left of their paths without the words for their role."""
     inputs: dict[str, list[Path]] = {}
     answers: dict[str, list[Path]] = {}
+    texts: dict[str, list[Path]] = {}
     for path in files:
         name = str(path.relative_to(root)).lower().removesuffix(".txt")
         roles = list(ROLE.finditer(name))
         if (roles or Path(name).name.isdigit()) and not family_of(path) and path.suffix.lower() not in {*KINDS, ".png", ".jpg", ".zip"}:
             side = answers if roles and not roles[-1]["input"] else inputs
             side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
-    return inputs, answers
+        elif path.suffix.lower() == ".txt":
+            texts[name] = [path]  # case1.txt is the input if case1.out has no other
+    return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
 
 
 def _checking(files: list[Path], source: Source) -> Checking | None:
@@ -96,11 +99,12 @@ def _checking(files: list[Path], source: Source) -> Checking | None:
 
 
 def guessed_statements(files: list[Path], source: Source) -> Files:
-    """Return the files that are named as statements, or else the only PDF that is not named as a solution."""
+    """Return the files that are named as statements, or else the only PDF that is not named as a solution, or the folder's namesake."""
     public = [path for path in files if not SECRET_TEXT.search(source.name(path))]
     if named := named_statements(public, source):
         return named
     documents = [path for path in public if path.suffix.lower() == ".pdf"]
+    documents = documents or [path for path in public if source.name(path) == f"{source.root.name}.md"]
     if len(documents) > 1:
         source.notes.append("There are several PDF files, so none is shown. Call the statement statement.pdf.")
     if len(documents) != 1:

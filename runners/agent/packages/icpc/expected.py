@@ -60,6 +60,9 @@ def by_folder(name: str, *, new: bool) -> Demand | None:
 def by_tags(source: bytes) -> list[Demand]:
     """Return what DOMjudge's tags in a source promise: verdicts, scores or both. Tags that leave it to people promise nothing."""
     found = [_by_tag(tag[1].decode("utf-8", "replace")) for tag in TAG.finditer(source)]
+    if any(demand.scores for demand in found):
+        # DOMjudge calls a program correct even if the validator gave it only a part of the points.
+        found = [Demand(results=one.results | {Verdict.PARTIAL}) if Verdict.ACCEPTED in one.results else one for one in found]
     return [demand for demand in found if demand.results or demand.scores]
 
 
