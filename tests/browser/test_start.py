@@ -1,4 +1,4 @@
-"""A teacher's contest on one machine: from an empty folder to a verdict, and through a kill of every process."""
+"""A teacher's contest on one machine: from an empty folder to a verdict, through a kill of every process, and to a new cluster."""
 
 import re
 
@@ -10,7 +10,7 @@ from config.dev_postgres.paths import reach
 from contests.demo.packages import package
 from contests.demo.programs import answers
 from contests.demo.solutions import Solution
-from tests.browser.asking import answer
+from tests.browser.asking import answer, asked, told
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.patience import until
 from tests.support.standalone import HOST, standalone
@@ -86,8 +86,23 @@ def assert_copy_works(page):
     assert page.get_by_label("Code").input_value() == page.locator(".sample pre").first.text_content() != ""
 
 
-@pytest.mark.timeout(600)
-def test_a_contest_made_in_the_browser_survives_a_kill_of_every_process(site, open_page, shoot):
+def publish(page, site):
+    with psycopg.connect(reach(site.data / "postgres").url) as database:
+        [(contest,)] = database.execute("SELECT id FROM contests_activity")
+    path = f"/admin/contests/activity/{contest}/change/"
+    page.goto(f"{site.url}/admin/login/?next={path}")
+    page.get_by_label("Username").fill("teacher")
+    page.get_by_label("Password").fill(PASSWORD)
+    page.get_by_role("button", name="Log in").click()
+    page.wait_for_url(site.url + path)
+    dialog = asked(page, "Publish final results")
+    told(dialog, "2 submissions with a result, 0 without.")
+    dialog.get_by_label("Publish although the contest still takes submissions").check()
+    answer(dialog, "Publish them")
+
+
+@pytest.mark.timeout(900)
+def test_a_contest_made_in_the_browser_survives_a_kill_and_a_restore(site, open_page, shoot, tmp_path):
     site.start()
     assert f"Teams  {site.url}" in site.output
     assert "plain HTTP" in site.output
@@ -123,6 +138,17 @@ def test_a_contest_made_in_the_browser_survives_a_kill_of_every_process(site, op
     assert site.run("audit").stdout.startswith("equal")
     assert "already running" in site.run("start").stderr
     until(lambda: answers(site.url))
+    backup = site.run("backup", tmp_path / "class.zip")
+    assert backup.returncode == 0, backup.stderr
     assert site.stop() == 0
     assert not answers(site.url)
     assert not dev_postgres.running(site.data / "postgres")
+
+    with standalone() as new:
+        restore = new.run("restore", tmp_path / "class.zip")
+        assert restore.returncode == 0, restore.stdout + restore.stderr
+        new.start("--no-runner")
+        publish(jury, new)
+        told(jury, "are published as number 1")
+        jury.goto(f"{new.url}/contests/class/problems/A")
+        jury.locator(".sample pre").first.wait_for()
