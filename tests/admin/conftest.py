@@ -7,7 +7,7 @@ from django.test import Client
 from judging import queue
 from tests import factories
 from tests.factories import StaffFactory, UserFactory, logged_in
-from tests.houses import houses as both
+from tests.support.houses import houses as both
 from tests.support.site import cup
 
 __all__ = ["cup"]

@@ -15,7 +15,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from judging.models import Installation
 from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
-from tests.houses import OWNED, ROLES, said
+from tests.support.houses import OWNED, ROLES, said
 
 pytestmark = pytest.mark.django_db
 BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority": "0", "post": "yes", "repeats": "1"}

@@ -229,7 +229,7 @@ def test_a_rejudging_s_page_asks_no_more_of_many_than_of_few(client, box):
 
 
 def test_submissions_of_a_participant_are_found_by_name(client, box):
-    from tests.browser import scene
+    from tests.support import scene
 
     activity, assignments = scene._contest()
     scene._send(scene._participant(activity, "Ada"), assignments[0])

@@ -15,7 +15,7 @@ from contests.pools import reservation
 from judging.models import Job, Problem, Rejudging
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
-from tests.houses import OWNED, ROLES, route
+from tests.support.houses import OWNED, ROLES, route
 from tests.support.reading import told, words
 
 pytestmark = pytest.mark.django_db

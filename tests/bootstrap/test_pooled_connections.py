@@ -9,7 +9,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from db_backend import base
 from db_backend.base import lives
-from tests.kill.killing import terminate
+from tests.support.killing import terminate
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from config import launch
-from tests.browser import scene as scenes
 from tests.factories import UserFactory
 from tests.support import needs
+from tests.support import scene as scenes
 from tests.support.browser import LAPTOP
 
 FLAGS = [

@@ -13,8 +13,8 @@ from judging.queue import Report
 from runners.models import Runner
 from tests import factories
 from tests.browser.asking import answer, asked, told
-from tests.browser.scene import WAITING_TYPE
 from tests.factories import ActivityFactory
+from tests.support.scene import WAITING_TYPE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 FAULTY = "login,name,password\nada,Ada,analytical-engine\n,Nobody\noperator,Root\nbad name!,Bad\nshort,Short,123\ntwice,One\ntwice,Two\n"

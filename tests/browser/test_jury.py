@@ -10,7 +10,7 @@ from contests.onsite import printing
 from judging import queue
 from judging.models.counting import counting_attempt
 from runners.database import database_now
-from tests.browser import scene as scenes
+from tests.support import scene as scenes
 from tests.support.browser import LAPTOP, PHONE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]

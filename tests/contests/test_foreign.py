@@ -18,10 +18,11 @@ from django.urls import URLResolver, get_resolver
 from judging import queue
 from judging.channel import tokens
 from judging.notify import Poll
-from tests import factories, houses
+from tests import factories
 from tests.factories import UserFactory, logged_in
-from tests.houses import ROLES, House
+from tests.support import houses
 from tests.support.contests import program
+from tests.support.houses import ROLES, House
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -18,10 +18,10 @@ from judging.queue import Report
 from judging.queue.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
-from tests.kill.scenes import OUTPUT
 from tests.support.contests import send
 from tests.support.meeting import in_threads
 from tests.support.queue import token_of
+from tests.support.verb_scenes import OUTPUT
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)

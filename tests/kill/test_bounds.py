@@ -20,10 +20,10 @@ from judging.errors import StorageBusy
 from judging.models import Thread
 from judging.queue import Nothing
 from tests import factories
-from tests.kill.scenes import Scene, stands
 from tests.support.channel import serving
 from tests.support.database_limits import bounded
 from tests.support.queue import claimed
+from tests.support.verb_scenes import Scene, stands
 
 FOR_A_THREAD = [
     "rejudge", "undo", "renew", "progress", "attach", "release", "report", "report_again", "cancel", "give_back",

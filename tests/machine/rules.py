@@ -15,8 +15,8 @@ from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
 from queue_contract.interface import CONTEST, JURY, PRACTICE, URGENT, Delivery, Id, Receipt
-from tests.machine.soundness import assert_sound
 from tests.machine.twins import Twins
+from tests.support.soundness import assert_sound
 
 T = TypeVar("T")
 MOST_THREADS = 8

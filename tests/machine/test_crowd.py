@@ -13,7 +13,7 @@ import pytest
 
 from queue_contract.interface import Client, Delivery, Id, Receipt, Refused
 from tests.contract.postgres import PostgresStore
-from tests.machine.soundness import assert_sound
+from tests.support.soundness import assert_sound
 
 CLIENTS = 8
 ORDINARY = {

@@ -18,12 +18,12 @@ from judging.rules.states import Priority
 from runners import registration
 from runners.models import Runner
 from tests.factories import ProblemFactory, ProblemVersionFactory
-from tests.kill.scenes import stands
 from tests.support.database_limits import bounded
 from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.meeting import in_threads, one_after_the_other
 from tests.support.queue import OPERATOR, Hall, claimed, report, stored
+from tests.support.verb_scenes import stands
 
 pytestmark = pytest.mark.django_db(transaction=True)
 reap = importlib.import_module("judging.queue.reap")

@@ -14,8 +14,8 @@ from judging import queue
 from judging.errors import JobStateWrong, LeaseStale, NotFound
 from judging.models import Job, Result, Submission
 from judging.queue import ClaimedJob
-from tests.machine.soundness import assert_sound
 from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, report, stored
+from tests.support.soundness import assert_sound
 
 CONTESTANTS, TRIES, RUNNERS, WITHDRAWN = 12, 5, 12, 5
 

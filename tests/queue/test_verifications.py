@@ -15,9 +15,9 @@ from judging.queue.run_verifications import send_in, verify
 from judging.rules.states import OPEN
 from judging.verification import Wanted
 from tests import factories
-from tests.kill.scenes import OUTPUT
 from tests.support.meeting import in_threads
 from tests.support.queue import OPERATOR, claimed, report, token_of
+from tests.support.verb_scenes import OUTPUT
 
 pytestmark = pytest.mark.django_db(transaction=True)
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
