@@ -27,6 +27,10 @@ def page_with(client, source, *, file_name="main.py"):
     return client.get(reverse("admin:judging_submission_change", args=[receipt.submission]))
 
 
+def test_a_judging_without_a_result_shows_no_score(client):
+    assert texts(page_with(client, b"print(1)"), ".az-judging p.az-faint") == ["problem version 1 · judging 1"]
+
+
 def test_markup_in_a_source_is_text(client):
     answer = page_with(client, b"<script>alert(1)</script>", file_name="<img src=x onerror=alert(2)>.py")
     page = answer.content.decode()
