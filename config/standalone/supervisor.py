@@ -4,6 +4,7 @@ import errno
 import signal
 import time
 from collections.abc import Callable
+from contextlib import suppress
 from pathlib import Path
 
 from django.conf import settings
@@ -61,8 +62,7 @@ class Supervisor:
                 part.stop()
 
     def _start(self, *, with_runner: bool) -> None:
-        for name in ("files", "logs", "runner"):
-            (self._data / name).mkdir(mode=0o700, exist_ok=True)
+        self._make_private_folders()
         self._wait_for_port()
         self._migrate()
         self._shut_out_demo()
@@ -77,6 +77,13 @@ class Supervisor:
         self._parts.append(PeriodicJobs(self._logs, self._say))
         self._obtain_pandoc()
         self._announce(urls, setup)
+
+    def _make_private_folders(self) -> None:
+        """An earlier command, such as `restore` or `doctor`, may have made one that every user can enter."""
+        for name in ("files", "logs", "runner"):
+            (self._data / name).mkdir(mode=0o700, exist_ok=True)
+            with suppress(PermissionError):  # a mounted share has its own rules
+                (self._data / name).chmod(0o700)
 
     def _wait_for_port(self) -> None:
         """The server of a killed start takes a moment to end."""

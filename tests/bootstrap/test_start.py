@@ -90,6 +90,22 @@ def test_a_package_keeps_its_data_outside_the_code(monkeypatch, tmp_path):
     assert launch.data_folder() == tmp_path / ".local/share/assize"
 
 
+def test_a_data_folder_that_the_sandbox_shows_is_refused(settings, tmp_path):
+    settings.DATA_DIR = tmp_path / "data"
+    settings.DATA_DIR.symlink_to("/usr/src/no-such-checkout/.data")
+
+    with pytest.raises(CommandError, match="programs can read /usr"):
+        call_command("start")
+
+
+def test_a_folder_of_an_earlier_command_is_closed_to_other_users(tmp_path):
+    (tmp_path / "files").mkdir(mode=0o755)
+
+    Supervisor(tmp_path, None, print)._make_private_folders()
+
+    assert {(tmp_path / name).stat().st_mode & 0o777 for name in ("files", "logs", "runner")} == {0o700}
+
+
 def test_a_port_that_cannot_be_used_is_named(tmp_path):
     with pytest.raises(CommandError, match="no port 70000"):
         call_command("start", port=70000)

@@ -38,6 +38,10 @@ class Command(BaseCommand):
     def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **_: Any) -> None:
         if port not in range(1, 65536):
             raise CommandError(f"There is no port {port}: they are 1 to 65535.")
+        if not no_runner and settings.DATA_DIR.resolve().is_relative_to("/usr"):
+            raise CommandError(
+                f"Teams' programs can read /usr, and so the tests and keys in {settings.DATA_DIR}. Move it, and name it with --data DIR."
+            )
         with (settings.DATA_DIR / "start.lock").open("ab") as lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
