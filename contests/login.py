@@ -51,7 +51,7 @@ class LoginPolicy:
     def __call__(self, request: HttpRequest) -> HttpResponse:
         """Pass the request on. Apply the policy if any view logged a person in."""
         user = request.user
-        request.user = SimpleLazyObject(lambda: _unless_published(user, request))  # type: ignore[assignment]
+        request.user = SimpleLazyObject(lambda: unless_published(user, request))  # type: ignore[assignment]
         response = self._get_response(request)
         account = getattr(request, "opened", None)
         if account is not None and request.session.modified and request.user == account:
@@ -61,7 +61,7 @@ class LoginPolicy:
         return response
 
 
-def _unless_published(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:
+def unless_published(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:
     """Return the session's account, or nobody if another machine shows a session that the demo's password opened."""
     if user.is_authenticated and not demo_passwords.is_local(request) and demo_passwords.has_published_password(user):
         return AnonymousUser()

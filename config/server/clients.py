@@ -15,6 +15,8 @@ from django.utils.crypto import constant_time_compare
 from config.server.transfers import Client
 from config.server.wsgi_request import Environ
 from config.wsgi import Request
+from contests.accounts.demo_passwords import has_published_password
+from contests.login import unless_published
 from contests.models import Clarification, Participant
 from db_backend.call import limited
 from judging.api.authentication import bearer_text, standing
@@ -64,7 +66,7 @@ def _account(request: HttpRequest) -> Client | None:
         return None
     sessions.process_request(request)
     user = get_user(request)
-    if not isinstance(user, User) or not user.is_active:
+    if not isinstance(user, User) or not unless_published(user, request).is_active:
         return None
     limits = settings.LIMITS
     most = max(limits.image_bytes, max_package_bytes()) if user.is_staff else limits.submission_bytes
@@ -95,7 +97,10 @@ def _newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
 
 
 def _logged_in(sessions: Sequence[str]) -> Iterator[tuple[str, int]]:
-    """Yield the sessions that are logged in, as Django's `get_user` decides it, with their accounts. Operators are left out."""
+    """Yield the sessions that are logged in, as Django's `get_user` decides it, with their accounts.
+
+    Operators are left out, and so are accounts with the demo's password: only the application knows where their request came from.
+    """
     rows = Session.objects.filter(session_key__in=sessions, expire_date__gt=timezone.now())
     kept = {row.session_key: row.get_decoded() for row in rows}
     ids = [said[SESSION_KEY] for said in kept.values() if SESSION_KEY in said]
@@ -104,5 +109,5 @@ def _logged_in(sessions: Sequence[str]) -> Iterator[tuple[str, int]]:
         user = users.get(str(said.get(SESSION_KEY)))
         if user is None or said.get(BACKEND_SESSION_KEY) not in settings.AUTHENTICATION_BACKENDS:
             continue
-        if constant_time_compare(said.get(HASH_SESSION_KEY, ""), user.get_session_auth_hash()):
+        if constant_time_compare(said.get(HASH_SESSION_KEY, ""), user.get_session_auth_hash()) and not has_published_password(user):
             yield session, user.pk

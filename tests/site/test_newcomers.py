@@ -8,14 +8,15 @@ import pytest
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import connections
-from django.test import Client
+from django.test import Client, RequestFactory
 
-from config.server.clients import newcomers
+from config.server.clients import client_of, newcomers
 from config.server.shared_pages import ALONE, SharedPages
 from config.server.wsgi_request import Answer
 from config.wsgi import application
 from contests import clarifications
 from contests.access import Role
+from contests.accounts import demo_passwords
 from contests.models import Clarification
 from contests.site.newcomers import NAME
 from tests.support.site import PHASES, pdf
@@ -129,6 +130,20 @@ def test_strangers_share_the_login_and_each_can_log_in(cup):
     assert sent["Location"] == "/contests/cup"
     assert shared_page(Client(), "/").status == 200
     assert shared(browser, "/") is None, "whoever has logged in gets a page of their own"
+
+
+def test_a_session_of_the_demos_password_shares_no_page_and_uploads_only_from_this_machine(cup, client):
+    cup.at("running")
+    account = cup.ravens.user
+    account.username = "student"
+    account.set_password(demo_passwords.STUDENT)
+    account.save()
+    client.force_login(account)
+    local = RequestFactory().get("/", HTTP_COOKIE=f"{settings.SESSION_COOKIE_NAME}={client.session.session_key}").environ
+
+    assert shared(client, "/problems/A") is None
+    assert client_of(local) is not None
+    assert client_of(local | {"REMOTE_ADDR": "192.0.2.7"}) is None
 
 
 def sends(cup):
