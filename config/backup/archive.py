@@ -6,7 +6,7 @@ import re
 import tempfile
 import zlib
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
 from typing import IO
@@ -15,10 +15,12 @@ from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
 import msgspec
 from django.core.management import CommandError
 
+from judging.files.blobs import sync_folder
+
 FORMAT = 1
 MANIFEST, DATABASE, FILES = "manifest.json", "database.sql", "files/"
 CHUNK_BYTES = 1024 * 1024
-_STORED_NAME = re.compile(r"[\w-]+(/[\w-]+)+")
+STORED_NAME = re.compile(r"[\w-]+(/[\w-]+)+")
 
 
 class Versioned(msgspec.Struct, frozen=True):
@@ -68,6 +70,8 @@ def created(file: Path) -> Iterator[ZipFile]:
             stream.flush()
             os.fsync(descriptor)
         Path(draft).rename(file)
+        with suppress(PermissionError):  # a folder for backups may be write-only
+            sync_folder(file.parent)
     finally:
         Path(draft).unlink(missing_ok=True)
 
@@ -94,7 +98,7 @@ def _manifest(archive: ZipFile) -> Manifest:
         raise CommandError("A newer version of Assize made this backup. Restore it with that version.")
     manifest = msgspec.json.decode(text, type=Manifest)
     for name in manifest.files:
-        if not _STORED_NAME.fullmatch(name):
+        if not STORED_NAME.fullmatch(name):
             raise ValueError(f"{name!r} is not the name of a stored file")
     return manifest
 

@@ -10,7 +10,7 @@ from django.conf import settings
 from django.core.files.base import ContentFile, File
 from django.core.files.storage import default_storage
 
-from config.backup.archive import digest_of
+from config.backup.archive import STORED_NAME, digest_of
 from config.backup.postgres import Session, column
 from judging.files import run_outputs
 from judging.files.blobs import blob_name, local_path
@@ -24,11 +24,11 @@ def blobs(database: Session) -> dict[str, str]:
 
 
 def outputs(database: Session) -> Iterator[str]:
-    """Yield the names of the runs' outputs, which have no rows."""
+    """Yield the names of the runs' outputs, which have no rows. `restore` would refuse the name of a stray file there."""
     for problem in column(database, "SELECT id FROM judging_problem"):
         folder = run_outputs.folder_of(problem)
         with suppress(FileNotFoundError):
-            yield from (f"{folder}/{name}" for name in default_storage.listdir(folder)[1] if not name.startswith("."))
+            yield from filter(STORED_NAME.fullmatch, (f"{folder}/{name}" for name in default_storage.listdir(folder)[1]))
 
 
 def digest(name: str) -> str | None:
@@ -43,6 +43,8 @@ def put(name: str, content: File) -> None:
     default_storage.delete(name)
     default_storage.save(name, content)
     if path := local_path(name):
+        if name != LAST_BACKUP:
+            path.chmod(0o600)  # as an upload is
         with path.open("rb") as written:
             os.fsync(written.fileno())
         _give_to_site([path, *path.parents[: len(PurePosixPath(name).parts)]])

@@ -1,5 +1,7 @@
 """Stored content: each file is named by its hash, in Django's default storage."""
 
+import errno
+import os
 from collections.abc import Iterator
 from contextlib import contextmanager
 from datetime import timedelta
@@ -63,6 +65,18 @@ def storage() -> Iterator[None]:
 def local_path(name: str) -> Path | None:
     """Return the path of a name in the storage; None when the storage is not a folder of this machine."""
     return Path(default_storage.path(name)) if isinstance(default_storage, FileSystemStorage) else None
+
+
+def sync_folder(folder: Path) -> None:
+    """Write a folder's entries to the disk. Until then, a power cut can undo a rename."""
+    descriptor = os.open(folder, os.O_RDONLY)
+    try:
+        os.fsync(descriptor)
+    except OSError as error:
+        if error.errno != errno.EINVAL:  # some network file systems cannot sync a folder
+            raise
+    finally:
+        os.close(descriptor)
 
 
 def readable_by(runner: UUID, file: UUID) -> StoredFile | None:

@@ -8,7 +8,7 @@ from uuid import UUID
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 
-from judging.files.blobs import local_path, storage
+from judging.files.blobs import local_path, storage, sync_folder
 
 
 def folder_of(problem: UUID) -> str:
@@ -27,6 +27,7 @@ def keep(problem: UUID, job: UUID, document: bytes) -> None:
         local = local_path(name)
         if local is not None:
             _replace(local, document)
+            sync_folder(local.parent)
             return
         default_storage.delete(name)
         default_storage.save(name, ContentFile(document))

@@ -17,7 +17,7 @@ from django.core.files import File
 from django.core.files.storage import default_storage
 
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
-from judging.files.blobs import blob_name, local_path, lock, remove_unless_referred_to, storage
+from judging.files.blobs import blob_name, local_path, lock, remove_unless_referred_to, storage, sync_folder
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -114,6 +114,7 @@ class Draft:
                 os.fsync(self._file.fileno())
                 local.parent.mkdir(parents=True, exist_ok=True)
                 Path(self._file.name).replace(local)
+                sync_folder(local.parent)
             elif not default_storage.exists(blob_name(sha256)):
                 self._file.seek(0)
                 default_storage.save(blob_name(sha256), File(self._file))

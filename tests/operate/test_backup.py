@@ -13,8 +13,9 @@ from django.core.management import CommandError
 from django.db import connection
 
 from config.backup import postgres, restore, stored
-from judging.files import run_outputs
-from judging.files.blobs import blob_name
+from config.backup.archive import verified
+from judging.files import run_outputs, uploads
+from judging.files.blobs import blob_name, local_path
 from judging.files.garbage import remove_unattached
 from judging.models import Job, StoredFile, Submission
 from tests import factories
@@ -123,6 +124,38 @@ def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, els
         restored(file, "--replace")
 
         assert Submission.objects.count() == 1
+
+
+def test_a_stray_file_in_the_storage_does_not_spoil_the_backup(file):
+    job = Job.objects.get()
+    output = run_outputs.name_of(job.lane.problem_id, job.id)
+    for name in (output, f"{output}.bak"):
+        default_storage.save(name, ContentFile(b"{}"))
+
+    run("backup", file)
+
+    with verified(file) as (_, manifest):
+        assert set(manifest.files) == {output, blob_name(StoredFile.objects.get().sha256)}
+
+
+def test_a_restored_file_is_closed_to_other_users():
+    stored.put("ab/tests", ContentFile(b"secret"))
+
+    assert local_path("ab/tests").stat().st_mode & 0o077 == 0
+
+
+def test_the_names_of_uploads_outputs_and_backups_reach_the_disk(file, monkeypatch):
+    job, synced = Job.objects.get(), set()
+    monkeypatch.setattr(os, "fsync", lambda descriptor: synced.add(os.fstat(descriptor).st_ino))
+
+    with uploads.Draft(most_bytes=10) as draft:
+        draft.write(b"source")
+        upload = local_path(blob_name(draft.keep(name="a.py").sha256))
+    run_outputs.keep(job.lane.problem_id, job.id, b"{}")
+    run("backup", file)
+
+    output = local_path(run_outputs.name_of(job.lane.problem_id, job.id))
+    assert {path.parent.stat().st_ino for path in (upload, output, file)} <= synced
 
 
 def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
