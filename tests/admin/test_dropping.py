@@ -102,6 +102,20 @@ def test_a_repository_gives_all_its_usable_problems(client, contest):
     assert "cannot be used" not in words(drop(client, contest, task3=OAK))
 
 
+@pytest.mark.parametrize(
+    ("files", "warning"),
+    [
+        (OAK | {"data/secret/2.ans": "1", "data/secret/3.ans": "1"}, "no .in beside them: data/secret/2.ans, data/secret/3.ans"),
+        (without(OAK, "data/secret"), "the samples decide"),
+        (pairs("{}.in", "{}.out") | {"77.in": "1"}, "is missing: 77.in"),
+    ],
+)
+def test_the_list_warns_of_lost_tests(client, contest, files, warning):
+    (shown,) = elements(drop(client, contest, oak=files), ".az-urgent li")
+
+    assert warning in shown.text
+
+
 def test_folders_of_one_name_are_two_problems(client, contest):
     drop(client, contest, cup=under("day1/tree", OAK) | under("day2/tree", ELM))
 

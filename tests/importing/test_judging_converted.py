@@ -33,7 +33,9 @@ def judge(tmp_path, monkeypatch):
 
 
 def test_a_group_of_domjudge_gives_its_points_once_and_a_rejected_program_keeps_them(judge):
-    assert judge(domjudge(), ADD, SMALL_ONLY, "print(3)") == [FULL, "Partial, 30 of 100", NOTHING]
+    wrong_then_crashes = "assert len(input()) > 5"
+
+    assert judge(domjudge(), ADD, SMALL_ONLY, wrong_then_crashes) == [FULL, "Partial, 30 of 100", NOTHING]
 
 
 def test_a_validator_of_domjudge_gives_points_within_the_groups_ranges(judge):

@@ -65,7 +65,7 @@ def _settings(folder: Path, source: Source, *, by_validator: bool) -> dict[str, 
         flags += " ignore_sample"
     if "ignore_sample" in flags:
         own["on_reject"] = "continue"
-    return {"accept_score": 0, "on_reject": "break", "range": "-inf inf", **own, "grader_flags": flags}
+    return {"accept_score": 0, "on_reject": "break", "range": "-inf inf", **own, "grader_flags": f"first_error {flags}"}
 
 
 def _mentions(folder: Path, names: str, pattern: re.Pattern[bytes]) -> bool:
