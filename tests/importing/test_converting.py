@@ -210,3 +210,11 @@ def test_texts_beside_answers_are_inputs_and_the_folder_s_namesake_is_the_statem
 
     assert data(read_package(tmp_path / "made")) == TESTS
     assert (tmp_path / "made/statement/problem.en.md").read_text() == "Add."
+
+
+def test_a_comment_does_not_end_a_polygon_statement(tmp_path):
+    files = polygon(more='<statements><statement language="english" path="p.tex"/></statements>')
+
+    package, _ = converted(tmp_path, files | {"p.tex": "One\n% \\begin{example}\ntwo 5\\% three"})
+
+    assert (package.root / "statement/problem.en.tex").read_text() == "One\n%\ntwo 5\\% three"

@@ -167,3 +167,22 @@ def test_a_huge_statement_is_refused_with_the_limit(drop):
         drop({MD: "Line *12* has $a_{12} \\le n$.\n\n" * 27_000})
 
     assert "problem.en.md: a statement may have 256 KB" in refusal.value.detail
+
+
+def test_markdown_keeps_placeholders_and_loses_comments_of_several_paragraphs(drop):
+    text = "Read <row> <col>, <title> and <time>. <!-- spoiler\n\nspoiler --> `<!-- a -->` x<sup>2</sup>\n\n```\n<!--\n\nb -->\n```"
+
+    page = drop({MD: text}).get(PAGE)
+
+    assert "Read <row> <col>, <title> and <time>." in words(page)
+    assert texts(page, ".text code, .text sup") == ["<!-- a -->", "2", "<!-- b -->"]
+    assert b"spoiler" not in page.content
+
+
+def test_what_html_hides_stays_hidden(drop):
+    text = 'One <div style="DISPLAY: none"><div>spoiler</div>spoiler</div><img hidden src="a.png">two <p hidden>spoiler</p> three'
+
+    page = drop({"problem.html": text, "a.png": image()}).get(PAGE)
+
+    assert (texts(page, ".text"), elements(page, ".text img")) == (["One two three"], [])
+    assert status() == ("readable", "problem.html: Text or pictures that it hides were left out.")

@@ -62,6 +62,7 @@ def _plain_tex(text: str, language: str) -> str:
             return f"\\{FONTS[token['command']]}{{"
         return {"<<": "«", ">>": "»"}.get(token[0], token[0])
 
+    text = TOKEN.sub(lambda token: "%" if token[0].startswith("%") else token[0], text)
     return TOKEN.sub(replaced, DROPPED.sub("", OPENING.sub(r"\\problemname\1", text, count=1)))
 
 

@@ -25,6 +25,8 @@ ATTRIBUTES = {**nh3.ALLOWED_ATTRIBUTES, **dict.fromkeys(MATH, MATH_ATTRIBUTES), 
 CLASSES = {"div": {"center", "sidefigure"}, "span": {"underline", "smallcaps"}, "hr": {"nextsample", "remainingsamples"}}
 EMBEDDED = {"iframe", "object", "embed", "video", "audio", "canvas"}
 HIDDEN = {"script", "style", "title", "annotation", "annotation-xml", "template"} | EMBEDDED
+VOID = {"img", "br", "hr", "input", "embed", "col", "meta", "link"}
+INVISIBLE = re.compile(r"display\s*:\s*none|visibility\s*:\s*hidden", re.IGNORECASE)
 PIXELS = {"": 1, "px": 1, "pt": 96 / 72, "in": 96, "cm": 96 / 2.54, "mm": 96 / 25.4, "em": 18, "ex": 9}
 INLINE_SVG = re.compile(r"<svg\b.*?</svg>", re.DOTALL)
 
@@ -34,6 +36,8 @@ def clean(html: str, source: Source) -> str:
     rewriter = Rewriter(source, prefix=f"s{hashlib.sha256(html.encode()).hexdigest()[:8]}-")
     rewriter.feed(INLINE_SVG.sub(lambda found: f"<img src=data:image/svg+xml,{quote(found[0])}>", html))
     rewriter.close()
+    if rewriter.hiding:
+        source.losses.append(f"A hidden <{rewriter.hiding[0]}> has no end tag, so all after it was left out.")
     page = nh3.clean(
         "".join(rewriter.parts),
         tags=TAGS,
@@ -53,12 +57,16 @@ class Rewriter(HTMLParser):
     def __init__(self, source: Source, *, prefix: str) -> None:
         super().__init__()
         self.parts: list[str] = []
+        self.hiding: list[str] = []  # the open element that the author hid, and those of its name inside it
         self._source, self._prefix = source, prefix
         self._picture = cache(partial(picture, source=source))
         self._spans: list[str] = []
 
     def handle_starttag(self, tag: str, attrs: list[tuple[str, str | None]]) -> None:
         attributes = {name: value or "" for name, value in attrs}
+        if self.hiding or "hidden" in attributes or INVISIBLE.search(attributes.get("style", "")):
+            self._hide(tag)
+            return
         style = dict(re.findall(r"([\w-]+)\s*:\s*([^;]+)", attributes.pop("style", "")))
         if tag in EMBEDDED | {"img", "image"} and not (tag == "img" or attributes.get("src", "").lower().endswith((".pdf", ".eps"))):
             self._source.losses.append(f"The element <{tag}> cannot be shown and was left out.")
@@ -76,10 +84,19 @@ class Rewriter(HTMLParser):
             self.handle_endtag(tag)
 
     def handle_endtag(self, tag: str) -> None:
-        self.parts.append(f"</{self._spans.pop() if tag == 'span' and self._spans else tag}>")
+        if tag in self.hiding:
+            self.hiding.pop()
+        elif not self.hiding:
+            self.parts.append(f"</{self._spans.pop() if tag == 'span' and self._spans else tag}>")
 
     def handle_data(self, data: str) -> None:
-        self.parts.append(escape(data))
+        if not self.hiding:
+            self.parts.append(escape(data))
+
+    def _hide(self, tag: str) -> None:
+        self._source.notes.append("Text or pictures that it hides were left out.")
+        if tag in self.hiding or not (self.hiding or tag in VOID):
+            self.hiding.append(tag)
 
     def _image(self, attributes: dict[str, str], style: dict[str, str]) -> None:
         if found := self._picture(attributes.get("src", "")):

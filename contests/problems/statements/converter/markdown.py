@@ -14,6 +14,9 @@ from .source import Source
 
 SAMPLE_MARK = re.compile(r"<code\b.*?</code>|(<p>)?\{\{(nextsample|remainingsamples)\}\}(?(1)</p>)", re.DOTALL)
 TAG = re.compile(r"</?([A-Za-z][\w-]*)")
+NEEDS_NO_END = {"br", "hr", "wbr", "li", "dt", "dd", "tr", "td", "th", "thead", "tbody", "center"}
+COMMENT = re.compile(r"(?P<fence>`{3,}+|~{3,}+).*?(?P=fence)|(?P<ticks>`++)[^\n]*?(?P=ticks)|\\.|(?P<comment><!--.*?-->)", re.DOTALL)
+"""Code is matched so that it stays as it is."""
 
 
 def to_html(source: Source) -> str:
@@ -24,17 +27,20 @@ def to_html(source: Source) -> str:
     parser.use(dollarmath_plugin, renderer=formula, double_inline=True)
     for rule in ("html_inline", "html_block"):
         parser.add_render_rule(rule, _raw_html)
-    page = parser.render(source.read(source.path))
+    # Markdown would end a comment with the paragraph in which it began, and show it.
+    text = COMMENT.sub(lambda found: "<!-- -->" if "\n" in (found["comment"] or "") else found[0], source.read(source.path))
+    page = parser.render(text, {"closed": set(re.findall(r"</(\w+)", text.lower()))})
     return SAMPLE_MARK.sub(lambda found: f'<hr class="{found[2]}">' if found[2] else found[0], page)
 
 
-def _raw_html(_renderer: Any, tokens: Any, index: int, *_: Any) -> str:
-    """Keep as text what only looks like a tag: `vector<int>`, or `<a>` and `<b>` as placeholders that nothing closes."""
+def _raw_html(_renderer: Any, tokens: Any, index: int, _options: Any, env: Any) -> str:
+    """Keep as text what only looks like a tag: `vector<int>`, or `<a>` and `<time>` as placeholders that nothing closes."""
     later = "".join(token.content for token in tokens[index:]).lower()
 
     def tag_or_text(found: re.Match[str]) -> str:
         name = found[1].lower()
-        is_placeholder = len(name) == 1 and f"</{name}>" not in later
+        is_unclosed = found.string.startswith(">", found.end()) and name not in env["closed"] | NEEDS_NO_END
+        is_placeholder = f"</{name}>" not in later if len(name) == 1 else is_unclosed
         return found[0] if (name in TAGS or name in HIDDEN) and not is_placeholder else escape(found[0])
 
     return TAG.sub(tag_or_text, tokens[index].content)
