@@ -6,8 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from contests.problems.statements.converter.source import PICTURE_ENDINGS
-from runners.agent.errors import Invalid
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.icpc.constants import constants_in
 
 FOLDERS = ("statement", "problem_statement", "")
 KINDS = ("html", "htm", "md", "tex", "txt", "pdf")
@@ -82,19 +81,7 @@ def usable_files(root: Path, texts: tuple[Text, ...], samples: list[Path]) -> di
 
 def fill_in_constants(root: Path, files: Mapping[str, Path]) -> None:
     """Write the constants of problem.yaml into the LaTeX files. Unpacking does it for Markdown."""
-    values = dict(_constants(root / "problem.yaml"))
+    values = constants_in(root / "problem.yaml")
     for path in files.values() if values else ():
         if path.suffix == ".tex":
             path.write_bytes(CONSTANT.sub(lambda found: values.get((found[1] or found[2]).decode(), found[0]), path.read_bytes()))
-
-
-def _constants(path: Path) -> Iterator[tuple[str, bytes]]:
-    try:
-        document = parse_yaml(path.read_bytes(), path.name)
-    except (OSError, Invalid):
-        return
-    constants = document.get("constants") if isinstance(document, Mapping) else None
-    for name, value in constants.items() if isinstance(constants, Mapping) else ():
-        variants = value if isinstance(value, Mapping) else {"value": value}
-        yield str(name), str(variants.get("value")).encode()
-        yield from ((f"{name}.{variant}", str(text).encode()) for variant, text in variants.items())

@@ -2,6 +2,7 @@
 
 import structlog
 
+from contests.access import ended_now
 from contests.models import Assignment
 from contests.problems.packages import newest_version
 from contests.problems.statements import cache
@@ -10,14 +11,13 @@ from contests.problems.statements.contents import KEPT, Statement, contents_fold
 from contests.problems.statements.conversion import pages_folder
 from judging.models import ProblemVersion
 from judging.transactions import let_go
-from runners.database import Clock
 
 log = structlog.get_logger()
 
 
 def prepare_statements() -> None:
     """Start the conversions for the latest contests that have not ended."""
-    tasks = Assignment.objects.exclude(round__activity__closes_at__lt=Clock()).order_by("-round__activity__opens_at")[: KEPT // 2]
+    tasks = Assignment.objects.exclude(ended_now("round__activity__")).order_by("-round__activity__opens_at")[: KEPT // 2]
     versions = list(filter(None, map(newest_version, tasks)))
     let_go()
     for version in versions:

@@ -16,7 +16,7 @@ OTHERS = ("data/**/test_group.yaml", "data/**/testdata.yaml", "statement/*.md")
 
 def fill_in(root: Path) -> None:
     """Write the values into the files of the package unpacked at `root`. What is wrong with the constants is left to its reader."""
-    values = _constants(root / "problem.yaml")
+    values = constants_in(root / "problem.yaml")
     for path in _files(root) if values else ():
         text = path.read_bytes()
         filled = USED.sub(lambda found: values.get(found[1].decode(), found[0]), text)
@@ -24,7 +24,7 @@ def fill_in(root: Path) -> None:
             path.write_bytes(filled)
 
 
-def _constants(path: Path) -> Mapping[str, bytes]:
+def constants_in(path: Path) -> Mapping[str, bytes]:
     try:
         document = parse_yaml(path.read_bytes(), path.name)
     except (OSError, Invalid):
