@@ -362,3 +362,9 @@ def test_a_contest_of_cms_is_imported(client, contest, has_times):
 
     assert (contest.title, contest.closes_at, contest.scoring) == ("Olympiad", end, "subtasks")
     assert (Assignment.objects.get().problem.title, Participant.objects.get().user.username) == ("Sum", "u1")
+
+
+def test_a_start_may_name_its_time_zone(client, contest):
+    imported(client, contest, {"contest.json": CONTEST | {"start_time": f"{START.year + 1}-07-01 10:00:00 Asia/Tokyo"}})
+
+    assert contest.opens_at.isoformat() == f"{START.year + 1}-07-01T01:00:00+00:00"

@@ -76,3 +76,15 @@ def test_a_correct_solution_that_ran_out_of_time_is_measured_with_more(client, j
 
     assert "Proposed" not in page
     assert running_limits() == [60_000, 60_000]
+
+
+def test_a_solution_that_cannot_be_judged_has_no_unexpected_verdict(client):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    drop(client, contest, A=problem("Oak") | {"submissions/accepted/sum.cob": "DISPLAY 3."})
+    client.post(f"{PAGE}try")
+    queue.sweep()
+
+    page = words(client.get("/admin/contest/cup/", follow=True))
+
+    assert "1 of 1 jury solutions could not be judged" in page
+    assert "another verdict" not in page
