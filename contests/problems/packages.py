@@ -1,5 +1,6 @@
 """Problems of a contest from their packages: a dropped ZIP says its type, title, limits, tests and statement by itself."""
 
+import hashlib
 import io
 import json
 import re
@@ -21,6 +22,7 @@ from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import cache, oversized
+from contests.problems.statements.contents import extract
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.files.package_check import is_archive
@@ -39,7 +41,7 @@ TITLE_LENGTH = 200
 MAX_SECONDS = 600
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
-LATEX_NAME = re.compile(r"\\problemname\{([^}]+)\}")
+LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]+)\}", re.MULTILINE)
 INI_NAME = re.compile(r"^\s*name\s*=\s*['\"]?(.+?)['\"]?\s*$", re.MULTILINE)
 
 
@@ -155,7 +157,9 @@ def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
     """Return what a package is, from its files; `title` is for one that has none. Raises PackageRefused with what is wrong."""
     if not is_archive(content):
         raise PackageRefused("It is not a ZIP file.")
-    with scratch() as root:
+    with scratch() as folder:
+        root = folder / "package"
+        root.mkdir()
         try:
             notes = unpacked(content, root)
             kind = type_of(root)
@@ -164,8 +168,17 @@ def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
             raise refusal(error.faults) from error
         if heavy := oversized(root):
             raise refusal(heavy)
-        content.seek(0)
+        extract(root, _sha256(content), kind, notes)
         return Package(kind, cut(storable(_title(root) or title or _from_name(name)), TITLE_LENGTH))
+
+
+def _sha256(content: IO[bytes]) -> str:
+    digest = hashlib.sha256()
+    content.seek(0)
+    while piece := content.read(1 << 20):
+        digest.update(piece)
+    content.seek(0)
+    return digest.hexdigest()
 
 
 def refusal(found: Sequence[str]) -> PackageRefused:

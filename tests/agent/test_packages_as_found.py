@@ -202,3 +202,13 @@ def test_checking_a_package_holds_no_test_in_memory():
         assert tracemalloc.get_traced_memory()[1] < 16 << 20
     finally:
         tracemalloc.stop()
+
+
+def test_a_title_is_not_taken_from_a_comment():
+    files = {
+        "data/secret/1.in": "1",
+        "data/secret/1.ans": "1",
+        "problem_statement/problem.tex": "% \\problemname{Flow}\n\\problemname{Ferry}",
+    }
+
+    assert packages.read(zip_of(files), name="a.zip").title == "Ferry"

@@ -1,4 +1,4 @@
-"""Take the parts for teams out of a package. A package can have gigabytes, so it is unpacked only once."""
+"""Take the parts for teams out of a package. A package can have gigabytes, so that is done when it is uploaded."""
 
 import shutil
 import threading
@@ -118,12 +118,18 @@ def extracted(sha256: str, problem_type: str) -> Statement:
             root = scratch / "package"
             root.mkdir()
             try:
-                notes = unpacked(stream, root)
+                notes = unpacked(stream, root, skim=True)
             except AgentError as error:
                 return Statement(package_notes=(str(error),))
-            statement = replace(_read(root, problem_type, folder, notes), package=(sha256, problem_type))
-        cache.write_index(folder, statement)
-        return statement
+            return extract(root, sha256, problem_type, notes)
+
+
+def extract(root: Path, sha256: str, problem_type: str, unpacking_notes: tuple[str, ...]) -> Statement:
+    """Store the contents of the package that is unpacked at `root`. Drafts are written beside that folder."""
+    folder = contents_folder(sha256, problem_type)
+    statement = replace(_read(root, problem_type, folder, unpacking_notes), package=(sha256, problem_type))
+    cache.write_index(folder, statement)
+    return statement
 
 
 def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str, ...]) -> Statement:

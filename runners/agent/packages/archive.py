@@ -37,6 +37,7 @@ NEEDED = re.compile(
 )
 """The folders that judging reads. Without one of their files a verdict could be wrong; a statement or a picture can be missing."""
 
+SECRET_TEST = re.compile(r"data/secret/.*\.(?:in|ans|out)")
 MAX_LINK_BYTES = 4096
 MAX_LINKS_IN_A_ROW = 40
 """As the kernel has it."""
@@ -63,9 +64,10 @@ class Listing:
     faults: list[str] = field(default_factory=list)
 
 
-def unpack(source: Path | IO[bytes], target: Path) -> tuple[str, ...]:
+def unpack(source: Path | IO[bytes], target: Path, *, skim: bool = False) -> tuple[str, ...]:
     """Write the archive's files below the empty directory `target`; return notes for its author.
 
+    `skim` is for readers that judge nothing: a large secret test keeps its size, but only its beginning is unpacked.
     Raises Invalid with every fault of the names, or with the first of the contents, and OSError for a fault of the machine.
     """
     try:
@@ -78,7 +80,7 @@ def unpack(source: Path | IO[bytes], target: Path) -> tuple[str, ...]:
         if listing.faults:
             raise Invalid("archive", listing.faults)
         _check_sizes(listing.files)
-        _write_all(archive, listing, target)
+        _write_all(archive, listing, target, skim=skim)
     return tuple(listing.notes)
 
 
@@ -249,14 +251,18 @@ def _check_sizes(files: Mapping[str, zipfile.ZipInfo]) -> None:
             raise Invalid("archive", [f"{name[:200]!r}: more than {megabytes(MAX_AT_ONCE)} of settings"])
 
 
-def _write_all(archive: zipfile.ZipFile, listing: Listing, target: Path) -> None:
+def _write_all(archive: zipfile.ZipFile, listing: Listing, target: Path, *, skim: bool) -> None:
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     for name, entry in listing.files.items():
         path = target / name
         path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         try:
             with os.fdopen(os.open(path, flags, 0o600), "wb") as file:
-                file.writelines(pieces(archive, entry))
+                if skim and entry.file_size > PIECE and SECRET_TEST.fullmatch(name):
+                    file.write(next(pieces(archive, entry), b""))
+                    file.truncate(entry.file_size)
+                else:
+                    file.writelines(pieces(archive, entry))
         except BROKEN as error:
             raise damaged(f"{name!r}: unreadable", error) from error
 

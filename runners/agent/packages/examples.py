@@ -41,7 +41,7 @@ def opened(package: IO[bytes], problem_type: str, over: Mapping[str, Any]) -> It
     Raises Invalid for a package that cannot be judged, and for one that cannot be with the configuration `over` it.
     """
     with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
-        read = KINDS[problem_type].read(Path(folder), unpacked(package, Path(folder)))
+        read = KINDS[problem_type].read(Path(folder), unpacked(package, Path(folder), skim=True))
         read.configured(over)
         yield promised_by(read)
 
