@@ -10,6 +10,7 @@ from runners.agent.packages.archive import packed
 from runners.agent.packages.generations import generation_needed
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
+from tests.support.foreign_problems import CMS_CHECKER
 
 pytestmark = pytest.mark.box
 CONFIG = "limits: {timeMs: 2000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 100}]\n"
@@ -81,3 +82,19 @@ def test_interactors_of_every_release_get_the_arguments_that_they_expect(package
     assert [judge(root, "python3", "a.py", f"print({n})").verdict for n in (5, 6)] == ["Accepted", "Wrong answer"]
     with packed(root) as archive:
         assert generation_needed(archive, "standard-io@1", {}) >= 3
+
+
+def test_a_checker_made_for_cms_gets_its_order_of_files_and_gives_its_share(package, judge):
+    root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": CMS_CHECKER})
+
+    assert [judge(root, "python3", "a.py", f"print({n})").score for n in (5, 4, 6)] == [100, 50, 0]
+    with pytest.raises(InfrastructureFailure, match="Judge Failure"):
+        judge(root, "python3", "a.py", "print(-1)")
+    with packed(root) as archive:
+        assert generation_needed(archive, "standard-io@1", {}) >= 3
+
+
+def test_another_checker_may_print_a_number(package, judge):
+    root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": f"print(0)\n{COMPARES}"})
+
+    assert judge(root, "python3", "a.py", "print(5)").score == 100

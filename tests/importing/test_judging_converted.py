@@ -8,7 +8,7 @@ import pytest
 from runners.agent.packages import rude_programs
 from runners.agent.packages.verify import verify
 from runners.agent.sandbox import BoxSettings
-from tests.support.foreign_problems import ADD, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
+from tests.support.foreign_problems import ADD, CMS_CHECKER, SMALL_ONLY, cms, converted, dmoj, domjudge, polygon, tps, write_files
 
 pytestmark = [pytest.mark.box, pytest.mark.slow]
 
@@ -139,3 +139,10 @@ class Grader(InteractiveGrader):
         return interactor.readint(1, 999) == int(case.output_data())"""
 
     assert judge(dmoj("custom_judge: g.py") | {"g.py": grader}, ADD, SMALL_ONLY) == [FULL, "Partial, 10 of 100"]
+
+
+def test_a_testlib_checker_that_was_patched_for_cms_rejects(judge):
+    right, wrong, failed = judge(polygon() | {"files/check.py": CMS_CHECKER}, ADD, OFF_BY_ONE, "print(-1)")
+
+    assert (right, wrong) == (ACCEPTED, WRONG)
+    assert "Judge Failure" in failed

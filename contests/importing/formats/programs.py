@@ -43,6 +43,7 @@ def output_validator(checking: Checking, source: Source) -> Files:
     files: Files = {**{path.name: path for path in checking.resources}, **checking.extra_files}
     script = ["#!/bin/sh", "set -e"]
     settings: dict[str, object] = {"protocol": checking.protocol, "percent": checking.percent, "swapped_pipes": checking.swapped_pipes}
+    flags = "-O2 -I. -DCMS" if checking.protocol == "cms" else "-O2 -I."  # CMS's testlib prints shares only with this macro.
     for role, path in (("checker", checking.checker), ("interactor", checking.interactor)):
         if path is None:
             continue
@@ -50,7 +51,7 @@ def output_validator(checking: Checking, source: Source) -> Files:
             raise Unconvertible(f"{source.name(path)} needs testlib.h. Put that file beside it.")
         files[path.name] = _shipped(path.name) if path.parent == SHIPPED else path
         if compilers := COMPILERS.get(family_of(path)):
-            script.append(" || ".join(f"{compiler} -O2 -I. -o {role}.bin {shlex.quote(f'./{path.name}')} -lm" for compiler in compilers))
+            script.append(" || ".join(f"{compiler} {flags} -o {role}.bin {shlex.quote(f'./{path.name}')} -lm" for compiler in compilers))
         settings[role] = [f"./{role}.bin"] if compilers else _uncompiled_command(path, source)
     script += ["cp assize_adapter.py run", "chmod +x run", ""]
     adapter = "#!/usr/bin/env -S python3 -IS\n" + _shipped("adapter.py")

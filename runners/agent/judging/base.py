@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
-from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, provokes, word_of
+from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source, build
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import compiled_name, source_name
@@ -66,6 +66,10 @@ class Trial:
         outcome = self.box.run(self.jury_command(checker, data, *data), self.cancelled)
         with contextlib.closing(outcome):
             try:
+                if cms_result(outcome):  # It took the output for the answer: CMS has another order.
+                    command = self.jury_command(checker, data, "input", "answer", "output")
+                    with contextlib.closing(self.box.run(command, self.cancelled)) as again:
+                        return cms_word(again)
                 return word_of(outcome, checker.language, "checker", outcome.stdout.read(SPOKEN_CHARACTERS))
             except InfrastructureFailure as failure:
                 if provokes(output, checker.language):

@@ -33,6 +33,11 @@ PARTIALLY_CODES_FROM = (0, 50)
 
 PERCENTAGE = re.compile(r"(?:[0-9]+(?:\.[0-9]+)?)?", re.ASCII)
 SPOKEN_CHARACTERS = 8192
+CMS_RESULT = re.compile(
+    rb"(?P<share>0(?:\.[0-9]+)?|1(?:\.0+)?)\n(?:(?P<failure>Judge Failure|FAILURE)|OK\n|Correct|Partial|Wrong (?:Answer|Output)"
+    rb"|Presentation Error|\w+ Violation|Output is|translate:)"
+)
+"""What a checker for CMS writes to its standard output and then to its standard error. It ends with 0 even if it rejects."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -179,6 +184,18 @@ def word_of(outcome: Outcome, language: Language, role: str, spoken: bytes) -> W
             raise InfrastructureFailure(f"the {role} ended with {PART}, but its points must be a share from 0 to 1; {said}")
         return Word(float(points[1]), said)
     raise InfrastructureFailure(f"the {role} ended with {outcome.status}, which is no judgement; {said}")
+
+
+def cms_result(outcome: Outcome) -> re.Match[bytes] | None:
+    return CMS_RESULT.match(outcome.stdout.read(SPOKEN_CHARACTERS).strip() + b"\n" + outcome.stderr)
+
+
+def cms_word(outcome: Outcome) -> Word:
+    """Read the judgement of a checker for CMS. Raises InfrastructureFailure if there is none."""
+    result, said = cms_result(outcome), first_line(outcome.stderr)
+    if outcome.ended is not Ended.EXITED or outcome.status != ACCEPT or not result or result["failure"]:
+        raise InfrastructureFailure(f"the checker, which is one for CMS, gave no judgement; {said}")
+    return Word(float(result["share"]), said)
 
 
 def _partially_correct(outcome: Outcome, first: str, role: str) -> Word | None:

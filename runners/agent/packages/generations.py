@@ -39,6 +39,7 @@ VERDICT_WORD = re.compile(rb"""WRONG|OK\b|(?i:["'](?:ok|wrong)(?:["']|\\n))""")
 WRITES = re.compile(rb"(?i)print|put[sc]|cout|stdout|console|open|stream|(?<!stderr\.)write")
 LATER_ARGUMENT = re.compile(rb"\barg[sv]\b(?!\s*\[1?\])")
 PARTIALLY_CORRECT = re.compile(rb"\b_pc\b|\b_partially\b|partially correct")
+FOR_CMS = re.compile(rb"""\bCMS\b|["'](?:Wrong Answer|Output is|translate:)""")
 ALIAS_OR_UTF_16 = re.compile(rb"[\s\[{,]\*[\w-]|\0")
 NEWER_INI = re.compile(rb"""special_\w+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.*;|T(?i:imelimit)|timeL|S(?i:pecial_)|\r[^\n]""")
 EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
@@ -49,7 +50,7 @@ def generation_needed(package: Path | IO[bytes], problem_type: str, over: Mappin
     with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
         root = Path(folder)
         try:
-            unpack(package, root)
+            unpack(package, root, skim=True)
             if any(_archive_signs_of_3(package, root)):
                 return 3
             is_icpc = problem_type == icpc.TYPE
@@ -75,7 +76,8 @@ def _signs_of_3(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any
         return
     for role in config.keys() & {"checker", "interactor"}:
         source = Jury(role, config[role]["source"], "").path(root)
-        beside = [] if source is None else [source] if source.parent == root else source.parent.rglob("*")
+        beside = [] if source is None else [source] if source.parent == root else list(source.parent.rglob("*"))
+        yield any(FOR_CMS.search(_beginning(path)) for path in beside)
         yield any(PARTIALLY_CORRECT.search(_beginning(path)) for path in beside if path.name != "testlib.h")
     yield "interactor" in config and _may_read_answer_second(root, read_config(config, Reading()))
 

@@ -27,6 +27,8 @@ TESTLIB_REJECTIONS = {1, 2, 4, 8}
 TESTLIB_POINTS = 7
 OUTPUT = "./team-output"
 MESSAGE_BYTES = 4000
+CMS_RESULT = re.compile(rb"[01](?:\.\d+)?\n(?:OK\n|Correct|Partial|Wrong|Presentation|\w+ Violation|Output is|translate:|Judge F|FAILURE)")
+"""A share and a message, as from a testlib that was patched for CMS. It ends with 0 even if it rejects."""
 
 
 class Validation:
@@ -67,7 +69,12 @@ class Validation:
         # The input and the answer are links to inherited descriptors, which must stay open.
         command = [*self.settings[role], *arguments]
         done = subprocess.run(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False, check=False)
+        if role == "checker" and self.protocol != "cms" and CMS_RESULT.match(done.stdout.strip() + b"\n" + done.stderr):
+            self.protocol = "cms"
+            return self.check()
         self.tell(done.stderr)
+        if self.protocol == "cms" and done.stderr.startswith(b"Judge Failure"):
+            raise ValueError(f"the {role} failed")
         crashed = command[0] == "python3" and b"Traceback (most recent call last):\n  File" in done.stderr
         if done.returncode < 0 or (done.returncode and (crashed or self.protocol == "cms")):
             raise ValueError(f"the {role} crashed with {done.returncode}")
