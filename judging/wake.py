@@ -31,7 +31,7 @@ class Look(Poll):
 
     of: Any = Poll.of  # The server makes a Poll, not a Look.
 
-    @wraps(Poll.__init__)
+    @wraps(Poll.__init__)  # type: ignore[misc] # keeps the names of the fields in the signature
     def __init__(self, *fields: Any, handout: Any = None, **named: Any) -> None:
         super().__init__(*fields, **named)
         self.delivery = handout or self.delivery

@@ -16,8 +16,8 @@ register = template.Library()
 
 for piece in (html.badge, html.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.link, html.pools, html.ask):
     register.simple_tag(piece)
-for piece in (html.minute, html.fingerprint, html.need):
-    register.simple_tag(piece)
+for tag in (html.minute, html.fingerprint, html.need):
+    register.simple_tag(tag)
 for change in (html.spoken, html.page_of, html.with_warnings, document, shown, current_contest):
     register.filter(change)
 

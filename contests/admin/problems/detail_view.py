@@ -7,7 +7,7 @@ from uuid import UUID
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
-from contests.admin.problems import list_view as problems
+from contests.admin.problems import rows as problems
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown

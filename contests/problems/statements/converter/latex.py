@@ -115,7 +115,8 @@ def _expanded(path: Path, source: Source, *, depth: int) -> str:
 
 def _without_disabled(text: str) -> str:
     r"""Remove what \iffalse and \endinput comment out."""
-    kept, position = [], 0
+    kept: list[str] = []
+    position = 0
     branches: list[bool | None] = []  # of each open condition, whether its text is shown; None leaves it to pandoc
     for found in CONDITION.finditer(text):
         word, shown = found["word"] or "", False not in branches
