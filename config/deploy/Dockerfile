@@ -1,5 +1,5 @@
 # From the top of a checkout: docker build -f config/deploy/Dockerfile --target server . (or --target runner)
-ARG BASE=docker.io/library/debian:bookworm-slim
+ARG BASE=debian:bookworm-slim
 
 FROM $BASE AS python
 RUN apt-get update \

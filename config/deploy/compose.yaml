@@ -23,7 +23,7 @@ x-server: &server
 
 services:
   database:
-    image: docker.io/library/postgres:16-bookworm
+    image: postgres:16-bookworm
     restart: unless-stopped
     shm_size: 256mb
     environment:
@@ -75,7 +75,7 @@ services:
       - runner:/state
 
   caddy:
-    image: docker.io/library/caddy:2
+    image: caddy:2
     restart: unless-stopped
     environment:
       ASSIZE_HOST: ${ASSIZE_HOST:?}
