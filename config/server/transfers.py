@@ -21,7 +21,7 @@ from django.core.exceptions import RequestDataTooBig
 
 from config.server.threads import in_thread
 from config.server.wsgi_request import CallerGone, Environ, Receive, Scope, declared_length, environ_of
-from judging.errors import StorageUnavailable
+from judging.errors import PayloadTooLarge, StorageUnavailable
 
 logger = logging.getLogger(__name__)
 
@@ -91,7 +91,7 @@ class Transfers:
     async def body_of(self, scope: Scope, receive: Receive, pool: Executor) -> AsyncIterator[Body]:
         """Receive a request's body. One that its sender may not send stays with the sender: it is not `whole`.
 
-        Raises CallerGone, and StorageUnavailable for a full disk.
+        Raises CallerGone, PayloadTooLarge on an operators' page, and StorageUnavailable for a full disk.
         """
         body = Body(whole=declared_length(scope) == 0)
         try:
@@ -113,6 +113,8 @@ class Transfers:
         if client is not None and (declared_length(scope) or 0) <= client.most_bytes:
             async with self.place_of(client):
                 await self.take(body, receive, most=client.most_bytes)
+        if client is not None and not body.whole and scope["path"].startswith("/admin/"):
+            raise PayloadTooLarge(f"The form and its files have more than the limit of {client.most_bytes >> 20} MB.")
 
     async def take(self, body: Body, receive: Receive, *, most: int) -> None:
         """Receive until the body is whole or longer than this. Raises CallerGone, StorageUnavailable."""

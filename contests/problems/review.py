@@ -2,24 +2,24 @@
 
 import re
 
-from contests.models import Assignment, VersionOrigin
+from contests.models import Assignment
 from contests.problems.packages import time_limit
 from contests.problems.statements import statement_of
 from judging.models import ProblemVersion
 
 WARNING = "warning: "
 """Begins a note that can matter for verdicts."""
-OF_PACKING = re.compile(r"stripped the outer folder .*|ignored '(.*/)?(__MACOSX|\.DS_Store|\.git\w*)': hidden")
-
-
-def origin_of(version: ProblemVersion | None) -> VersionOrigin | None:
-    return getattr(version, "origin", None)
+NO_LOSS = re.compile(
+    r"stripped the outer folder .*|ignored '(.*/)?(__MACOSX|\.DS_Store|\.git\w*)': hidden"
+    r"|.*: there is no (input validator|accepted submission)|time limit: the package says no .*"
+)
+"""Notes of the reader that are only for a package's author, or that the list of problems has in its own words."""
 
 
 def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
     """Return the notes of the conversion and of the package's reader, warnings first. The statement has its own."""
-    origin, own, seconds = origin_of(version), statement_of(version), time_limit(task)
-    notes = [*(origin.notes if origin else ()), *(note for note in own.package_notes if not OF_PACKING.fullmatch(note))]
+    origin, own, seconds = getattr(version, "origin", None), statement_of(version), time_limit(task)
+    notes = [*(origin.notes if origin else ()), *(note for note in own.package_notes if not NO_LOSS.fullmatch(note))]
     if seconds and own.time_ms and round(seconds * 1000) != own.time_ms:
         notes.append(f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s.")
     return sorted(dict.fromkeys(notes), key=lambda note: not note.startswith(WARNING))

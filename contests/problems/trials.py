@@ -94,7 +94,7 @@ def propose(found: list[Timing], statement: Statement) -> Proposal:
     if any(one.timed_out for one in correct):
         return Proposal(None, f"A correct solution ran out of time. Measure again, with {LONG_SECONDS} s a test, or type a limit.")
     if not times:
-        return Proposal(None, "No correct solution was accepted and timed. Type a limit.")
+        return Proposal(None, "No correct solution was accepted and timed.")
     steps = math.ceil(min(max(times) * statement.time_factor, MAX_SECONDS) / statement.time_step - 1e-9)
     seconds = round(min(max(max(steps, 1) * statement.time_step, 0.1), MAX_SECONDS), 3)
     reason = (

@@ -121,7 +121,10 @@ def _opened(version: ProblemVersion, config: str) -> Iterator[Sequence[Promised]
     if version.package is None or version.problem.problem_type not in KINDS:
         raise PackageUnfit("There is no package of a type that the reference runner reads.")
     try:
-        with open_file(version.package) as package, opened(package, version.problem.problem_type, json.loads(config or "{}")) as promised:
+        # The system's own temporary folder is often in memory.
+        disk, over = Path(settings.FILE_UPLOAD_TEMP_DIR), json.loads(config or "{}")
+        disk.mkdir(parents=True, exist_ok=True)
+        with open_file(version.package) as package, opened(package, version.problem.problem_type, over, scratch=disk) as promised:
             if not promised:
                 raise NothingPromised
             if len(promised) > MOST:

@@ -261,6 +261,7 @@ def test_the_list_before_the_start_names_problems_without_a_statement_and_with_o
     assert "Before the start 4 to do" in bare
     assert "no statement" in listed
     assert "look at the jury solutions" in listed
+    assert "B: 1 of 1 jury solutions could not be judged" in words(client.get(DESK))
     assert "ready" not in listed
 
 

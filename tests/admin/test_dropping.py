@@ -133,6 +133,16 @@ def test_a_contest_s_list_gives_letters_colours_and_missing_limits(client, conte
         assert shown in page
 
 
+def test_beside_a_list_stray_examples_are_no_problem(client, contest):
+    files = under("doc", pairs("{}.in", "{}.out")) | {"extra.zip": archive(ELM)} | under("set/oak", OAK)
+
+    page = words(drop(client, contest, cup=files | {"set/contest.yaml": "problems: [{id: oak, label: A}]"}))
+
+    assert letters() == ["A Oak", "B Elm"]
+    assert "contest.yaml (use Import contest package for its times and teams), doc." in page
+    assert "input validator" not in words(client.get(f"{PAGE}A/preview/"))
+
+
 def test_polygon_s_contest_gives_the_letters_and_a_new_revision_replaces(client, contest):
     listed = '<contest><problems><problem index="c" url="p/jury/sum"/></problems></contest>'
     drop(client, contest, cup=under("problems/sum", polygon()) | {"contest.xml": listed})

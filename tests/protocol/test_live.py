@@ -233,7 +233,9 @@ def test_a_participant_is_asked_for_a_program_and_an_operator_for_a_package(serv
     assert first_words(server, path, length=80_000_000, headers=team) != b"100 Continue"
     assert first_words(server, path, length=8_000_000, headers={}) == b"401 Unauthorized"
     assert first_words(server, path, length=8_000_000, headers={"Cookie": "sessionid=forged"}) == b"401 Unauthorized"
-    assert first_words(server, "/admin/x", length=80_000_000, headers=cookie_of("operator", is_staff=True)) == b"100 Continue"
+    operator = cookie_of("operator", is_staff=True)
+    assert first_words(server, "/admin/x", length=3 << 30, headers=operator) == b"100 Continue"
+    assert first_words(server, "/admin/x", length=5 << 30, headers=operator).startswith(b"413 ")
 
 
 def test_everybody_is_asked_for_a_login_and_for_no_more(server, box):

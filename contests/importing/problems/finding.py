@@ -7,13 +7,14 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path, PurePosixPath
 
 from contests.errors import PackageRefused
-from contests.importing.formats import format_of
+from contests.importing.formats import Format, format_of
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.unpacking import Source, Usage, is_ignored, target_within, unpacked
 from contests.problems.packages import identity
 
 MAX_PROBLEMS = 200
 MAX_NESTED_ZIPS = 4
+CONTEST_FILES = {"contest.yaml", "contest.yml", "contest.json"}
 NOTHING = (
     "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS or DMOJ, "
     "or a folder of inputs and answers such as 1.in and 1.out."
@@ -66,7 +67,7 @@ class Search:
             yield Found(name, fault=refusal.detail)
 
     def _in_folder(self, root: Path, depth: int) -> Iterator[Found]:
-        places = self._places(root, root)
+        places = self._listed_first(self._places(root, root), root)
         self.count += len(places)
         if not places:
             raise PackageRefused(NOTHING)
@@ -81,6 +82,13 @@ class Search:
             else:
                 yield replace(place, name=name)
 
+    def _listed_first(self, places: list[Found], root: Path) -> list[Found]:
+        """Let listed problems take their letters first. Beside them, an unlisted folder of inputs and answers is no problem."""
+        has_list = any(place.entry.file and not place.fault for place in places)
+        strays = [place for place in places if has_list and not place.entry.file and format_of(place.folder) is Format.PLAIN]
+        self.skipped += [str(place.folder.relative_to(root)) for place in strays]
+        return sorted((place for place in places if place not in strays), key=lambda place: not place.entry.file)
+
     def _places(self, folder: Path, root: Path) -> list[Found]:
         """Return the folders of problems and the ZIPs at or below a folder."""
         if format_of(folder):
@@ -92,6 +100,8 @@ class Search:
                 below = [] if path.is_symlink() else self._places(path, root)
                 places += below
                 others += [] if below else [path]
+            elif path.name in CONTEST_FILES:
+                self.skipped.append(f"{path.name} (use Import contest package for its times and teams)")
             elif path.suffix.lower() == ".zip":
                 # A jury's tools leave a ZIP beside the folder that it was made of.
                 if any(place.folder == path.with_suffix("") for place in places) or not target_within(path, root):

@@ -35,12 +35,12 @@ PROMISES = {
 
 
 @contextlib.contextmanager
-def opened(package: IO[bytes], problem_type: str, over: Mapping[str, Any]) -> Iterator[list[Promised]]:
+def opened(package: IO[bytes], problem_type: str, over: Mapping[str, Any], *, scratch: Path | None = None) -> Iterator[list[Promised]]:
     """The submissions of a zipped package, whose files are there while this is open, for those who send them in to be judged.
 
     Raises Invalid for a package that cannot be judged, and for one that cannot be with the configuration `over` it.
     """
-    with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
+    with tempfile.TemporaryDirectory(prefix="assize-package-", dir=scratch) as folder:
         read = KINDS[problem_type].read(Path(folder), unpacked(package, Path(folder), skim=True))
         read.configured(over)
         yield promised_by(read)
