@@ -21,6 +21,8 @@ COMMAND = "manage.py" if IN_CHECKOUT else "assize"
 WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings", "bench"}
 # Commands that begin a real installation, and so never fall back to the demo's folder.
 INSTALLING = {"migrate", "restore"}
+# Commands besides `start` and `demo` that take `--data DIR`.
+WITH_DATA_OPTION = {"backup", "restore", "doctor"}
 HELP = {"--help", "-h", "--version"}
 
 
@@ -49,6 +51,8 @@ def prepare(argv: Sequence[str]) -> None:
             _prepare_demo(argv[1:])
         elif command == "start":
             _prepare_start(argv[1:])
+        elif command in WITH_DATA_OPTION and (folder := _early_options(argv[1:]).data):
+            _use_folder(command, Path(folder).absolute())
         else:
             _fall_back_to_demo(command)
         start_database()
@@ -89,6 +93,18 @@ def _early_options(arguments: Sequence[str]) -> argparse.Namespace:
     parser.add_argument("--data")
     parser.add_argument("--reset", action="store_true")
     return parser.parse_known_args(arguments)[0]
+
+
+def add_data_option(parser: argparse.ArgumentParser) -> None:
+    """Let Django accept and describe `--data`, which `prepare` has already applied."""
+    parser.add_argument("--data", metavar="DIR", help="the data folder, as given to `start` (ASSIZE_DATA)")
+
+
+def _use_folder(command: str, folder: Path) -> None:
+    """A mistyped folder must not get an empty database."""
+    if command not in INSTALLING and not os.environ.get("DATABASE_URL") and not folders.has_database(folder):
+        raise NotForThis(f"{folder} holds no database. Give --data the folder that `start` uses.")
+    os.environ["ASSIZE_DATA"] = str(folder)
 
 
 def _prepare_start(arguments: Sequence[str]) -> None:

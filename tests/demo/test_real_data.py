@@ -165,3 +165,15 @@ def test_locking_ends_every_password_and_session_of_the_demo(seeded, client):
     assert len(demo_passwords.lock_accounts()) == User.objects.count()
     assert client.get("/api/v1/runners").status_code == 401
     assert log_in(Client(), lakes.account_of(3), lakes.PASSWORD) == 401
+
+
+@pytest.mark.parametrize("command", ["backup", "doctor"])
+def test_a_folder_is_named_as_for_start_and_only_a_restore_creates_it(usual, command):
+    school = usual.parent / "school"
+
+    with pytest.raises(SystemExit, match="holds no database"):
+        folder_of(command, "--data", str(school))
+
+    assert not school.exists()
+    assert folder_of("restore", "old.zip", "--replace", "--data", str(school)) == folder_of(command, f"--data={school}") == school
+    assert not usual.exists()

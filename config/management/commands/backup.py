@@ -11,6 +11,7 @@ from django.utils import timezone
 from config.backup.failures import explained, lost_files
 from config.backup.stored import note_backup
 from config.backup.write import write_backup
+from config.launch import add_data_option
 from judging.text import many
 
 
@@ -20,6 +21,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("target", nargs="?", default=".", help="a new file, or a folder for a file named by the time (this folder)")
+        add_data_option(parser)
 
     def handle(self, *, target: str, **_: Any) -> None:
         with explained("No backup was written"):

@@ -8,6 +8,7 @@ from django.core import checks
 from django.core.management.base import BaseCommand, CommandError
 
 from config.doctor.registry import CHECKS, REQUIRES, registry
+from config.launch import add_data_option
 
 
 class Command(BaseCommand):
@@ -16,6 +17,7 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("--fail-level", choices=["ERROR", "WARNING"], default="ERROR", help="exit with 1 from this level on (ERROR)")
+        add_data_option(parser)
 
     def handle(self, *, fail_level: str, **_: Any) -> None:
         logging.getLogger("httpx").setLevel(logging.WARNING)

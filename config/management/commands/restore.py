@@ -11,6 +11,7 @@ from django.core.management.base import BaseCommand
 from config.backup.failures import explained, lost_files
 from config.backup.restore import restore_backup
 from config.backup.stored import note_backup
+from config.launch import add_data_option
 from judging.text import many
 
 
@@ -21,6 +22,7 @@ class Command(BaseCommand):
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("file", type=Path, help="the file that `backup` wrote; its SQL is run, so use only your own")
         parser.add_argument("--replace", action="store_true", help="delete every table that the database has now")
+        add_data_option(parser)
 
     def handle(self, *, file: Path, replace: bool, **_: Any) -> None:
         """An audit that is not equal ends the process with its own exit code."""
