@@ -112,7 +112,7 @@ def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(clien
     assert said in bare
     assert "Copy from another contest" in bare
     assert "No problems yet" in bare
-    assert "Paste a table or choose a CSV file" in without_teams
+    assert "Paste a table or choose a file" in without_teams
     assert "Judging machines Open" in words(client.get(DESK)), "the overview of a contest that is set up"
 
 

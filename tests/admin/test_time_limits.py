@@ -6,12 +6,14 @@ from datetime import timedelta
 import pytest
 from django.utils import timezone
 
+from contests.problems.packages import set_time_limit
+from contests.scoreboard.board import assignments_of
 from judging import queue
 from judging.models import Verification
 from judging.queue import Report
 from tests import factories
 from tests.support.dropping import drop, problem
-from tests.support.reading import elements, words
+from tests.support.reading import elements, links, words
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/contest/cup/problems/"
@@ -88,3 +90,15 @@ def test_a_solution_that_cannot_be_judged_has_no_unexpected_verdict(client):
 
     assert "1 of 1 jury solutions could not be judged" in page
     assert "another verdict" not in page
+
+
+def test_the_overview_of_a_running_contest_names_a_missing_limit_until_it_is_set(client):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1), enrolment_open=True)
+    drop(client, contest, A=problem("Oak"), B=problem("Elm", ""))
+
+    page = client.get("/admin/contest/cup/")
+    set_time_limit(assignments_of(contest).get(slug="B"), 2)
+
+    assert "No time limit for B." in words(page)
+    assert links(page, "Open problems") == [PAGE]
+    assert "No time limit" not in words(client.get("/admin/contest/cup/"))

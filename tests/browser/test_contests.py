@@ -39,7 +39,7 @@ def finals(transactional_db):
 def test_a_table_with_faults_shows_them_all_and_takes_nobody_in(visit, log_in, shoot, finals):
     page = visit()
     log_in(page, "/admin/contest/finals/teams/")
-    page.get_by_role("button", name="Paste a table or choose a CSV file").click()
+    page.get_by_role("button", name="Paste a table or choose a file").click()
     dialog = page.get_by_role("dialog")
 
     dialog.locator("input[type=file]").set_input_files(csv(FAULTY))
@@ -55,7 +55,7 @@ def test_a_table_with_faults_shows_them_all_and_takes_nobody_in(visit, log_in, s
 def test_a_table_is_mended_in_its_dialog_seen_and_taken_in(visit, log_in, shoot, finals):
     page = visit()
     log_in(page, "/admin/contest/finals/teams/")
-    page.get_by_role("button", name="Paste a table or choose a CSV file").click()
+    page.get_by_role("button", name="Paste a table or choose a file").click()
     dialog = page.get_by_role("dialog")
     dialog.locator("input[type=file]").set_input_files(csv(FAULTY))
     answer(dialog, "Go on", reason="registration closed")

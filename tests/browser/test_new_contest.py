@@ -61,7 +61,7 @@ def test_a_contest_of_twelve_problems_and_sixty_teams_takes_25_clicks(visit, log
     shoot(page, "new-contest-2")
     clicks(page.get_by_role("link", name="Continue with teams"))
 
-    clicks(page.get_by_role("button", name="Paste a table or choose a CSV file"))
+    clicks(page.get_by_role("button", name="Paste a table or choose a file"))
     dialog = page.get_by_role("dialog")
     clicks.number += 2
     dialog.locator("input[type=file]").set_input_files({"name": "teams.csv", "mimeType": "text/csv", "buffer": TEAMS.encode()})

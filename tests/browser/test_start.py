@@ -59,7 +59,7 @@ def make_contest(page):
     page.get_by_role("link", name="Ferry").first.wait_for()
     page.get_by_role("link", name="Continue with teams").click()
     page.wait_for_load_state()
-    page.get_by_role("button", name="Paste a table or choose a CSV file").click()
+    page.get_by_role("button", name="Paste a table or choose a file").click()
     dialog = page.get_by_role("dialog")
     dialog.locator("input[type=file]").set_input_files({"name": "teams.csv", "mimeType": "text/csv", "buffer": b"Team,Login\nOwls,owls\n"})
     answer(dialog, "Go on")
@@ -145,7 +145,7 @@ def test_a_contest_made_in_the_browser_survives_a_kill_and_a_restore(site, open_
     assert not dev_postgres.running(site.data / "postgres")
 
     with standalone() as new:
-        restore = new.run("restore", tmp_path / "class.zip")
+        restore = new.run("restore", tmp_path / "class.zip", "--data", new.data)
         assert restore.returncode == 0, restore.stdout + restore.stderr
         new.start("--no-runner")
         publish(jury, new)

@@ -17,9 +17,13 @@ from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
 from contests.models import Activity, Assignment, Clarification, Participant
 from contests.onsite import balloons, printing
+from contests.problems.packages import newest_version
+from contests.problems.statements import statement_of
 from contests.publishing import held_rejudgings
-from contests.scoreboard.board import Balloon, Board
+from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.languages import missing
+from judging.errors import StorageUnavailable
+from judging.files.blobs import storage
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import URGENT, Obstacle, strength
@@ -63,7 +67,7 @@ class Line:
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
     stuck = [*_unjudgeable(contest), *_unfit(contest)]
-    found = [*_silent(contest, now), *stuck, *_errors(contest), *_unsolved(contest, board)]
+    found = [*_silent(contest, now), *stuck, *_without_limit(contest, now), *_errors(contest), *_unsolved(contest, board)]
     found += [*_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
         found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
@@ -182,6 +186,24 @@ def _languages(contest: Activity) -> Iterator[Line]:
         address = reverse("admin:runners_runner_changelist")
         rest = "Teams have sent such programs."
         yield Line("languages", f"No machine can judge {names}.", rest, "Open judging machines", address, red=False)
+
+
+def _without_limit(contest: Activity, now: datetime) -> Iterator[Line]:
+    """Problems of a running contest whose every submission would be a judge error."""
+    if has_ended(contest, at=now):
+        return
+    if letters := ", ".join(task.slug for task in assignments_of(contest).select_related("lane") if _needs_limit(task)):
+        rest = "Nothing is judged without one. Set it, then rejudge what teams have sent."
+        yield Line("time limits", f"No time limit for {letters}.", rest, "Open problems", reverse("jury_problems", args=[contest.slug]))
+
+
+def _needs_limit(task: Assignment) -> bool:
+    version = newest_version(task)
+    try:
+        with storage():
+            return version is not None and statement_of(version, task.lane.config).needs_limit
+    except StorageUnavailable:  # the overview must open while the storage is away
+        return False
 
 
 def _errors(contest: Activity) -> Iterator[Line]:

@@ -129,7 +129,7 @@ def _machines(rows: Sequence[Row]) -> Check:
         what = "this contest" if len(lacking) == len(able) else ", ".join(lacking)
         return Check(WRONG, f"No machine that answers can judge {what}", "Machines", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
-    words = f"{many(connected, 'judging machine')} can judge every problem" if rows else f"{many(connected, 'judging machine')} answer"
+    words = f"{many(connected, 'judging machine')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
     return Check(DONE if connected else WRONG, words, "" if connected else "Machines", machines)
 
 

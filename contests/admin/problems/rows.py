@@ -36,7 +36,7 @@ class Row:
 
     @property
     def needs_limit(self) -> bool:
-        return bool(self.statement.tests) and not self.statement.time_ms
+        return self.statement.needs_limit
 
     @property
     def fault(self) -> str:

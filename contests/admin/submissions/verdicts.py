@@ -3,6 +3,8 @@
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
+from django.utils.text import Truncator
+
 from contests.standings.compute import ACCEPTED, FREE
 from contests.visibility import counting_job
 from judging.json_documents import read_object
@@ -45,7 +47,7 @@ def state_of(submission: Submission, *, now: datetime) -> Shown:
         return _judging(job, now)
     if submission.deleted_at:
         return Shown("Not judged", "off", "remove")
-    return Shown("Judge error", "alarm", "warning", (job.reason or "")[:80], needs_person=True)
+    return Shown("Judge error", "alarm", "warning", Truncator(job.reason or "").chars(120), needs_person=True)
 
 
 def verdict(result: Result) -> Shown:

@@ -77,6 +77,10 @@ class Statement:
         """Return the memory limit in megabytes."""
         return "" if self.memory_bytes is None else f"{self.memory_bytes / 2**20:g}"
 
+    @property
+    def needs_limit(self) -> bool:
+        return bool(self.tests) and not self.time_ms
+
 
 def statement_of(version: ProblemVersion, config: str = "") -> Statement:
     """Return what a version's package says, with an assignment's configuration laid over its limits."""
