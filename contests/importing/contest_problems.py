@@ -1,7 +1,5 @@
 """The problems of a contest package, with the limits and statements that the contest lays over their own."""
 
-import json
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -10,17 +8,14 @@ from contests.importing.contest_package import ContestPackage
 from contests.importing.formats import format_of
 from contests.importing.problems import Found, Search, prepare
 from contests.importing.problems.finding import NOTHING
+from contests.importing.problems.limits import limits_of, set_limits
 from contests.importing.problems.listing import Entry, entries_in
 from contests.models import Activity, Assignment
-from contests.pools.routing import configure
 from contests.problems import packages
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
 from judging.files import store
-from judging.json_documents import read_object
 from judging.models import StoredFile
-
-MAX_MEMORY_MIB = 65536
 
 
 @dataclass(frozen=True, slots=True)
@@ -73,27 +68,11 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
     try:
         # The contest's limit is laid over the package's own, so the package stays as it is.
         package, file = prepare(replace(found, entry=replace(entry, time_limit="")))
-        problems.ready.append(PreparedProblem(package, file, _limits(entry), _statement(folder, entry) if folder else None))
+        problems.ready.append(PreparedProblem(package, file, limits_of(entry), _statement(folder, entry) if folder else None))
     except PackageRefused as refusal:
         problems.faults.append(f"{name}: {refusal.detail}")
     if entry.unused:
         problems.notes.append(f"{name}: not used from {entry.file}: {', '.join(entry.unused)}.")
-
-
-def _limits(entry: Entry) -> dict[str, int]:
-    limits = {}
-    if entry.time_limit:
-        limits["timeMs"] = round(1000 * _number(entry.time_limit, "time_limit", 0.001, packages.MAX_SECONDS))
-    if entry.memory_limit:
-        limits["memoryBytes"] = round(2**20 * _number(entry.memory_limit, "memory_limit", 1, MAX_MEMORY_MIB))
-    return limits
-
-
-def _number(text: str, key: str, least: float, most: int) -> float:
-    with suppress(ValueError):
-        if least <= float(text) <= most:
-            return float(text)
-    raise PackageRefused(f"{key} must be a number from {least} to {most}.")
 
 
 def _statement(folder: Path, entry: Entry) -> StoredFile | None:
@@ -112,10 +91,6 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     task = packages.use(contest, package, problem.file)
     letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color)
-    if problem.limits:
-        config = dict(read_object(task.lane.config))
-        before = config.get("limits")
-        config["limits"] = (before if isinstance(before, dict) else {}) | problem.limits
-        configure(task, config=json.dumps(config, separators=(",", ":")))
+    set_limits(task, problem.limits)
     if problem.statement:
         task.statement_pdfs.update_or_create(language="", defaults={"file": problem.statement})

@@ -1,6 +1,7 @@
 """Whatever a director drops becomes problems, or is refused with the reason: on the page and on the command line."""
 
 import io
+import json
 import zipfile
 from dataclasses import replace
 from datetime import timedelta
@@ -122,14 +123,14 @@ def test_folders_of_one_name_are_two_problems(client, contest):
     assert letters() == ["A Oak", "B Elm"]
 
 
-def test_a_contest_s_list_gives_letters_colours_and_missing_limits(client, contest):
+def test_a_contest_s_list_gives_letters_colours_and_limits(client, contest):
     listed = "[{id: oak, label: P, rgb: '#00aa00', time_limit: 3.5}, {id: ash, label: Q}, {id: elm, label: R, time_limit: 9}]"
 
     page = words(drop(client, contest, cup=under("oak", problem("Oak", "")) | under("elm", ELM) | {"problems.yaml": listed}))
 
     assert letters() == ["P Oak", "R Elm"]
     assert Assignment.objects.get(slug="P").color == "#00AA00"
-    for shown in ("Oak 3.5 s", "Elm 2 s", "problems.yaml gives a time limit of 9 s", "ash cannot be used: problems.yaml lists it"):
+    for shown in ("Oak 3.5 s", "Elm 9 s", "ash cannot be used: problems.yaml lists it"):
         assert shown in page
 
 
@@ -139,7 +140,7 @@ def test_beside_a_list_stray_examples_are_no_problem(client, contest):
     page = words(drop(client, contest, cup=files | {"set/contest.yaml": "problems: [{id: oak, label: A}]"}))
 
     assert letters() == ["A Oak", "B Elm"]
-    assert "contest.yaml (use Import contest package for its times and teams), doc." in page
+    assert "Not taken for a problem: doc." in page
     assert "input validator" not in words(client.get(f"{PAGE}A/preview/"))
 
 
@@ -231,3 +232,38 @@ def test_the_command_updates_a_contest_from_a_folder(contest, tmp_path):
         run()
     assert run("--after-start") == ["Replaced: A Old Oak", "Unchanged: B Sum"]
     assert ProblemVersion.objects.count() == 3
+
+
+def test_a_whole_contest_says_where_its_times_and_teams_go(client, contest, tmp_path):
+    files = under("oak", OAK) | {"contest.yaml": "name: Cup", "registration/teams.tsv": "teams\t1"}
+    write_files(tmp_path / "jury", files)
+    call_command("import_problems", "cup", str(tmp_path / "jury"), stdout=(out := io.StringIO()))
+
+    for shown in (out.getvalue(), words(drop(client, contest, cup=files))):
+        assert "Not imported: contest.yaml, teams.tsv" in shown
+        assert "choose Import contest package" in shown
+
+
+def test_listed_limits_change_without_a_new_version_until_the_start(client, contest):
+    def drop_with(seconds):
+        listed = f"[{{id: oak, time_limit: {seconds}, memory_limit: 64}}]"
+        return words(drop(client, contest, cup=under("oak", OAK) | {"problems.yaml": listed}))
+
+    drop_with(3)
+    assert "Replaced: A Oak." in drop_with(4)
+    assert "time_limit must be a number" in drop_with("long")
+    Activity.objects.update(opens_at=timezone.now())
+    assert "Unchanged: A Oak." in drop_with(4)
+    assert "To change the limits of problem A" in drop_with(5)
+    assert json.loads(Assignment.objects.get().lane.config)["limits"] == {"timeMs": 4000, "memoryBytes": 64 << 20}
+    assert ProblemVersion.objects.count() == 1
+
+
+def test_documentation_beside_problems_is_no_problem(client, contest):
+    tests = pairs("{}.in", "{}.out")
+    files = under("docs", tests) | under("sample_files/validator", tests) | under("week1", tests) | under("examples/sum", dmoj())
+
+    page = drop(client, contest, manual=files)
+
+    assert len(letters()) == 2
+    assert "docs, sample_files/validator." in words(page)

@@ -92,6 +92,8 @@ def _report(request: HttpRequest, contest: Activity, outcomes: list[Outcome]) ->
     for one in outcomes:
         if one.task and one.state is not State.UNCHANGED:
             note(request, contest, f"Problem {one.task.slug} from {one.name}")
+        elif one.state is State.NOT_IMPORTED:
+            messages.warning(request, f"{one.state}: {one}. {one.reason}")
     for state in (State.REPLACED, State.UNCHANGED, State.SKIPPED):
         if names := [str(one) for one in outcomes if one.state is state]:
             messages.info(request, cut(f"{state}: {', '.join(names)}.", 1000))

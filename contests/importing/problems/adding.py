@@ -1,15 +1,27 @@
 """Add the problems of a folder or ZIP to a contest, each by itself: one that cannot be used does not keep the others away."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from django.db import IntegrityError
+
+from contests.access import has_started
+from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.problems.finding import Found, Search
+from contests.importing.problems.limits import limits_of, set_limits
 from contests.importing.problems.preparing import prepare
 from contests.importing.problems.unpacking import Source
 from contests.models import Activity, Assignment
 from contests.problems import packages
 from judging.errors import Refusal
+from judging.transactions import one_transaction
+from runners.database import database_now
+
+ONLY_PROBLEMS = (
+    "Only problems were taken, no times, rules or teams. For those, choose Import contest package on the contest's page "
+    "before the start and give it the contest as a ZIP, or choose Add teams."
+)
 
 
 class State(StrEnum):
@@ -20,6 +32,7 @@ class State(StrEnum):
     UNCHANGED = "Unchanged"
     REFUSED = "Refused"
     SKIPPED = "Not taken for a problem"
+    NOT_IMPORTED = "Not imported"
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,10 +58,22 @@ def drop(contest: Activity, source: Source, *, name: str = "", after_start: bool
         except Refusal as refusal:
             yield Outcome(label, State.REFUSED, reason=refusal.detail)
     yield from (Outcome(skipped, State.SKIPPED) for skipped in search.skipped)
+    if search.contest_files:
+        yield Outcome(", ".join(sorted(search.contest_files)), State.NOT_IMPORTED, reason=ONLY_PROBLEMS)
 
 
 def _add(contest: Activity, found: Found, *, after_start: bool) -> tuple[State, Assignment]:
-    package, kept = prepare(found)
+    limits = limits_of(found.entry)
+    package, kept = prepare(replace(found, entry=replace(found.entry, time_limit="")))
     known = packages.from_file(contest, kept.name)
     state = State.ADDED if known is None else State.UNCHANGED if packages.is_unchanged(known, package, kept) else State.REPLACED
-    return state, packages.add_stored(contest, package, kept, after_start=after_start)
+    try:
+        with one_transaction():
+            task = packages.use(contest, package, kept, after_start=after_start)
+            if set_limits(task, limits) and state is State.UNCHANGED:
+                if not after_start and has_started(contest, at=database_now()):
+                    raise ContestHasBegun(f"The contest has begun. To change the limits of problem {task.slug}, open it.")
+                state = State.REPLACED
+    except IntegrityError as error:
+        raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
+    return state, task

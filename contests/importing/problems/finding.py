@@ -14,7 +14,10 @@ from contests.problems.packages import identity
 
 MAX_PROBLEMS = 200
 MAX_NESTED_ZIPS = 4
-CONTEST_FILES = {"contest.yaml", "contest.yml", "contest.json"}
+CONTEST_FILES = re.compile(r"(?:contest|teams2?|accounts)\.(?:ya?ml|json|[tc]sv|xlsx?)")
+SUPPORT_FOLDER = re.compile(
+    r"docs?|documentation|tests?|test[-_]?suites?|templates?|tools|(?:sample|example)(?:s|[-_]?files)", re.IGNORECASE
+)
 NOTHING = (
     "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS or DMOJ, "
     "or a folder of inputs and answers such as 1.in and 1.out."
@@ -40,6 +43,7 @@ class Search:
     """The search of one dropped file. `skipped` names what lies beside problems and was not taken for one."""
 
     skipped: list[str] = field(default_factory=list)
+    contest_files: set[str] = field(default_factory=set)
     usage: Usage = field(default_factory=Usage)
     count: int = 0
 
@@ -85,7 +89,9 @@ class Search:
     def _listed_first(self, places: list[Found], root: Path) -> list[Found]:
         """Let listed problems take their letters first. Beside them, an unlisted folder of inputs and answers is no problem."""
         has_list = any(place.entry.file and not place.fault for place in places)
-        strays = [place for place in places if has_list and not place.entry.file and format_of(place.folder) is Format.PLAIN]
+        plain = [place for place in places if not place.entry.file and format_of(place.folder) is Format.PLAIN]
+        others = [place.folder for place in places if place not in plain]
+        strays = [place for place in plain if has_list or (others and _is_support(place.folder, others))]
         self.skipped += [str(place.folder.relative_to(root)) for place in strays]
         return sorted((place for place in places if place not in strays), key=lambda place: not place.entry.file)
 
@@ -100,8 +106,8 @@ class Search:
                 below = [] if path.is_symlink() else self._places(path, root)
                 places += below
                 others += [] if below else [path]
-            elif path.name in CONTEST_FILES:
-                self.skipped.append(f"{path.name} (use Import contest package for its times and teams)")
+            elif CONTEST_FILES.fullmatch(path.name):
+                self.contest_files.add(path.name)
             elif path.suffix.lower() == ".zip":
                 # A jury's tools leave a ZIP beside the folder that it was made of.
                 if any(place.folder == path.with_suffix("") for place in places) or not target_within(path, root):
@@ -116,6 +122,12 @@ class Search:
 def natural_order(name: str) -> list[str]:
     """Return a key that sorts task2 before task10."""
     return [part.zfill(12) if part.isdecimal() else part for part in re.split(r"([0-9]+)", name.casefold())]
+
+
+def _is_support(folder: Path, packages: list[Path]) -> bool:
+    """Return True for a part of a repository's documentation or tools, where none of its packages lies."""
+    named = (above for above in (folder, *folder.parents) if SUPPORT_FOLDER.fullmatch(above.name))
+    return any(not any(package.is_relative_to(above) for package in packages) for above in named)
 
 
 def _children(folder: Path) -> list[Path]:
