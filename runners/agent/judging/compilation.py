@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import zipfile
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
@@ -27,6 +28,7 @@ JAVA_25 = 69
 
 JAR = "main.jar"
 RUN = "run"
+IMPORT = re.compile(r"""(?m)^(?:import\b.{0,200}?|(?:const|let|var) .{0,200}?require\()["']\./([\w./-]+)|^(?:from|import) (\w+)""")
 
 STOPPED = {
     Ended.CPU: "the compiler took too long",
@@ -118,6 +120,23 @@ def build(box: Box, toolchains: Toolchains, language: Language, source: Source, 
     """Compile. The program's blobs are the caller's to close."""
     if language == SCRIPT:
         return _build_by_script(box, source, cancelled)
+    for name in _imported(language, source):
+        checked = _compile(box, toolchains, language, replace(source, name=name), cancelled)
+        if checked.program is None:
+            return checked
+        checked.program.close()
+    return _compile(box, toolchains, language, source, cancelled)
+
+
+def _imported(language: Language, source: Source) -> list[str]:
+    """Return the sources that a script imports at its top level. An interpreter's syntax check does not follow imports."""
+    if language.keep is not None or len(source.files) == 1 or source.name not in source.files:
+        return []
+    modules = {found[1] or found[2] for found in IMPORT.finditer(source.files[source.name].read().decode(errors="replace"))}
+    return [name for name in source.files if language.takes(name) and modules & {name, name.rpartition(".")[0]}]
+
+
+def _compile(box: Box, toolchains: Toolchains, language: Language, source: Source, cancelled: Cancelled) -> Built:
     argv = toolchains.command(_with_all(language.compile, source) if language.compiles_all else language.compile, source=f"./{source.name}")
     command = Command(
         argv,
