@@ -61,3 +61,10 @@ def test_an_installer_refuses_a_mistyped_argument(line, message, tmp_path):
 
     assert done.returncode == 2
     assert message in done.stderr
+
+
+def test_the_proxies_let_a_large_contest_through():
+    nginx = dict(re.findall(r"(?m)^ +(\w+) (\w+);", (DEPLOY / "nginx.conf").read_text()))
+
+    assert (nginx["client_max_body_size"], nginx["proxy_read_timeout"]) == ("0", "30m")
+    assert not re.search(r"max_size|timeout", (DEPLOY / "Caddyfile").read_text())
