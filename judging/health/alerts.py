@@ -15,7 +15,7 @@ from judging.text import many
 SWEEP_LATE = timedelta(minutes=2)
 """Cron sweeps every minute: two without one mean that neither it nor a server's ticker lives."""
 AUDIT_LATE = timedelta(hours=2)
-"""Cron audits every hour (docs/operate/maintain.md): two without one."""
+"""Long enough for a site whose cron audits only once an hour."""
 LONGEST_REASON = 200
 LONG_WAIT = timedelta(minutes=10)
 

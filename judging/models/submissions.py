@@ -49,7 +49,7 @@ class Thread(models.Model):
 
     `n`, `tail` and `last_at` are the ledger's: the last record's number, hash and time. The head columns
     follow from the open jobs and are kept by the one writer; a claim reads nothing else to choose. What a row must be is
-    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/needs.sql).
+    the table's constraint `thread_holds`. A trigger keeps `head_needs` while the thread is claimable (judging/sql/keep_needs.sql).
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

@@ -6,7 +6,7 @@
 --   shut        maintenance is not open, or the runner is external and external judging is off
 --   held        a job was leased; the other columns describe it
 --   ready       `thread` is locked, but all deliveries of its next job are used: the caller must fail that job first
---   unread      the runner is an older one of ours: the caller must first read the package of the next job of `thread` (needs.sql)
+--   unread      the runner is an older one of ours: the caller must first read the package of the next job of `thread` (fits.sql)
 --   expired     no work was ready, but `thread` is locked and its running job is past its deadline: the caller must end that lease first
 --   passed      there was work, but other transactions had locked it: ask again soon
 --   nothing     no work is waiting for this runner

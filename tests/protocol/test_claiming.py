@@ -7,7 +7,7 @@ import pytest
 
 from judging import queue
 from judging.models import Job, Maintenance
-from judging.notify import Fits, Poll
+from judging.notify import Poll
 from tests import factories
 from tests.support.protocol import refused
 
@@ -183,7 +183,7 @@ def test_a_claim_for_want_of_work_tells_the_front_what_would_fit(nobody):
     status, poll = polled(api, waitSeconds=25)
 
     assert status == 204
-    assert poll.fits == Fits(frozenset({"a@1", "b@1"}), False, frozenset({"hall-1"}))
+    assert (poll.fits.problem_types, poll.fits.external, poll.fits.pools) == ({"a@1", "b@1"}, False, {"hall-1"})
     assert (poll.runner, poll.wait_seconds, poll.delivery) == (api.box.id, 25, None)
     assert 12 * 3600 - 60 < (poll.until or 0) <= 12 * 3600
 

@@ -1,0 +1,31 @@
+-- Whether a runner has what a job needs (needs.sql).
+--
+-- Answers:
+--   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
+--             obstacle: a runner then tells the author that there is no such language
+--   old       it is a generation of our runner that would misread the package
+--   unread    it is an older generation, and the package has to be read to know more
+--   yes       it can judge the job
+-- The newest generation, 3, is GENERATION in runners/agent.
+CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation smallint, p_languages text[], p_missing text[])
+RETURNS text LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    named text := substr(p_needs, 38);
+    needed smallint;
+BEGIN
+    IF named = ANY (p_missing) THEN
+        RETURN 'language';
+    END IF;
+    IF named <> '' AND named <> ALL (p_languages) THEN
+        IF EXISTS (SELECT 1 FROM runners_runner u WHERE u.state = 'approved' AND named = ANY (u.languages)) THEN
+            RETURN 'language';
+        END IF;
+    END IF;
+    IF p_generation < 3 AND p_needs <> '' THEN
+        SELECT g.generation INTO needed FROM judging_packagegeneration g
+            WHERE g.version = left(p_needs, 36)::uuid AND g.config_sha256 = encode(sha256(convert_to(p_config, 'UTF8')), 'hex');
+        RETURN CASE WHEN needed IS NULL THEN 'unread' WHEN needed > p_generation THEN 'old' ELSE 'yes' END;
+    END IF;
+    RETURN 'yes';
+END
+$$;
