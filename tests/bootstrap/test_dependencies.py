@@ -8,6 +8,7 @@ from importlib import metadata
 
 import pytest
 from packaging.requirements import Requirement
+from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
 from config.launch import PROJECT
@@ -59,3 +60,9 @@ def test_a_package_declares_what_it_imports(folder, sources):
     offered = {name for name, owners in metadata.packages_distributions().items() if direct.keys() & map(canonicalize_name, owners)}
 
     assert modules - offered - sys.stdlib_module_names - {*SERVER, "_typeshed"} == set()
+
+
+def test_every_pinned_package_installs_on_the_first_python_3_11():
+    names = re.findall(r"^(\S+)==", (PROJECT / "requirements.txt").read_text(), re.MULTILINE)
+
+    assert [name for name in names if "3.11.0" not in SpecifierSet(metadata.metadata(name).get("Requires-Python", ""))] == []
