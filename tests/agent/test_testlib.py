@@ -98,17 +98,3 @@ def test_another_checker_may_print_a_number(package, judge):
     root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": f"print(0)\n{COMPARES}"})
 
     assert judge(root, "python3", "a.py", "print(5)").score == 100
-
-
-@pytest.mark.parametrize(
-    "share",
-    ["1.0 if output == answer else 0.0", "1.0 if int(output) <= int(answer) else 0", "'1.0' if int(output) == 5 else '0.0'"],
-    ids=["compares", "depends on the order", "ignores the answer"],
-)
-def test_a_checker_for_cms_with_its_own_messages_rejects(package, judge, share):
-    code = f"import sys\nanswer, output = (open(name).read().strip() for name in sys.argv[2:])\nprint({share})\nsys.stderr.write('Fatto')"
-    root = package(CONFIG + CHECKER, TESTS, {"checker/c.py": code})
-
-    assert [judge(root, "python3", "a.py", f"print({n})").verdict for n in (5, 6)] == ["Accepted", "Wrong answer"]
-    with packed(root) as archive:
-        assert generation_needed(archive, "standard-io@1", {}) >= 3

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath
 
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
-from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, printed_share, provokes, word_of
+from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source, build
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import compiled_name, source_name
@@ -15,7 +15,7 @@ from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language, Toolchains
 from runners.agent.judging.places import Places
 from runners.agent.judging.source_text import as_utf8
-from runners.agent.sandbox import Box, Cancelled, Command, Limits, Outcome
+from runners.agent.sandbox import Box, Cancelled, Command, Limits
 from runners.agent.sandbox.memfd import Blob
 
 HEADERS = (".h", ".hh", ".hpp", ".hxx", ".inc")
@@ -60,33 +60,13 @@ class Trial:
         allowed = replace(_in_box(limits) if limits else LIMITS, extra_wall_ms=extra_wall_ms)
         return replace(program.started(self.toolchains, allowed, *arguments), data=data)
 
-    def _judges_by_share(self, checker: Program, data: Mapping[str, Blob], outcome: Outcome) -> bool:
-        """Tell a checker for CMS with unknown messages from one that accepted by exit code and happens to print a number.
-
-        The former also ends with 0 on nonsense, or prints 1 for the jury's answer and less for this output.
-        """
-
-        def share_of(second: Blob, third: Blob) -> float | None:
-            command = self.jury_command(checker, {**data, "output": second, "answer": third}, *data)
-            with contextlib.closing(self.box.run(command, self.cancelled)) as probe:
-                return printed_share(probe)
-
-        first, answer = printed_share(outcome), data["answer"]
-        if first is None or (swapped := share_of(answer, data["output"])) == 1:
-            return False
-        with contextlib.closing(Blob.of(b"?nonsense\n")) as nonsense:
-            if share_of(nonsense, answer) is not None:
-                return True
-        return (first < 1 or swapped is not None) and share_of(answer, answer) == 1
-
     def check(self, checker: Program, given: Blob, output: Blob, answer: Blob) -> Word:
         """Return a checker's judgement of an output. Raises InfrastructureFailure when it gives none and the output is not why."""
         data = {"input": given, "output": output, "answer": answer}
         outcome = self.box.run(self.jury_command(checker, data, *data), self.cancelled)
         with contextlib.closing(outcome):
             try:
-                if cms_result(outcome) or self._judges_by_share(checker, data, outcome):
-                    # It took the output for the answer: CMS has another order.
+                if cms_result(outcome):  # It took the output for the answer: CMS has another order.
                     command = self.jury_command(checker, data, "input", "answer", "output")
                     with contextlib.closing(self.box.run(command, self.cancelled)) as again:
                         return cms_word(again)

@@ -34,12 +34,10 @@ PARTIALLY_CODES_FROM = (0, 50)
 PERCENTAGE = re.compile(r"(?:[0-9]+(?:\.[0-9]+)?)?", re.ASCII)
 SPOKEN_CHARACTERS = 8192
 CMS_RESULT = re.compile(
-    rb"(?:0(?:\.[0-9]+)?|1(?:\.0+)?)\n(?:(?P<failure>Judge Failure|FAILURE)|OK\n|Correct|Partial|Wrong (?:Answer|Output)"
+    rb"(?P<share>0(?:\.[0-9]+)?|1(?:\.0+)?)\n(?:(?P<failure>Judge Failure|FAILURE)|OK\n|Correct|Partial|Wrong (?:Answer|Output)"
     rb"|Presentation Error|\w+ Violation|Output is|translate:)"
 )
 """What a checker for CMS writes to its standard output and then to its standard error. It ends with 0 even if it rejects."""
-
-SHARE = re.compile(rb"(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:[eE][-+]?[0-9]+)?")
 
 
 @dataclass(frozen=True, slots=True)
@@ -192,19 +190,12 @@ def cms_result(outcome: Outcome) -> re.Match[bytes] | None:
     return CMS_RESULT.match(outcome.stdout.read(SPOKEN_CHARACTERS).strip() + b"\n" + outcome.stderr)
 
 
-def printed_share(outcome: Outcome) -> float | None:
-    """Return the number from 0 to 1 that is the first line of a checker that ended with 0."""
-    line = outcome.stdout.read(SPOKEN_CHARACTERS).strip().partition(b"\n")[0].strip()
-    is_number = outcome.ended is Ended.EXITED and outcome.status == ACCEPT and len(line) <= 100 and SHARE.fullmatch(line)
-    return float(line) if is_number and float(line) <= 1 else None
-
-
 def cms_word(outcome: Outcome) -> Word:
     """Read the judgement of a checker for CMS. Raises InfrastructureFailure if there is none."""
-    share, result, said = printed_share(outcome), cms_result(outcome), first_line(outcome.stderr)
-    if share is None or (result and result["failure"]):
+    result, said = cms_result(outcome), first_line(outcome.stderr)
+    if outcome.ended is not Ended.EXITED or outcome.status != ACCEPT or not result or result["failure"]:
         raise InfrastructureFailure(f"the checker, which is one for CMS, gave no judgement; {said}")
-    return Word(share, said)
+    return Word(float(result["share"]), said)
 
 
 def _partially_correct(outcome: Outcome, first: str, role: str) -> Word | None:
