@@ -15,7 +15,7 @@ from config.folders import NotForThis
 PROJECT = Path(__file__).resolve().parent.parent
 IN_CHECKOUT = (PROJECT / "manage.py").is_file() and (PROJECT / "requirements.txt").is_file()
 COMMAND = "manage.py" if IN_CHECKOUT else "assize"
-"""What messages call this program."""
+"""This program's name in messages."""
 
 # Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
 WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings", "bench"}

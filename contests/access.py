@@ -24,7 +24,7 @@ class Role(StrEnum):
 
 
 class Phase(IntEnum):
-    """Where a window is at one moment. When several problems have the same name, teams mean the one with the greatest phase."""
+    """A window's state at one moment. When several problems have the same name, teams mean the one with the greatest phase."""
 
     COMING, OVER, OPEN = range(3)
 

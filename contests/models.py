@@ -232,7 +232,7 @@ class Participant(models.Model):
 
 
 class TeamProfile(models.Model):
-    """What a registration system knows of a team. No result depends on it, so it is apart from the row that the ledger records."""
+    """A team's data from a registration system. No result depends on it, so it is apart from the row that the ledger records."""
 
     team = models.OneToOneField(Participant, on_delete=models.CASCADE, primary_key=True, related_name="profile")
     label = models.CharField(max_length=64, blank=True)

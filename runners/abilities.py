@@ -1,4 +1,4 @@
-"""What a runner can judge besides problem types: its languages, and which generation of our own runner it is."""
+"""A runner's abilities besides problem types: its languages, and which generation of our own runner it is."""
 
 import json
 import re

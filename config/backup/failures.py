@@ -1,4 +1,4 @@
-"""What `backup` and `restore` say when they fail."""
+"""Error messages of `backup` and `restore`."""
 
 from collections.abc import Iterator
 from contextlib import contextmanager

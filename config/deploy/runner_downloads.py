@@ -1,4 +1,4 @@
-"""What a new judging machine downloads. It has no account yet, and nothing here is secret."""
+"""Downloads for a new judging machine. It has no account yet, and nothing here is secret."""
 
 import functools
 import io

@@ -1,4 +1,4 @@
-"""Where the site listens, and the addresses by which others reach it."""
+"""The site's listening address, and the addresses by which others reach it."""
 
 import fcntl
 import socket

@@ -57,7 +57,7 @@ class Part:
 
 
 class PeriodicJobs:
-    """What cron does elsewhere, one job at a time. A job's log tells when it last ended, so a machine that was off catches up."""
+    """Runs cron's jobs, one at a time. A job's log tells when it last ended, so a machine that was off catches up."""
 
     def __init__(self, logs: Path, say: Say) -> None:
         self._logs = logs

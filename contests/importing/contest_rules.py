@@ -28,7 +28,7 @@ READ_KEYS = {
 
 @dataclass(frozen=True, slots=True)
 class ContestRules:
-    """What the file does not say is None. `freeze` counts back from the end, `thaw` on from the start."""
+    """A value that the file omits is None. `freeze` counts back from the end, `thaw` on from the start."""
 
     title: str
     starts_at: datetime | None

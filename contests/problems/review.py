@@ -1,4 +1,4 @@
-"""What was dropped, cut or guessed when a problem's package was read."""
+"""List everything that was dropped, cut or guessed when a problem's package was read."""
 
 import re
 

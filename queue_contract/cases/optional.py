@@ -1,4 +1,4 @@
-"""What a store may lack because the first release of the contract did not ask for it. Cases that need it are skipped."""
+"""Verbs and rules that the contract's first release did not ask for. A store without them skips their cases."""
 
 import inspect
 

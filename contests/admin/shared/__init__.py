@@ -1,1 +1,1 @@
-"""What the operators' pages are built from."""
+"""Shared parts of the operators' pages."""

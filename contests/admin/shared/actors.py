@@ -1,4 +1,4 @@
-"""Who did what a ledger record tells, by name."""
+"""Names for the actors in ledger records."""
 
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -1,4 +1,4 @@
-"""Who sent a submission, and to which contest, for lists across contests."""
+"""A submission's team and contest, for lists across contests."""
 
 from django.db.models import OuterRef, Subquery
 

@@ -15,7 +15,7 @@ from contests.importing.formats.source import Source, Unconvertible, listed, map
 PROTOCOLS: dict[str, Protocol] = {"default": "dmoj", "testlib": "testlib", "coci": "coci", "cms": "cms"}
 TOLERANCES = {"default": "float_tolerance", "absolute": "float_absolute_tolerance", "relative": "float_relative_tolerance"}
 NOT_PASSED = frozenset({"submission_source", "submission_language", "execution_time", "case_position", "problem_id", "binary_data"})
-"""What DMOJ tells a checker and runners do not."""
+"""Arguments that DMOJ gives a checker and our runners do not."""
 
 NOT_OFFERED = frozenset(
     {"self.source", "self.language", "self.problem", "self.binary", "case.position", "case.batch", "case.config"}

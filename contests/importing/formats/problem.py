@@ -93,7 +93,7 @@ class Problem:
     """For submissions."""
 
     included: dict[str, Files] = field(default_factory=dict)
-    """What is compiled with a submission, by language family. If there is any, other languages are not allowed."""
+    """Files compiled with a submission, by language family. If there are any, other languages are not allowed."""
 
     text_tests: bool = False
     """True if tests saved on Windows are converted to UTF-8 with Unix line ends."""

@@ -25,7 +25,7 @@ ONLY_PROBLEMS = (
 
 
 class State(StrEnum):
-    """What became of a part of a dropped file."""
+    """The result for one part of a dropped file."""
 
     ADDED = "Added"
     REPLACED = "Replaced"

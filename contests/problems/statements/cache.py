@@ -1,4 +1,4 @@
-"""What was made of packages, in the file storage. No row refers to it: whatever is lost is made again.
+"""Files derived from packages, in the file storage. No row refers to them: a lost file is made again.
 
 Each folder is named after the digest of what it was made of. Its index is written last.
 """

@@ -1,4 +1,4 @@
-"""What teams read of a problem in each language, and whether that is the whole statement."""
+"""A problem's statement in each language, and whether it is complete."""
 
 from dataclasses import dataclass
 from enum import StrEnum

@@ -1,4 +1,4 @@
-"""Which certificates the runner trusts, and what to do about one that it refuses."""
+"""The certificates that the runner trusts, and the remedy for one that it refuses."""
 
 import os
 import ssl

@@ -1,4 +1,4 @@
-"""Which generation of this runner a package needs. The server gives no job to an older one, which would misread or refuse it.
+"""Find the generation of this runner that a package needs. The server gives no job to an older one, which would misread or refuse it.
 
 1 and 2 are the two releases that both call themselves 0.1.0; 3 is 0.3.0. When a change makes the runner read a package
 differently, add the sign of such packages to the newest function here. In doubt, ask for the newer runner.

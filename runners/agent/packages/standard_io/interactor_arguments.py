@@ -22,7 +22,7 @@ TAKES_THREE = re.compile(
 
 
 class Arguments(Enum):
-    """What an interactor expects."""
+    """The arguments that an interactor expects."""
 
     TWO = auto()
     THREE = auto()
