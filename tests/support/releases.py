@@ -25,6 +25,7 @@ UNION SELECT regexp_replace(definition, '::text(\\[\\])?|[()]', '', 'g') FROM ( 
     WHERE connamespace = 'public'::regnamespace AND contype <> 'n'
     UNION SELECT indexdef FROM pg_indexes WHERE schemaname = 'public') found (definition)
 UNION SELECT pg_get_functiondef(oid) FROM pg_proc WHERE pronamespace = 'public'::regnamespace
+    AND proname <> 'judge_now'  -- an earlier test may have put the movable clock in its place
 UNION SELECT concat_ws(' ', pg_get_triggerdef(oid), tgenabled) FROM pg_trigger WHERE NOT tgisinternal
 UNION SELECT concat_ws(' ', 'migration', app, name) FROM django_migrations
 UNION SELECT concat_ws(' ', 'permission', p.codename, g.name)
