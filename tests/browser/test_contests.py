@@ -17,8 +17,8 @@ from tests.factories import ActivityFactory
 from tests.support.scene import WAITING_TYPE
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
-FAULTY = "login,name,password\nada,Ada,analytical-engine\n,Nobody\noperator,Root\nbad name!,Bad\nshort,Short,123\ntwice,One\ntwice,Two\n"
-FAULTS = ("no login name", "an operator's account", "Enter a valid username", "too short", "more than once")
+FAULTY = "login,name,password\nada,Ada,analytical-engine\n,,nameless\noperator,Root\nbad name!,Bad\nshort,Short,123\ntwice,One\ntwice,Two\n"
+FAULTS = ("no name of a team", "an operator's account", "Enter a valid username", "too short", "more than once")
 TEAMS = "login,name,password\nteam-1,Blue Team,analytical-engine\nteam-2,Red Team,difference-engine\n"
 
 
