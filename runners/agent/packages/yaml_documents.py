@@ -57,7 +57,7 @@ class _TextLoader(_PlainLoader):
 
 
 for _tag in ("int", "float", "bool", "timestamp", "value"):
-    _TextLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", lambda loader, node: loader.construct_yaml_str(node))
+    _TextLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _TextLoader.construct_yaml_str)  # type: ignore[type-var]
 
 
 def _check_keys(node: yaml.MappingNode) -> None:
