@@ -25,7 +25,7 @@ def applied_migrations(cursor: Cursor) -> set[tuple[str, str]]:
 
 
 def why_migrate(cursor: Cursor) -> str | None:
-    """Return why the database needs `migrate`, None if it does not. A newer version's functions are no reason."""
+    """Return why the database needs `migrate`, None if it does not. A newer version's functions are accepted."""
     known, applied = known_migrations(), applied_migrations(cursor)
     if not applied:
         return "The database has no tables of Assize."

@@ -197,7 +197,7 @@ def _link(original: Path, path: Path) -> None:
 
 
 def _needs_cleaning(path: Path, *, final_newline: bool) -> bool:
-    """Return True for a text with a byte order mark or with other line ends than Unix's. A file with a NUL is no text."""
+    """Return True for a text with a byte order mark or with other line ends than Unix's. A file with a NUL is binary."""
     has_return, piece = False, b"\n"
     with path.open("rb") as file:
         if file.peek().startswith((codecs.BOM_UTF8, *UTF_16)):

@@ -87,7 +87,7 @@ class Search:
                 yield replace(place, name=name)
 
     def _listed_first(self, places: list[Found], root: Path) -> list[Found]:
-        """Let listed problems take their letters first. Beside them, an unlisted folder of inputs and answers is no problem."""
+        """Let listed problems take their letters first. Beside them, unlisted folders of inputs and answers do not count."""
         has_list = any(place.entry.file and not place.fault for place in places)
         plain = [place for place in places if not place.entry.file and format_of(place.folder) is Format.PLAIN]
         others = [place.folder for place in places if place not in plain]

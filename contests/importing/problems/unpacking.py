@@ -24,7 +24,7 @@ ENCRYPTED, UTF_8 = 0x1, 0x800
 
 @dataclass
 class Usage:
-    """What a ZIP and all ZIPs inside it have unpacked so far."""
+    """The totals unpacked so far from a ZIP and all ZIPs inside it."""
 
     size: int = 0
     files: int = 0

@@ -28,7 +28,7 @@ CODE_PAGES = {
     "cp850": "Western European (DOS)",
 }
 NOT_WESTERN = re.compile(r"[^\x00-\x7f]{4}|[£¥³¹¼¾¯]\w|\w[¿Ÿ]\w")
-"""What other code pages look like in Windows-1252. Without such a sign it wins: a few names are too little for statistics."""
+"""Signs of another code page read as Windows-1252. Without one we take Windows-1252: short lists defeat statistics."""
 
 
 def decode(raw: bytes, name: str) -> tuple[str, str]:

@@ -34,7 +34,7 @@ class Command(BaseCommand):
 
 
 def _require_migrated() -> None:
-    """Ask outside the pool, which must not be forked. A database that is away is no reason to refuse: the site waits for it."""
+    """Ask outside the pool, which must not be forked. If the database is down, the site starts and waits for it."""
     with suppress(psycopg.Error), psycopg.connect(**connection.get_connection_params()) as database:
         if reason := why_migrate(database.cursor()):
             raise CommandError(f"{reason} Run `{settings.COMMAND} migrate` as the database's owner, then start again.")
