@@ -7,12 +7,15 @@ from pathlib import Path
 from uuid import uuid4
 
 import psycopg
+import pytest
 from django.contrib.contenttypes.models import ContentType
 from django.db import connection
 
 FOLDER = Path(__file__).parent.parent / "upgrade" / "releases"
 FIRST = "03d1a3d"
-RELEASES = [FIRST, "db2938c"]
+THIRD = "7b254ac5"
+RELEASES = [FIRST, "db2938c", THIRD]
+FROM_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

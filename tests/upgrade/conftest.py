@@ -1,21 +1,52 @@
-"""The files of a release, and the schema that every upgrade must lead to."""
+"""The files of a release, its upgraded database, and the schema that every upgrade must lead to."""
 
 import json
 import shutil
 from types import SimpleNamespace
 
 import pytest
+from django.conf import settings
 from django.core.management import call_command
+from django.test import override_settings
 
-from tests.support.releases import FOLDER, RELEASES, new_database, schema, using
+from tests.support.releases import FOLDER, FROM_BACKUP, RELEASES, new_database, restored, schema, using
 from tests.support.template_database import template
 
 
-@pytest.fixture(scope="module", params=RELEASES)
+@pytest.fixture(scope="module", params=[*RELEASES, FROM_BACKUP])
 def release(request, tmp_path_factory):
-    folder = tmp_path_factory.mktemp(request.param)
-    shutil.unpack_archive(FOLDER / f"{request.param}.zip", folder)
-    return SimpleNamespace(name=request.param, folder=folder, **json.loads((folder / "facts.json").read_text()))
+    name, _, from_backup = request.param.partition("-")
+    folder = tmp_path_factory.mktemp(name)
+    shutil.unpack_archive(FOLDER / f"{name}.zip", folder)
+    if from_backup:
+        shutil.rmtree(folder / "files")
+    facts = json.loads((folder / "facts.json").read_text())
+    return SimpleNamespace(name=name, folder=folder, from_backup=bool(from_backup), **facts)
+
+
+def as_site_of(release):
+    storage = settings.STORAGES["default"] | {"OPTIONS": {"location": release.folder / "files"}}
+    return override_settings(SECRET_KEY=release.secret_key, STORAGES=settings.STORAGES | {"default": storage})
+
+
+@pytest.fixture(scope="module")
+def upgraded(release, django_db_setup, django_db_blocker):
+    """The name of the release's database after `migrate`, or of an empty one after `restore` of the release's backup."""
+    if release.from_backup:
+        database, command = new_database(), ["restore", release.folder / "backup.zip"]
+    else:
+        database, command = restored(release.name), ["migrate"]
+    with database as name:
+        with django_db_blocker.unblock(), using(name), as_site_of(release):
+            call_command(*command, verbosity=0)
+        yield name
+
+
+@pytest.fixture
+def upgraded_site(upgraded, release, transactional_db):
+    """Lets Django work on a copy of the upgraded database, and on the release's files."""
+    with as_site_of(release), new_database(upgraded) as name, using(name):
+        yield
 
 
 @pytest.fixture(scope="session")

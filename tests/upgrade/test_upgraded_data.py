@@ -1,4 +1,4 @@
-"""After `migrate`, everything that a release stored works as before."""
+"""After `migrate` or `restore`, everything that a release stored works as before."""
 
 import base64
 import io
@@ -9,7 +9,7 @@ import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.contrib.auth.models import User
 from django.core.management import call_command
-from django.test import Client, override_settings
+from django.test import Client
 
 from contests import publishing
 from contests.models import Publication
@@ -25,31 +25,19 @@ from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
-from tests.support.releases import FIRST, new_database, restored, rows, schema, using
+from tests.support.releases import FIRST, rows, schema
 
-pytestmark = pytest.mark.django_db(transaction=True)
-
-
-@pytest.fixture(scope="module")
-def upgraded(release, django_db_setup, django_db_blocker):
-    with restored(release.name) as name:
-        with django_db_blocker.unblock(), using(name), override_settings(SECRET_KEY=release.secret_key):
-            call_command("migrate", verbosity=0)
-        yield name
-
-
-@pytest.fixture(autouse=True)
-def _own_copy(upgraded, release, transactional_db, settings):
-    settings.SECRET_KEY = release.secret_key
-    settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": release.folder / "files"}}}
-    with new_database(upgraded) as name, using(name):
-        yield
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site")]
 
 
 def post(client, path, **document):
     answer = client.post(f"{API}/{path}", document, content_type="application/json")
     assert answer.status_code == 200, answer.content
     return answer.json()
+
+
+def final_results():
+    return Publication.objects.get(activity__slug="final")
 
 
 def assert_anchored(text):
@@ -70,7 +58,7 @@ def test_the_schema_is_that_of_a_fresh_database_and_a_second_migrate_changes_not
 
 def test_the_audit_meets_the_old_anchors_and_still_sees_damage(release):
     assert_anchored((release.folder / "anchor.jsonl").read_text())
-    assert_anchored(Publication.objects.get().anchor)
+    assert_anchored(final_results().anchor)
 
     damage("UPDATE judging_submission SET created_at = created_at - interval '1 hour' WHERE id = %s", release.rejudged)
 
@@ -116,7 +104,7 @@ def test_published_results_check_against_a_new_export_unless_one_is_left_out(rel
 
 
 def test_published_results_count_until_they_change_and_can_be_published_again(release, tmp_path):
-    old, team = Publication.objects.get(), logged_in(User.objects.get(username="red"))
+    old, team = final_results(), logged_in(User.objects.get(username="red"))
     assert team.get(f"{API}/activities/final/publications/1").content == (release.folder / "results.json").read_bytes()
     assert publishing.superseded(old) == ""
 
@@ -134,7 +122,7 @@ def test_published_results_count_until_they_change_and_can_be_published_again(re
 def test_the_pages_show_old_data(release):
     director, team = (logged_in(User.objects.get(username=name)) for name in ("director", "red"))
     of_teams = ["/", "/contests/final", "/contests/final/scoreboard", f"/contests/final/submissions/{release.rejudged}"]
-    of_jury = ["/admin/", f"/admin/contests/publication/{Publication.objects.get().id}/"]
+    of_jury = ["/admin/", f"/admin/contests/publication/{final_results().id}/"]
     of_jury += [f"/admin/judging/job/{job.id}/" for job in Job.objects.all()]
 
     assert [page for page in of_teams if team.get(page, follow=True).status_code != 200] == []

@@ -1,12 +1,12 @@
 """Fill an empty database with the code of a release, and pack it. README.md says how to run this."""
 
+import io
 import json
 import re
 import shutil
 import subprocess
 import sys
-from datetime import UTC, datetime
-from importlib import import_module
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 from uuid import UUID
 
@@ -20,22 +20,35 @@ from django.contrib.auth.models import Group
 from django.core.management import call_command
 from django.db import connection
 
-from contests import publishing
+from contests import clarifications, publishing
+from contests.access import Window
+from contests.accounts import openid
+from contests.api.icpc.keys import create_key
+from contests.importing import participant_import
+from contests.importing.problems import drop
 from contests.models import Activity, Round
+from contests.pools.routing import assign
+from contests.schedule import parts
+from contests.schedule.kinds import KINDS
+from contests.standings.awards import Medals
+from contests.submissions import rulings
 from judging import queue, rejudging
 from judging.models import Lane, Problem, ProblemVersion
+from judging.queue.exclude import exclude
 from runners.models import Pool
 from tests import factories
+from tests.support import contests as people
+from tests.support import dropping, foreign_problems
+from tests.support import queue as verbs
+from tests.support.contest_api import Tool
 
-people, verbs = import_module("tests.contests.conftest"), import_module("tests.queue.conftest")
-FIRST = hasattr(queue, "undo_handout")
 BY = {"by": "user:1", "reason": "the jury's decision"}
 DECADES = settings.SESSION_COOKIE_AGE = int(settings.LIMITS.token.total_seconds())
 cursor = connection.cursor()
 
 
-def set_clock(day):
-    behind = (datetime.now(UTC) - march(day)).total_seconds()
+def set_clock(day, **later):
+    behind = (datetime.now(UTC) - march(day) - timedelta(**later)).total_seconds()
     cursor.execute(CLOCK.replace("clock_timestamp()", f"clock_timestamp() - make_interval(secs => {behind})"))
 
 
@@ -48,12 +61,45 @@ def contest(slug, **fields):
     part = Round.objects.create(activity=activity, title="First")
     problem = Problem.objects.create(slug=slug, title="Größte Summe", max_deliveries=2)
     ProblemVersion.objects.create(problem=problem, number=1, package=factories.package())
-    return people.Contest(activity, part, people.assign(part, problem, slug="A"))
+    return people.Contest(activity, part, assign(part, problem, slug="A"))
 
 
 def judged(team, where, verdict):
     sent = UUID(people.send(team, where)["id"])
     verbs.report(verbs.claimed(box.id), verdict)
+    return sent
+
+
+def with_subtasks(*points):
+    """Return the files of an ICPC package."""
+    files = {
+        "problem.yaml": "problem_format_version: 2025-09\nname: Ferry\ntype: scoring\nlimits: {time_limit: 2}\n",
+        "statement/problem.en.md": "Add two numbers.\n",
+        "data/secret/test_group.yaml": f"max_score: {sum(points)}\n",
+    }
+    for number, most in enumerate(points, start=1):
+        group = {
+            "test_group.yaml": f"max_score: {most}\nscore_aggregation: pass-fail\n",
+            "1.in": f"{number} 1\n",
+            "1.ans": f"{number + 1}\n",
+        }
+        files |= dropping.under(f"data/secret/g{number}", group)
+    return files
+
+
+def dropped(part, name, files):
+    [outcome] = drop(part.activity, io.BytesIO(dropping.archive(files)), name=name, part=part)
+    assert outcome.task, outcome.reason
+    return people.Contest(part.activity, part, outcome.task)
+
+
+def scored(team, where, *points):
+    """Send a program, and report these points for its subtasks."""
+    props = json.dumps({"type": "icpc@1", "language": "python3"})
+    sent = UUID(people.send(factories.logged_in(team.user), where, props=props)["id"])
+    verdict = "Accepted" if all(points) else "Wrong answer"
+    report = queue.Report(verdict=verdict, score=sum(points), max_score=100, props=json.dumps({"groupScores": points}))
+    verbs.report(verbs.claimed(scorer.id), report)
     return sent
 
 
@@ -64,7 +110,7 @@ set_clock(1)
 people.account("director", is_staff=True).groups.add(Group.objects.get(name="administrator"))
 box = factories.box()
 channel_runner, channel_key = queue.add_channel_runner("container", problem_types=["standard-io@1"], tags=["large"])
-Pool.objects.update_or_create(name="large", defaults={"memory_bytes": 2**32} if FIRST else {"memory_mib": 4096})
+Pool.objects.update_or_create(name="large", defaults={"memory_mib": 4096})
 
 # Outside contests: a pruned job, and one thread with every rule that the releases differ in.
 work = factories.work(cap=1)
@@ -78,7 +124,7 @@ held = verbs.claimed(box.id)
 factories.submission(work, thread_key="one", urgent=True)
 verbs.release(held)
 held = verbs.claimed(box.id)
-(queue.undo_handout if FIRST else queue.undo_delivery)(held.row.id, token=held.row.token)
+queue.undo_delivery(held.row.id, token=held.row.token)
 queue.give_back(verbs.claimed(box.id).row.id, **BY)
 while isinstance(held := queue.claim(box.id), queue.ClaimedJob):
     verbs.report(held, verbs.BROKEN)
@@ -91,12 +137,56 @@ rejudged = judged(red, final, verbs.WRONG)
 queue.rejudge(rejudged, **BY)
 verbs.report(verbs.claimed(box.id))
 judged(blue, final, verbs.WRONG)
-exclude = import_module("judging.exclusion" if FIRST else "judging.queue.exclude").exclude
-exclude(judged(blue, final, verbs.ACCEPTED), **({"reason": BY["reason"]} if FIRST else BY))
+exclude(judged(blue, final, verbs.ACCEPTED), **BY)
 queue.delete_submission(UUID(people.send(blue, final)["id"]), **BY)
 set_clock(4)
 call_command("audit")
 published = publishing.publish(final.activity.id, **BY)
+
+# An organization's olympiad of two days. The second has personal windows and a converted problem.
+school = factories.OrganizationFactory(slug="school")
+teacher = people.account("teacher", is_staff=True)
+teacher.groups.add(Group.objects.get(name="administrator"))
+factories.OperatorFactory(user=teacher, organization=school)
+olympiad = factories.ActivityFactory(organization=school, slug="olympiad", scoring="subtasks", opens_at=march(5), closes_at=march(7))
+KINDS["olympiad"].create_options(olympiad)
+day_1, day_2 = (Round(activity=olympiad) for _ in range(2))
+parts.save_part(day_1, title="Day 1", period=Window(march(5), march(6)), minutes=None)
+parts.save_part(day_2, title="Day 2", period=Window(march(6), march(7)), minutes=120)
+day_1, day_2 = olympiad.rounds.all()
+ferry = dropped(day_1, "ferry.zip", with_subtasks(40, 60))
+total = dropped(day_2, "total.zip", foreign_problems.cms())
+# Two of the logins differ only in case.
+table = "login,name,password,group\n"
+for login, name in {"otters": "Otters", "Anna7": "Voles", "anna7": "Herons", "crows": "Crows"}.items():
+    table += f"{login},{name},{people.PASSWORD}-{name},Year 9\n"
+lines = participant_import.read(table)
+participant_import.check(olympiad.id, lines, only=school.id)
+participant_import.take_in(olympiad.id, lines, only=school.id)
+otters, voles, herons, crows = olympiad.participants.order_by("number")
+openid.account_of({"iss": "https://login.example", "sub": "7", "preferred_username": "wren"})
+scorer = factories.box(problem_types=["icpc@1"])
+set_clock(5, hours=1)
+scored(otters, ferry, 40, 0)
+scored(otters, ferry, 0, 60)
+scored(crows, ferry, 40, 60)
+rulings.set_verdict(scored(voles, ferry, 0, 0), verdict="Wrong answer", points=[0, 60], max_score=100, **BY)
+scored(herons, ferry, 40, 0)
+clarifications.announce(olympiad, "Both numbers are positive.", by="user:1")
+set_clock(6, hours=1)
+parts.start_window(otters, position=2)
+parts.start_window(voles, position=2)
+parts.give_extra_time(voles, minutes=30, part=day_2)
+scored(otters, total, 30, 70)
+set_clock(6, hours=3, minutes=15)
+scored(voles, total, 30, 0)
+rulings.disqualify(crows.id, **BY)
+set_clock(8)
+call_command("audit")
+awarded = publishing.publish(olympiad.id, medals=Medals(1, 1, 1), **BY)
+api_key = create_key(olympiad, name="resolver", role="analyst")
+resolver = Tool(olympiad, "resolver", api_key)
+resolver.follow()
 
 # A running contest: a rejudging on hold, a held job, and one that waits behind it.
 running = contest("running", grain="contestant")
@@ -116,6 +206,8 @@ cursor.execute(CLOCK)
 dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000", settings.DATABASE_URL], text=True)
 (folder / "database.sql").write_text(re.sub(r"(?m)^\\(un)?restrict .*\n", "", dump))
 (folder / "results.json").write_text(published.document)
+(folder / "olympiad.json").write_text(awarded.document)
+call_command("backup", folder / "backup.zip")
 facts = {
     "password": people.PASSWORD,
     "secret_key": settings.SECRET_KEY,
@@ -130,6 +222,8 @@ facts = {
     "held": held.row.id,
     "lease_token": held.row.token,
     "waiting": waiting,
+    "api_key": api_key,
+    "feed_token": resolver.token,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)
