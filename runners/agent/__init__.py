@@ -6,6 +6,6 @@ thing the two share.
 """
 
 PRODUCT = "assize-agent"
-VERSION = "0.3.0"
+VERSION = "0.3.1"
 GENERATION = 3
 """Counts the releases that read packages differently: see `packages/generations.py`."""
