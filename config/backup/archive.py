@@ -3,23 +3,25 @@
 import hashlib
 import os
 import re
+import sys
 import tempfile
-import zlib
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from datetime import datetime
 from pathlib import Path
 from typing import IO
-from zipfile import ZIP_DEFLATED, BadZipFile, ZipFile
+from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
 
 import msgspec
 from django.core.management import CommandError
 
 from judging.files.blobs import sync_folder
+from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 FORMAT = 1
 MANIFEST, DATABASE, FILES = "manifest.json", "database.sql", "files/"
 CHUNK_BYTES = 1024 * 1024
+MANIFEST_BYTES_PER_FILE = 1024
 STORED_NAME = re.compile(r"[\w-]+(/[\w-]+)+")
 
 
@@ -76,24 +78,44 @@ def created(file: Path) -> Iterator[ZipFile]:
         Path(draft).unlink(missing_ok=True)
 
 
+class Backup:
+    """An open backup."""
+
+    def __init__(self, archive: Archive) -> None:
+        self._archive = archive
+        self._entries = {entry.filename: entry for entry in archive.entries}
+
+    def entry(self, name: str) -> ZipInfo:
+        if name not in self._entries:
+            raise BadArchive(f"it lacks {name}")
+        return self._entries[name]
+
+    def open(self, name: str) -> IO[bytes]:
+        return self._archive.open(self.entry(name))
+
+    def read_manifest(self) -> bytes:
+        limit = CHUNK_BYTES + MANIFEST_BYTES_PER_FILE * len(self._entries)
+        return self._archive.read(self.entry(MANIFEST), limit=limit)
+
+
 @contextmanager
-def verified(file: Path) -> Iterator[tuple[ZipFile, Manifest]]:
+def verified(file: Path) -> Iterator[tuple[Backup, Manifest]]:
     """Open a backup after reading all of it. Raises CommandError unless it is whole."""
     with ExitStack() as stack:
         try:
-            archive = stack.enter_context(ZipFile(file))
-            manifest = _manifest(archive)
-            _compare(archive, manifest)
+            # A site can have any number of files, and its backup must still open.
+            backup = Backup(stack.enter_context(open_archive(file, max_entries=sys.maxsize)))
+            manifest = _manifest(backup)
+            _compare(backup, manifest)
         except OSError as error:
             raise CommandError(f"Cannot read {file}: {error.strerror}. Name the ZIP file that `backup` wrote.") from error
-        except (BadZipFile, EOFError, KeyError, ValueError, RuntimeError, zlib.error, msgspec.DecodeError) as error:
-            cause = str(error).strip('"') or "it ends too early"
-            raise CommandError(f"{file} is damaged, or is not a backup of Assize: {cause}. Nothing was changed.") from error
-        yield archive, manifest
+        except (BadArchive, ValueError, RecursionError, msgspec.DecodeError) as error:
+            raise CommandError(f"{file} is damaged, or is not a backup of Assize: {error}. Nothing was changed.") from error
+        yield backup, manifest
 
 
-def _manifest(archive: ZipFile) -> Manifest:
-    text = archive.read(MANIFEST)
+def _manifest(backup: Backup) -> Manifest:
+    text = backup.read_manifest()
     if msgspec.json.decode(text, type=Versioned).format > FORMAT:
         raise CommandError("A newer version of Assize made this backup. Restore it with that version.")
     manifest = msgspec.json.decode(text, type=Manifest)
@@ -103,9 +125,9 @@ def _manifest(archive: ZipFile) -> Manifest:
     return manifest
 
 
-def _compare(archive: ZipFile, manifest: Manifest) -> None:
+def _compare(backup: Backup, manifest: Manifest) -> None:
     expected = {DATABASE: manifest.database} | {FILES + name: digest for name, digest in manifest.files.items()}
     for name, digest in expected.items():
-        with archive.open(name) as member:
+        with backup.open(name) as member:
             if digest_of(member) != digest:
                 raise ValueError(f"{name} does not match its digest")

@@ -2,7 +2,6 @@
 
 import time
 from pathlib import Path
-from zipfile import ZipFile
 
 from django.conf import settings
 from django.core.files import File
@@ -11,7 +10,7 @@ from django.db import connection
 
 from config import folders
 from config.backup import postgres, stored
-from config.backup.archive import DATABASE, FILES, Manifest, chunks, verified
+from config.backup.archive import DATABASE, FILES, Backup, Manifest, chunks, verified
 from config.backup.postgres import Session, column
 from judging.files.blobs import blob_name
 from judging.health.schema import known_migrations
@@ -44,10 +43,10 @@ def restore_backup(file: Path, *, replace: bool) -> tuple[Manifest, list[str]]:
     return manifest, sorted(name for name, digest in others.items() if stored.digest(name) != digest)
 
 
-def _store(archive: ZipFile, name: str, digest: str) -> None:
+def _store(archive: Backup, name: str, digest: str) -> None:
     with archive.open(FILES + name) as member:
         content = File(member)
-        content.size = archive.getinfo(FILES + name).file_size
+        content.size = archive.entry(FILES + name).file_size
         stored.put(name, content)
     if stored.digest(name) != digest:
         raise CommandError(f"The storage did not keep {name} as it was written. The database was not changed.")

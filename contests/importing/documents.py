@@ -10,17 +10,28 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.yaml_documents import parse_yaml
 
 Record = Mapping[str, Any]
+MAX_JSON_VALUES = 2_000_000
+"""Python needs about 80 bytes for a value that JSON writes in three."""
+TOO_MANY_VALUES = f"has more than the limit of {MAX_JSON_VALUES:,} values"
+
+
+def has_too_many_values(content: bytes) -> bool:
+    """Return True for JSON that would fill the memory. Each value but the first follows a comma or an opening bracket."""
+    return sum(content.count(sign) for sign in b",[{") > MAX_JSON_VALUES
 
 
 def parse(text: str, name: str) -> Any:
     """Return the document. Raises PackageRefused."""
+    content = text.encode(errors="replace")
+    if has_too_many_values(content):
+        raise PackageRefused(f"{name} {TOO_MANY_VALUES}.")
     try:
         return json.loads(text, parse_int=str, parse_float=str)
     except (ValueError, RecursionError) as error:
         if name.lower().endswith(".json"):
             raise PackageRefused(f"{name} is not JSON: {str(error)[:200]}.") from error
     try:
-        return parse_yaml(text.encode(), name, as_text=True)
+        return parse_yaml(content, name, as_text=True)
     except Invalid as error:
         raise PackageRefused("; ".join(error.faults)) from error
 

@@ -13,7 +13,7 @@ from typing import IO, Any
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import F, ProtectedError, Value
+from django.db.models import Case, F, OuterRef, ProtectedError, Subquery, Value, When
 from django.db.models.functions import Concat
 
 from contests.access import has_started
@@ -25,15 +25,16 @@ from contests.problems.statements import cache, oversized
 from contests.problems.statements.contents import extract
 from judging.errors import NotFound
 from judging.files import problem_versions, store
-from judging.files.package_check import is_archive
 from judging.json_documents import read_object
 from judging.models import Problem, ProblemVersion, StoredFile, Submission
 from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of, unpacked
-from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
+from runners.agent.packages.icpc.domjudge import read_name
+from runners.agent.packages.sizes import MB, PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.zip_reader import is_archive
 from runners.database import database_now
 
 MOST_FAULTS = 5
@@ -41,8 +42,7 @@ TITLE_LENGTH = 200
 MAX_SECONDS = 600
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
-LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]+)\}", re.MULTILINE)
-INI_NAME = re.compile(r"^\s*name\s*=\s*['\"]?(.+?)['\"]?\s*$", re.MULTILINE)
+LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]{1,500}+)\}", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -195,9 +195,18 @@ def _title(root: Path) -> str:
         said = said.get("en") or next(iter(said.values()), None)
     if said:
         return str(said).strip()
-    texts = [(root / "domjudge-problem.ini", INI_NAME), *((path, LATEX_NAME) for path in sorted(root.glob("problem_statement/*.tex")))]
-    found = (pattern.search(path.read_text(errors="replace")) for path, pattern in texts if path.is_file())
-    return next((match[1].strip() for match in found if match), "")
+    return read_name(root) or _latex_title(root)
+
+
+def _latex_title(root: Path) -> str:
+    for path in sorted(root.glob("problem_statement/*.tex")):
+        if not path.is_file():
+            continue
+        with path.open(errors="replace") as file:
+            named = LATEX_NAME.search(file.read(MB))
+        if named:
+            return named[1].strip()
+    return ""
 
 
 def _from_name(name: str) -> str:
@@ -212,10 +221,12 @@ def identity(name: str) -> str:
 
 def from_file(contest: Activity, name: str) -> Assignment | None:
     """Return the problem of this contest whose newest package came from a file of this name."""
-    for task in Assignment.objects.filter(round__activity=contest).select_related("problem"):
-        newest = newest_version(task)
-        if newest is not None and newest.package is not None and identity(newest.package.name) == identity(name):
-            return task
+    newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).values("package__name")[:1]
+    tasks = Assignment.objects.filter(round__activity=contest)
+    files = tasks.values_list("id", Case(When(version=None, then=Subquery(newest)), default="version__package__name"))
+    for task, file_name in files:
+        if file_name is not None and identity(file_name) == identity(name):
+            return tasks.select_related("problem").get(id=task)
     return None
 
 

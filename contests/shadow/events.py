@@ -10,7 +10,7 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from contests.importing.contest_rules import LATEST_YEAR
-from contests.importing.documents import Record, text_of
+from contests.importing.documents import TOO_MANY_VALUES, Record, has_too_many_values, text_of
 from contests.shadow.errors import CannotFollow, Unusable
 from judging.text import storable
 
@@ -19,6 +19,7 @@ COLLECTIONS = ("judgement-types", "languages", "problems", "groups", "organizati
 """Nothing else is stored. Accounts may hold passwords."""
 BAD_LINE = "line"
 MAX_DOCUMENT_MB = 64
+BATCH_BYTES = 1 << 18
 MAX_DEPTH = 20
 MAX_ID_LENGTH = 200
 RELTIME = re.compile(r"([-+]?)([0-9]{1,6}):([0-9]{2}):([0-9]{2}(?:\.[0-9]+)?)")
@@ -38,7 +39,7 @@ class Event:
 def batches_of(chunks: Iterable[bytes]) -> Iterator[list[Event]]:
     """Yield the events that each chunk completes. A last line without its line break is left out. Raises CannotFollow."""
     rest, count = bytearray(), 0
-    for chunk in chunks:
+    for chunk in _small(chunks):
         rest += chunk
         if len(rest) > MAX_DOCUMENT_MB << 20:
             raise CannotFollow(f"A line of the feed has more than the limit of {MAX_DOCUMENT_MB} MB.")
@@ -46,6 +47,13 @@ def batches_of(chunks: Iterable[bytes]) -> Iterator[list[Event]]:
             *lines, rest = rest.split(b"\n")
             yield [_read_line(bytes(line), number) for number, line in enumerate(lines, count + 1) if line.strip()]
             count += len(lines)
+
+
+def _small(chunks: Iterable[bytes]) -> Iterator[bytes]:
+    """Split long chunks. One that was compressed can hold millions of lines."""
+    for chunk in chunks:
+        for start in range(0, len(chunk), BATCH_BYTES):
+            yield chunk[start : start + BATCH_BYTES]
 
 
 def _read_line(line: bytes, number: int) -> Event:
@@ -57,6 +65,8 @@ def _read_line(line: bytes, number: int) -> Event:
 
 def read_json(content: bytes) -> Any:
     """Return a document as the database can hold it. Raises Unusable."""
+    if has_too_many_values(content):
+        raise Unusable(f"It {TOO_MANY_VALUES}.")
     try:
         return storable_document(json.loads(content, parse_int=str, parse_float=str, parse_constant=str))
     except UnicodeError as error:

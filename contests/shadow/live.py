@@ -14,6 +14,9 @@ from contests.shadow.events import MAX_DOCUMENT_MB, Event, batches_of, objects_i
 FEED_TIMEOUT = 150
 """The standard asks for a sign of life every 120 seconds."""
 TIMEOUT = 20
+HEADERS = {"Accept-Encoding": "gzip, deflate"}
+"""httpx unpacks each piece from the network at once. These make it at most about 1,000 times as large, if only one is used."""
+COMPRESSIONS_WITHOUT_BOUND = frozenset({"br", "zstd"})
 
 
 class PositionRefused(Exception):
@@ -37,7 +40,7 @@ class LivePrimary:
         query = {**position, **({"stream": "false"} if once else {})}
         timeout = httpx.Timeout(TIMEOUT, read=FEED_TIMEOUT)
         try:
-            with self.client.stream("GET", f"{self.address}/event-feed", params=query, timeout=timeout) as response:
+            with self.client.stream("GET", f"{self.address}/event-feed", params=query, headers=HEADERS, timeout=timeout) as response:
                 if position and response.status_code == HTTPStatus.BAD_REQUEST:
                     raise PositionRefused
                 _check(response)
@@ -69,13 +72,15 @@ class LivePrimary:
     def _get(self, url: httpx.URL | str) -> bytes:
         content = bytearray()
         try:
-            with self.client.stream("GET", url, timeout=TIMEOUT) as response:
+            with self.client.stream("GET", url, headers=HEADERS, timeout=TIMEOUT) as response:
                 if response.status_code != HTTPStatus.OK:
                     raise Unusable(f"The primary answers {response.status_code} for the files. The login must be allowed to read them.")
+                if fault := _encoding_fault(response):
+                    raise Unusable(fault)
                 for chunk in response.iter_bytes():
-                    content += chunk
-                    if len(content) > MAX_DOCUMENT_MB << 20:
+                    if len(content) + len(chunk) > MAX_DOCUMENT_MB << 20:
                         raise Unusable(f"The files have more than the limit of {MAX_DOCUMENT_MB} MB.")
+                    content += chunk
         except (httpx.ConnectError, httpx.ConnectTimeout) as error:
             raise Disconnected(f"The connection to the primary failed: {_cause(error)}.") from error
         except httpx.HTTPError as error:
@@ -93,6 +98,17 @@ def _check(response: httpx.Response) -> None:
         raise CannotFollow(f"The primary redirects to {response.headers['Location'][:200]!r}. If that is its feed, give that address.")
     if status != HTTPStatus.OK or response.headers.get("Content-Type", "").startswith("text/html"):
         raise CannotFollow(f"There is no event feed at this address for this login ({status}). It must end in /contests/ID.")
+    if fault := _encoding_fault(response):
+        raise CannotFollow(fault)
+
+
+def _encoding_fault(response: httpx.Response) -> str:
+    """Return a sentence unless the answer is plain, or compressed once in a way that was asked for."""
+    stated = response.headers.get_list("Content-Encoding", split_commas=True)
+    used = [name for name in map(str.lower, stated) if name not in {"", "identity"}]
+    if len(used) > 1 or not COMPRESSIONS_WITHOUT_BOUND.isdisjoint(used):
+        return f"The primary compresses its answer with {', '.join(used)[:100]!r}. Assize accepts gzip or deflate, and only once."
+    return ""
 
 
 def _cause(error: httpx.HTTPError) -> str:

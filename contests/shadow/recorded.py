@@ -2,11 +2,9 @@
 
 import codecs
 import io
-import zipfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from importlib.resources.abc import Traversable
 from itertools import chain
 from pathlib import Path
 
@@ -26,16 +24,19 @@ from contests.shadow.events import (
     records_of,
     storable_document,
 )
+from contests.shadow.zipped import ZippedPath
 from judging.errors import Refusal
-from runners.agent.packages.archive import BROKEN
+from runners.agent.packages.zip_reader import BadArchive, is_archive, open_archive
 
 FEED_NAMES = ("event-feed.ndjson", "event-feed.json", "event-feed")
+UNREADABLE = (BadArchive, OSError, UnicodeError)
+PackagePath = Path | ZippedPath
 
 
 @dataclass(frozen=True, slots=True)
 class RecordedPrimary:
-    folder: Traversable
-    feed: Traversable | None
+    folder: PackagePath
+    feed: PackagePath | None
 
     def events(self) -> list[Event]:
         """Return the feed's events and the final results; without a feed, the package's other files. Raises CannotFollow."""
@@ -66,18 +67,18 @@ def opened(path: Path) -> Iterator[RecordedPrimary]:
     """Raises CannotFollow."""
     with ExitStack() as stack:
         try:
-            if zipfile.is_zipfile(path):
-                found = _package(zipfile.Path(stack.enter_context(zipfile.ZipFile(path))))
+            if is_archive(path):
+                found = _package(ZippedPath.root_of(stack.enter_context(open_archive(path))))
             else:
                 found = RecordedPrimary(path.parent, path) if path.is_file() else _package(path)
-        except BROKEN as error:
+        except UNREADABLE as error:
             raise CannotFollow(f"{path} cannot be read: {error}.") from error
         yield found
 
 
-def _package(root: Traversable) -> RecordedPrimary:
+def _package(root: PackagePath) -> RecordedPrimary:
     found = []
-    for folder in chain([root], (path for path in root.iterdir() if path.is_dir())):
+    for folder in chain([root], (path for path in root.iterdir() if not path.is_file())):
         feed = next((folder / name for name in FEED_NAMES if (folder / name).is_file()), None)
         if feed or (folder / "submissions.json").is_file():
             found.append(RecordedPrimary(folder, feed))
@@ -88,7 +89,7 @@ def _package(root: Traversable) -> RecordedPrimary:
     return found[0]
 
 
-def _whole_feed(feed: Traversable) -> list[Event]:
+def _whole_feed(feed: PackagePath) -> list[Event]:
     """Refuse a part of a feed: it would withdraw every submission that it lacks. Raises CannotFollow."""
     events, types = [], set()
     try:
@@ -96,7 +97,7 @@ def _whole_feed(feed: Traversable) -> list[Event]:
             types.add(event.type)
             if event.objects or event.is_whole:
                 events.append(event)
-    except BROKEN as error:
+    except UNREADABLE as error:
         raise CannotFollow(f"The feed cannot be read: {error}.") from error
     if types <= {BAD_LINE}:
         raise CannotFollow(f"{feed.name} is not an event feed: that has one JSON object on each line.")
@@ -105,7 +106,7 @@ def _whole_feed(feed: Traversable) -> list[Event]:
     return events
 
 
-def _chunks(feed: Traversable) -> Iterator[bytes]:
+def _chunks(feed: PackagePath) -> Iterator[bytes]:
     """Yield the file with plain line breaks. PowerShell saves a download as UTF-16."""
     with feed.open("rb") as raw:
         encoding = "utf-16" if raw.read(2) in {codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE} else "utf-8-sig"
@@ -115,7 +116,7 @@ def _chunks(feed: Traversable) -> Iterator[bytes]:
     yield b"\n"
 
 
-def _document(path: Traversable) -> object:
+def _document(path: PackagePath) -> object:
     """Read a JSON file, or the YAML that a package may have in its place. Raises a Refusal."""
     content = _content(path)
     if path.name.endswith(".json"):
@@ -123,11 +124,11 @@ def _document(path: Traversable) -> object:
     return storable_document(parse(read_text(content, path.name).text, path.name))
 
 
-def _content(path: Traversable) -> bytes:
+def _content(path: PackagePath) -> bytes:
     try:
         with path.open("rb") as file:
             content = file.read((MAX_DOCUMENT_MB << 20) + 1)
-    except BROKEN as error:
+    except UNREADABLE as error:
         raise Unusable(f"The file cannot be read: {error}.") from error
     if len(content) > MAX_DOCUMENT_MB << 20:
         raise Unusable(f"The file has more than the limit of {MAX_DOCUMENT_MB} MB.")

@@ -9,7 +9,6 @@ from contextlib import suppress
 from importlib import import_module
 from pathlib import Path
 from typing import Any
-from zipfile import ZipFile
 
 from django.apps.registry import Apps
 from django.conf import settings
@@ -25,8 +24,8 @@ from django.db.models.functions import Now
 from contests.apps import SQL
 from judging import sql
 from judging.files.blobs import blob_name
-from runners.agent.packages.archive import BROKEN
-from runners.agent.packages.standard_io.interactor_arguments import TAKES_THREE
+from runners.agent.packages.standard_io.interactor_arguments import MAX_SOURCE_BYTES, TAKES_THREE
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 LAST_OF_FORMAT_1 = {("contests", "0013_publication"), ("judging", "0023_held_tokens"), ("runners", "0004_channel")}
 FORMAT_2 = [
@@ -93,8 +92,9 @@ def _check_interactors(apps: Apps) -> Iterator[str]:
     """Yield a warning for each interactor that the runner takes for a later release's, and so calls with other arguments."""
     versions = apps.get_model("judging", "ProblemVersion").objects.filter(problem__problem_type="standard-io@1", package__isnull=False)
     for slug, number, sha256 in versions.values_list("problem__slug", "number", "package__sha256"):
-        with suppress(*BROKEN), default_storage.open(blob_name(sha256)) as file, ZipFile(file) as package:
-            if any(TAKES_THREE.search(package.read(name)) for name in package.namelist() if "interactor" in name.split("/")):
+        with suppress(BadArchive, OSError), default_storage.open(blob_name(sha256)) as file, open_archive(file) as package:
+            sources = (entry for entry in package.entries if "interactor" in entry.filename.split("/"))
+            if any(TAKES_THREE.search(package.open(entry).read(MAX_SOURCE_BYTES)) for entry in sources):
                 yield f"Check the interactor of {slug}, version {number}: the answer file is now its third argument, not its second."
 
 

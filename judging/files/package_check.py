@@ -14,12 +14,14 @@ from typing import IO
 
 import yaml
 
-from runners.agent.packages.archive import BROKEN, MAX_ENTRIES, hidden_part, pieces
+from runners.agent.packages.archive import MAX_ENTRIES, hidden_part
 from runners.agent.packages.sizes import size_fault
-from runners.agent.packages.yaml_documents import MAX_DEPTH, TOO_DEEP
+from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_ITEMS, TOO_DEEP, count_items
+from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 MOST_DOCUMENT = 1024**2
 MOST_FAULTS = 200
+BYTES_LIKE_AN_ITEM = 50
 
 
 @dataclass(frozen=True, slots=True)
@@ -33,31 +35,23 @@ class Fault:
     """True for a whole file that is not the JSON or YAML that its name says. That matters only if judging reads it."""
 
 
-def is_archive(stream: IO[bytes]) -> bool:
-    """Return whether this is a ZIP file at all. Leaves the stream at its beginning."""
-    stream.seek(0)
-    found = zipfile.is_zipfile(stream)
-    stream.seek(0)
-    return found
-
-
 def faults(stream: IO[bytes]) -> list[Fault]:
     """Everything wrong with a ZIP package, at most MOST_FAULTS. Nothing is unpacked to disk."""
     found: list[Fault] = []
     try:
-        with zipfile.ZipFile(stream) as archive:
+        with open_archive(stream) as archive:
             for fault in _all(archive):
                 found.append(fault)
                 if len(found) == MOST_FAULTS:
                     break
-    except BROKEN as error:
+    except BadArchive as error:
         found.append(Fault("", 0, f"The archive cannot be read: {error}"))
     stream.seek(0)
     return found
 
 
-def _all(archive: zipfile.ZipFile) -> Iterator[Fault]:
-    entries = [entry for entry in archive.infolist() if not hidden_part(entry.filename)]
+def _all(archive: Archive) -> Iterator[Fault]:
+    entries = [entry for entry in archive.entries if not hidden_part(entry.filename)]
     files = [entry for entry in entries if not _is_folder(entry)]
     if not files:
         yield Fault("", 0, "There is no file in it.")
@@ -67,8 +61,7 @@ def _all(archive: zipfile.ZipFile) -> Iterator[Fault]:
         yield Fault("", 0, f"{too_large}.")
     else:
         yield from _names(entries)
-        for entry in files:
-            yield from _content(archive, entry)
+        yield from _contents(archive, files)
 
 
 def _is_folder(entry: zipfile.ZipInfo) -> bool:
@@ -89,21 +82,27 @@ def _names(entries: list[zipfile.ZipInfo]) -> Iterator[Fault]:
             yield Fault(name, 0, f"{times} entries have this name, where upper and lower case are one.")
 
 
-def _content(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[Fault]:
-    """Read it to its end, which checks its CRC; a document is read as what its name says."""
-    if entry.flag_bits & 1:
-        yield Fault(entry.filename, 0, "It is encrypted.")
-        return
-    suffix = PurePosixPath(entry.filename).suffix.lower()
-    try:
-        if suffix in READERS and entry.file_size <= MOST_DOCUMENT:
-            found = READERS[suffix](entry.filename, b"".join(pieces(archive, entry)))
-            yield from (replace(fault, is_syntax=True) for fault in found)
-        else:
-            for _ in pieces(archive, entry):
-                pass
-    except BROKEN as error:
-        yield Fault(entry.filename, 0, f"It is damaged: {error}")
+def _contents(archive: Archive, files: list[zipfile.ZipInfo]) -> Iterator[Fault]:
+    """Read each file to its end, which checks its CRC. Documents are read as what their names say, up to a limit for all."""
+    items = 0
+    for entry in files:
+        if entry.flag_bits & 1:
+            yield Fault(entry.filename, 0, "It is encrypted.")
+            continue
+        reader = READERS.get(PurePosixPath(entry.filename).suffix.lower())
+        try:
+            if reader is None or entry.file_size > MOST_DOCUMENT:
+                for _ in archive.pieces(entry):
+                    pass
+                continue
+            raw = archive.read(entry, limit=MOST_DOCUMENT)
+        except BadArchive as error:
+            yield Fault(entry.filename, 0, f"It cannot be read: {error}.")
+            continue
+        # Blank lines and comments have no items, but take their time too.
+        items += count_items(raw) + len(raw) // BYTES_LIKE_AN_ITEM
+        if items <= 2 * MAX_ITEMS:
+            yield from (replace(fault, is_syntax=True) for fault in reader(entry.filename, raw))
 
 
 def _json(name: str, raw: bytes) -> Iterator[Fault]:

@@ -8,8 +8,9 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from contests.demo.packages import package
-from judging.files.package_check import faults, is_archive
+from judging.files.package_check import faults
 from judging.models import Problem, ProblemVersion, StoredFile
+from runners.agent.packages.zip_reader import is_archive
 from tests import factories
 from tests.factories import LaneFactory
 from tests.support.reading import told, words

@@ -16,6 +16,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages import archive
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.formats import look_over
+from runners.agent.packages.zip_reader import Archive
 
 
 def zip_of(entries):
@@ -200,7 +201,7 @@ def test_a_full_disk_is_not_the_archives_fault(tmp_path, monkeypatch):
     def full(*_):
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr(archive, "pieces", full)
+    monkeypatch.setattr(Archive, "pieces", full)
 
     with pytest.raises(OSError, match="No space left"):
         unpack(zip_of([("a", "x")]), tmp_path)

@@ -17,7 +17,7 @@ from contests.access import Role
 from contests.models import Assignment
 from contests.problems.statements import background, cache, contents, conversion
 from contests.problems.statements.upkeep import prepare_statements
-from runners.agent.packages import archive as archives
+from runners.agent.packages.zip_reader import Archive
 from runners.conda_forge import Unavailable
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import pdf
@@ -206,8 +206,8 @@ def test_without_pandoc_the_director_is_told_and_it_is_tried_again(drop, pandoc,
 def test_no_reader_unpacks_the_secret_tests(drop, monkeypatch):
     prepare_statements()  # of the contest's first problem, which was never uploaded
     team = drop({"data/secret/1.in": "7" * 3_000_000, "data/sample/1.in": "shown"})
-    sizes, pieces = [], archives.pieces
-    monkeypatch.setattr(archives, "pieces", lambda *entry: (sizes.append(len(piece)) or piece for piece in pieces(*entry)))
+    sizes, pieces = [], Archive.pieces
+    monkeypatch.setattr(Archive, "pieces", lambda *entry: (sizes.append(len(piece)) or piece for piece in pieces(*entry)))
 
     assert "shown" in texts(team.get(PAGE), ".sample pre")
     assert sizes == []

@@ -25,11 +25,12 @@ from judging import verification
 from judging.channel import tokens
 from judging.files import problem_versions
 from judging.files.images import IMAGE_TYPE, archive
-from judging.files.package_check import faults, is_archive
+from judging.files.package_check import faults
 from judging.models import Lane, Problem, ProblemVersion, VerificationState
 from judging.transactions import remove_unused
 from runners.agent.packages.formats import KINDS, look_over
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
+from runners.agent.packages.zip_reader import is_archive
 from runners.models import Runner
 
 MOST_NOTES = 20

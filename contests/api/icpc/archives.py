@@ -2,7 +2,6 @@
 
 import io
 import zipfile
-import zlib
 from pathlib import PurePosixPath
 from uuid import UUID
 
@@ -12,9 +11,11 @@ from contests.submissions.sources import MAX_FILES, Source
 from judging.errors import MalformedRequest, PayloadTooLarge
 from judging.files import open_file
 from judging.models import SubmissionFile
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 
-BOUNDED_METHODS = (zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED)
-"""Python unpacks the other methods without a limit on memory."""
+MAX_ENTRIES = 1000
+"""With folders and the metadata of macOS."""
+METADATA = {"__MACOSX", ".DS_Store"}
 
 
 def zipped(submission: UUID) -> bytes:
@@ -30,12 +31,16 @@ def zipped(submission: UUID) -> bytes:
 def unzipped(content: bytes) -> list[Source]:
     """Return the files, which must be in one folder. Skip the metadata that macOS adds. Raises MalformedRequest, PayloadTooLarge."""
     try:
-        with zipfile.ZipFile(io.BytesIO(content)) as archive:
-            entries = [one for one in archive.infolist() if not one.is_dir() and not {"__MACOSX", ".DS_Store"} & set(_path(one).parts)]
+        with open_archive(io.BytesIO(content), max_entries=MAX_ENTRIES) as archive:
+            entries = list(filter(_is_source, archive.entries))
             _check(entries)
-            return [_source(archive, entry) for entry in entries]
-    except (zipfile.BadZipFile, zlib.error, EOFError, RuntimeError, ValueError, IndexError, OverflowError) as error:
-        raise MalformedRequest("The files are not a ZIP, or it is damaged or encrypted.") from error
+            return [Source(_path(entry).name, archive.read(entry, limit=settings.LIMITS.submission_bytes)) for entry in entries]
+    except BadArchive as error:
+        raise MalformedRequest(f"The files are not a readable ZIP: {error}.") from error
+
+
+def _is_source(entry: zipfile.ZipInfo) -> bool:
+    return not entry.filename.endswith(("/", "\\")) and METADATA.isdisjoint(_path(entry).parts)
 
 
 def _check(entries: list[zipfile.ZipInfo]) -> None:
@@ -45,13 +50,6 @@ def _check(entries: list[zipfile.ZipInfo]) -> None:
         raise PayloadTooLarge(f"A source has at most {settings.LIMITS.submission_bytes} bytes.")
     if len({_path(entry).parent for entry in entries}) > 1:
         raise MalformedRequest("The files of the ZIP must be in one folder.")
-    if any(entry.compress_type not in BOUNDED_METHODS for entry in entries):
-        raise MalformedRequest("The ZIP must be compressed with deflate, or not at all.")
-
-
-def _source(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Source:
-    with archive.open(entry) as stream:
-        return Source(_path(entry).name, stream.read(entry.file_size + 1))
 
 
 def _path(entry: zipfile.ZipInfo) -> PurePosixPath:

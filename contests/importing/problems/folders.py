@@ -10,9 +10,10 @@ from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.problems.unpacking import MAX_DEPTH, is_ignored, target_within
+from contests.importing.problems.unpacking import is_ignored, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.sizes import MB, size_fault
+from runners.agent.packages.zip_reader import MAX_DEPTH
 
 
 def copy_without_links(folder: Path, target: Path, *, root: Path) -> list[str]:

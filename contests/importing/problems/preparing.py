@@ -20,6 +20,7 @@ from judging.models import StoredFile
 from runners.agent.errors import Invalid
 from runners.agent.packages.icpc.limits import TIMELIMIT
 from runners.agent.packages.icpc.package import read_package
+from runners.agent.packages.settings_files import check_settings
 
 LETTERED = re.compile(r"([A-Za-z])|([A-Z])(?:_|\.| -|-(?!th\b)).+")
 """Names that give a problem's letter: B, B-bellows, B_bellows."""
@@ -42,6 +43,7 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
     with packages.scratch() as scratch:
         given = scratch / "given" / found.folder.name
         notes = copy_without_links(found.folder, given, root=found.root)
+        _check_settings(given)
         folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)
         files = digests(folder)
@@ -57,6 +59,14 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
 def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
     """Return True if every runner reads the dropped ZIP as it was read here. Older ones strip only one wrapper."""
     return found.root in (found.folder, found.folder.parent) and not found.entry.time_limit and all(map(str.isascii, files))
+
+
+def _check_settings(given: Path) -> None:
+    """Converting and finding the time limit read a package's settings before it is packed and checked."""
+    try:
+        check_settings(given)
+    except Invalid as error:
+        raise packages.refusal(error.faults) from error
 
 
 def _converted(given: Path, target: Path, notes: list[str]) -> Path:

@@ -11,12 +11,12 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.problems.packages import check_size, scratch
-from runners.agent.packages.archive import BROKEN, MAX_LINK_BYTES, OF_THE_MACHINE, WANTED, name_fault, pieces
+from runners.agent.packages.archive import WANTED, name_fault, read_link
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
+from runners.agent.packages.zip_reader import OF_THE_MACHINE, Archive, BadArchive, TooLarge, is_archive, open_archive
 
 Source = Path | IO[bytes]
 MAX_FILES = 100_000
-MAX_DEPTH = 40
 KEPT_HIDDEN = {*WANTED, ".html", ".pdf"}
 """Polygon keeps its statements in hidden folders."""
 ENCRYPTED, UTF_8 = 0x1, 0x800
@@ -58,24 +58,28 @@ def unpacked(source: Source, *, name: str, usage: Usage | None = None) -> Iterat
         root = folder / (PurePosixPath(name).stem.strip(". ")[:60] or "problem")
         root.mkdir()
         try:
-            if not zipfile.is_zipfile(source):
+            if not is_archive(source):
                 raise PackageRefused("It is not a ZIP file.")
-            with zipfile.ZipFile(source) as archive:
+            with open_archive(source) as archive:
                 entries = _entries(archive)
                 (usage or Usage()).add([entry.file_size for entry in entries.values()])
                 _write(archive, {root / path: entry for path, entry in entries.items()}, root)
         except (FileExistsError, IsADirectoryError, NotADirectoryError) as error:
             raise PackageRefused(f"{Path(error.filename2 or error.filename).name} is both a file and a folder in it.") from error
-        except BROKEN as error:
-            if isinstance(error, OSError) and error.errno in OF_THE_MACHINE:
+        except TooLarge as error:
+            raise PackageRefused(f"The ZIP file is refused: {error}.") from error
+        except BadArchive as error:
+            raise PackageRefused(f"The ZIP file cannot be read: {error}.") from error
+        except OSError as error:
+            if error.errno in OF_THE_MACHINE:
                 raise
-            raise PackageRefused(f"The ZIP file cannot be read: {str(error)[:200]}.") from error
+            raise PackageRefused(f"The ZIP file cannot be unpacked: {error.strerror}.") from error
         yield root
 
 
-def _entries(archive: zipfile.ZipFile) -> dict[PurePosixPath, zipfile.ZipInfo]:
+def _entries(archive: Archive) -> dict[PurePosixPath, zipfile.ZipInfo]:
     found = {}
-    for entry in archive.infolist():
+    for entry in archive.entries:
         name = _name(entry)
         path = PurePosixPath(name)
         is_folder = name.endswith("/") or stat.S_ISDIR(entry.external_attr >> 16)
@@ -83,8 +87,6 @@ def _entries(archive: zipfile.ZipFile) -> dict[PurePosixPath, zipfile.ZipInfo]:
             continue
         if fault := name_fault(name) or (path in found and "occurs twice"):
             raise PackageRefused(f"{name[:200]!r}: {fault}.")
-        if len(path.parts) > MAX_DEPTH:
-            raise PackageRefused(f"It has more than the limit of {MAX_DEPTH} folders inside each other.")
         if entry.flag_bits & ENCRYPTED:
             raise PackageRefused("It is encrypted. Make a ZIP file without a password.")
         found[path] = entry
@@ -99,25 +101,28 @@ def _name(entry: zipfile.ZipInfo) -> str:
     return name
 
 
-def _write(archive: zipfile.ZipFile, entries: dict[Path, zipfile.ZipInfo], root: Path) -> None:
+def _write(archive: Archive, entries: dict[Path, zipfile.ZipInfo], root: Path) -> None:
     # All folders come first, so that nothing is ever written through a link.
     for folder in {path.parent for path in entries}:
         folder.mkdir(parents=True, exist_ok=True)
     for path, entry in entries.items():
-        if stat.S_ISLNK(entry.external_attr >> 16):
-            path.symlink_to(os.fsdecode(archive.read(entry)) if 0 < entry.file_size < MAX_LINK_BYTES else "/")
-        else:
-            _write_file(archive, entry, path)
+        try:
+            if stat.S_ISLNK(entry.external_attr >> 16):
+                path.symlink_to(read_link(archive, entry))
+            else:
+                _write_file(archive, entry, path)
+        except BadArchive as error:
+            raise PackageRefused(f"{_name(entry)[:200]!r} cannot be read from the ZIP file: {error}.") from error
     for link in [path for path in entries if path.is_symlink() and not target_within(path, root)]:
         link.unlink()
         link.symlink_to(".missing")
 
 
-def _write_file(archive: zipfile.ZipFile, entry: zipfile.ZipInfo, path: Path) -> None:
+def _write_file(archive: Archive, entry: zipfile.ZipInfo, path: Path) -> None:
     with path.open("xb") as file:
         if entry.file_size > max_test_bytes() and path.suffix.lower() != ".zip":
             # Its size alone refuses its problem, at once, and the other problems are still added.
             file.truncate(entry.file_size)
         else:
-            file.writelines(pieces(archive, entry))
+            file.writelines(archive.pieces(entry))
     path.chmod(0o755 if entry.external_attr >> 16 & stat.S_IXUSR else 0o644)

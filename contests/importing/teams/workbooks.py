@@ -1,23 +1,32 @@
-"""Turn an Excel workbook into a table in text."""
+"""Turn an Excel workbook into a table in text. A separate process reads it, under limits on time and memory."""
 
 import io
+import json
+import os
 import re
-import warnings
-import zipfile
-from collections.abc import Iterable, Iterator
-from contextlib import closing
-from datetime import datetime
-from itertools import islice
+import subprocess
+import sys
+from dataclasses import asdict
+
+import structlog
 
 from contests.errors import PackageRefused
+from contests.importing.teams import workbook_reader
 from contests.importing.teams.columns import heading_score
 from contests.importing.teams.table import MAX_COLUMNS, MAX_ROWS, MAX_TITLE_ROWS, TOO_LONG, TOO_WIDE, as_text
+from contests.importing.teams.workbook_reader import OUT_OF_MEMORY, XLSX, Limits, Sheet
+from runners.agent.packages.sizes import MB, megabytes
+from runners.agent.packages.zip_reader import BadArchive, open_archive
 
-XLSX, XLS = b"PK\x03\x04", b"\xd0\xcf\x11\xe0"
+log = structlog.get_logger()
+XLS = b"\xd0\xcf\x11\xe0"
 MAX_UNPACKED_MB = 16
-MAX_SHEETS = 20
-MAX_CHARACTERS = 2_000_000
-Sheet = tuple[str, list[list[str]]]
+MAX_ENTRIES = 2000
+LIMITS = Limits(seconds=8, memory_bytes=256 * MB, sheets=20, rows=MAX_ROWS, columns=MAX_COLUMNS, characters=2_000_000)
+WALL_SECONDS = 120
+"""The limit above counts processor time, so a busy machine gets longer."""
+SHEET_TAG = re.compile(rb"<(?:\w{1,20}:)?sheet\s")
+AS_CSV = "Save the sheet with the teams as CSV."
 
 
 def is_workbook(raw: bytes) -> bool:
@@ -26,57 +35,61 @@ def is_workbook(raw: bytes) -> bool:
 
 def read(raw: bytes, name: str) -> tuple[str, list[str]]:
     """Return the sheet that looks most like a list of teams, and a note on the others. Raises PackageRefused."""
-    try:
-        found = list(islice(_xlsx(raw) if raw.startswith(XLSX) else _xls(raw), MAX_SHEETS + 1))
-    except PackageRefused:
-        raise
-    except Exception as error:  # the libraries can raise anything for a damaged file
-        raise PackageRefused(f"{name} is not a readable Excel workbook. Save it as .xlsx or CSV, without a password.") from error
-    if len(found) > MAX_SHEETS:
-        raise PackageRefused(f"{name} has more than {MAX_SHEETS} sheets. Save the sheet with the teams by itself.")
-    sheets = {title: rows for title, rows in found if any(rows)}
+    if raw.startswith(XLSX):
+        _check_archive(raw, name)
+    sheets = {title: rows for title, rows in _sheets(raw, name) if any(rows)}
     best = max(sheets, key=lambda title: max(map(heading_score, sheets[title][:MAX_TITLE_ROWS])), default="")
     others = ", ".join(title for title in sheets if title != best)
     return as_text(sheets.get(best, [])), [f"The sheet {best} was read. Sheets left out: {others}."] if others else []
 
 
-def _xlsx(raw: bytes) -> Iterator[Sheet]:
-    import openpyxl  # noqa: PLC0415 - only here, to keep every server process small
-
-    with zipfile.ZipFile(io.BytesIO(raw)) as archive:
-        if sum(entry.file_size for entry in archive.infolist()) > MAX_UNPACKED_MB << 20:
-            raise PackageRefused(f"Unpacked the workbook has more than {MAX_UNPACKED_MB} MB. Save the sheet with the teams as CSV.")
-    with warnings.catch_warnings(action="ignore"), closing(openpyxl.load_workbook(io.BytesIO(raw), read_only=True, data_only=True)) as book:
-        for sheet in book.worksheets:
-            sheet.reset_dimensions()  # some programs state too small a size
-            yield sheet.title, _bounded([_cell(cell.value, cell.number_format) for cell in row] for row in sheet.rows)
-
-
-def _xls(raw: bytes) -> Iterator[Sheet]:
-    import xlrd  # noqa: PLC0415
-
-    with xlrd.open_workbook(file_contents=raw, logfile=io.StringIO(), on_demand=True, ragged_rows=True) as book:
-        for sheet in book:
-            yield sheet.name, _bounded([_cell(cell.value) for cell in row] for row in sheet.get_rows())
+def _check_archive(raw: bytes, name: str) -> None:
+    """Refuse at once what is plainly over a limit. openpyxl believes stated sizes, and opens all sheets before it returns one."""
+    sheets = 0
+    try:
+        with open_archive(io.BytesIO(raw), max_entries=MAX_ENTRIES) as archive:
+            if sum(entry.file_size for entry in archive.entries) > MAX_UNPACKED_MB * MB:
+                raise PackageRefused(f"Unpacked the workbook has more than {MAX_UNPACKED_MB} MB. {AS_CSV}")
+            for entry in archive.entries:
+                content = archive.read(entry, limit=MAX_UNPACKED_MB * MB)
+                if entry.filename.endswith("workbook.xml"):
+                    sheets += len(SHEET_TAG.findall(content))
+    except BadArchive as error:
+        raise PackageRefused(f"{name} is not a readable Excel workbook: {error}. Save it as .xlsx or CSV, without a password.") from error
+    if sheets > LIMITS.sheets:
+        raise _refusal("sheets", name)
 
 
-def _bounded(rows: Iterable[list[str]]) -> list[list[str]]:
-    kept: list[list[str]] = []
-    size = 0
-    for row in rows:
-        size += len(row) + sum(map(len, row))
-        if any(row[MAX_COLUMNS:]):
-            raise PackageRefused(TOO_WIDE)
-        if len(kept) > MAX_ROWS or size > MAX_CHARACTERS:
-            raise PackageRefused(TOO_LONG)
-        kept.append(row[:MAX_COLUMNS] if any(row) else [])
-    return kept
+def _sheets(raw: bytes, name: str) -> list[Sheet]:
+    # With -P the modules beside the program, such as `encodings`, do not hide Python's own.
+    command = [sys.executable, "-P", workbook_reader.__file__, json.dumps(asdict(LIMITS))]
+    # The server's environment has secrets.
+    environment = {key: value for key, value in os.environ.items() if key.startswith(("PYTHON", "LD_LIBRARY_PATH", "HOME"))}
+    try:
+        reader = subprocess.run(command, input=raw, env=environment, capture_output=True, timeout=WALL_SECONDS, check=False)
+    except subprocess.TimeoutExpired as error:
+        raise _refusal("seconds", name) from error
+    if reader.returncode < 0:
+        raise _refusal("seconds", name)
+    if reader.returncode == OUT_OF_MEMORY:
+        raise _refusal("memory_bytes", name)
+    if reader.returncode:
+        log.error("workbook_reader_failed", code=reader.returncode, errors=reader.stderr.decode(errors="replace")[-2000:])
+        raise PackageRefused(f"{name} could not be read. The server's log says why. {AS_CSV}")
+    answer = json.loads(reader.stdout)
+    if "refusal" in answer:
+        raise _refusal(answer["refusal"], name)
+    return answer["sheets"]
 
 
-def _cell(value: object, number_format: str | None = None) -> str:
-    """Return a cell as Excel shows it: 7 and not 7.0, and 007 if it is formatted so."""
-    if type(value) is int or (isinstance(value, float) and value.is_integer()):
-        return str(int(value)).zfill(len(number_format) if number_format and re.fullmatch("0{1,20}", number_format) else 0)
-    if isinstance(value, datetime):
-        return str(value).removesuffix(" 00:00:00")
-    return "" if value is None else str(value)
+def _refusal(cause: str, name: str) -> PackageRefused:
+    """`cause` is the name of one of the limits, or `damaged`."""
+    sentences = {
+        "seconds": f"Reading {name} takes more than the limit of {LIMITS.seconds} s. {AS_CSV}",
+        "memory_bytes": f"Reading {name} takes more than the limit of {megabytes(LIMITS.memory_bytes)} of memory. {AS_CSV}",
+        "sheets": f"{name} has more than {LIMITS.sheets} sheets. Save the sheet with the teams by itself.",
+        "rows": TOO_LONG,
+        "columns": TOO_WIDE,
+        "damaged": f"{name} is not a readable Excel workbook. Save it as .xlsx or CSV, without a password.",
+    }
+    return PackageRefused(sentences[cause])

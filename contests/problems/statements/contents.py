@@ -209,7 +209,10 @@ def _with_texts(statement: Statement, root: Path, folder: str, samples: list[Pat
             with (root / text.name).open("rb") as content:
                 faults[text.language] = pdf_fault(content)
     files = usable_files(root, texts, samples)
-    fill_in_constants(root, files)
+    try:
+        fill_in_constants(root, files)
+    except Invalid as error:
+        statement = replace(statement, notes=(*statement.notes, *error.faults))
     return replace(statement, texts=texts, pdfs=pdfs, pdf_faults=faults, sources=_keep_zip(folder, files, root.with_name("sources.zip")))
 
 

@@ -2,10 +2,11 @@
 
 import fcntl
 import os
+import resource
 import signal
 import subprocess
 import sys
-import zipfile
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path, PurePosixPath
 
@@ -20,10 +21,13 @@ from contests.problems.statements.converter import drawings
 from contests.problems.statements.converter.source import MAX_MEMORY_MB, MAX_SECONDS
 from contests.problems.statements.pandoc import OLDEST, find_pandoc
 from contests.problems.statements.sources import Text
+from runners.agent.packages.zip_reader import open_archive
 from runners.conda_forge import Unavailable
 
 log = structlog.get_logger()
 WALL_SECONDS = 4 * MAX_SECONDS
+PACKAGE_SECONDS = MAX_SECONDS
+"""After this much processor time no further statement of a package is begun: those of all other packages wait meanwhile."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,16 +58,41 @@ def convert(sources: Download, texts: tuple[Text, ...]) -> Pages:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if known := cache.read_index(folder, Pages):
             return known
-        with default_storage.open(sources.path) as stream, zipfile.ZipFile(stream) as archive:
-            archive.extractall(root)
-        pages = {
-            text.name: failure if failure and text.kind == "tex" else _page(root, text.name, pandoc, folder)
-            for text in texts
-            if text.kind != "pdf"
-        }
+        _unpack(sources, root)
+        pages = dict(_pages(root, texts, pandoc, failure, folder))
         if not any(page.retry for page in pages.values()):
             cache.write_index(folder, pages)
         return pages
+
+
+def _unpack(sources: Download, root: Path) -> None:
+    with default_storage.open(sources.path) as stream, open_archive(stream) as archive:
+        for entry in archive.entries:
+            path = root / entry.filename
+            path.parent.mkdir(parents=True, exist_ok=True)
+            with path.open("wb") as file:
+                file.writelines(archive.pieces(entry))
+
+
+def _pages(root: Path, texts: tuple[Text, ...], pandoc: str, failure: Page | None, folder: str) -> Iterator[tuple[str, Page]]:
+    """Yield the page of each source. English comes first, so that a package with too many statements keeps that one."""
+    began = _seconds_of_children()
+    for text in sorted(texts, key=lambda text: text.language != "en"):
+        if text.kind == "pdf":
+            continue
+        if failure and text.kind == "tex":
+            yield text.name, failure
+        elif _seconds_of_children() - began >= PACKAGE_SECONDS:
+            loss = f"The package's statements together need more than {PACKAGE_SECONDS} s to convert. Upload this one as a PDF."
+            yield text.name, Page(losses=(loss,))
+        else:
+            yield text.name, _page(root, text.name, pandoc, folder)
+
+
+def _seconds_of_children() -> float:
+    """Return the processor time of this process's ended children. Unlike the clock, it does not depend on the machine's load."""
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
 
 
 def _pandoc() -> tuple[str, Page | None]:

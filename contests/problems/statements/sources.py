@@ -6,7 +6,7 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 
 from contests.problems.statements.converter.source import PICTURE_ENDINGS
-from runners.agent.packages.icpc.constants import constants_in
+from runners.agent.packages.icpc.constants import constants_in, replace_constants
 
 FOLDERS = ("statement", "problem_statement", "")
 KINDS = ("html", "htm", "md", "tex", "txt", "pdf")
@@ -23,6 +23,8 @@ CONSTANT = re.compile(rb"\\constant\{([\w.]+)\}|\{\{([\w.]+)\}\}")
 EMBEDDED_PICTURE = re.compile(rb";base64,[\w+/=\r\n]+")
 MAX_TEXT_KB = 256
 MAX_FILE_MB = 32
+MAX_LANGUAGES = 150
+"""The largest olympiads are translated into about 70."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,9 +57,12 @@ def _named(root: Path) -> Iterator[Text]:
 
 
 def oversized(root: Path) -> list[str]:
-    """Return a fault for each statement that would make too heavy a page."""
+    """Return a fault for each statement that would make too heavy a page, or one fault for too many languages."""
+    texts = texts_in(root)
+    if len({text.language for text in texts}) > MAX_LANGUAGES:
+        return [f"It has statements in more than the limit of {MAX_LANGUAGES} languages"]
     limits = f"{MAX_TEXT_KB} KB of text, and {MAX_FILE_MB} MB with embedded pictures or as a PDF"
-    return [f"{text.name}: a statement may have {limits}" for text in texts_in(root) if _is_oversized(root / text.name, text.kind)]
+    return [f"{text.name}: a statement may have {limits}" for text in texts if _is_oversized(root / text.name, text.kind)]
 
 
 def _is_oversized(path: Path, kind: str) -> bool:
@@ -80,8 +85,6 @@ def usable_files(root: Path, texts: tuple[Text, ...], samples: list[Path]) -> di
 
 
 def fill_in_constants(root: Path, files: Mapping[str, Path]) -> None:
-    """Write the constants of problem.yaml into the LaTeX files. Unpacking does it for Markdown."""
-    values = constants_in(root / "problem.yaml")
-    for path in files.values() if values else ():
-        if path.suffix == ".tex":
-            path.write_bytes(CONSTANT.sub(lambda found: values.get((found[1] or found[2]).decode(), found[0]), path.read_bytes()))
+    """Write the constants of problem.yaml into the LaTeX files. Unpacking does it for Markdown. Raises Invalid."""
+    if values := constants_in(root / "problem.yaml"):
+        replace_constants((path for path in files.values() if path.suffix == ".tex"), CONSTANT, values)

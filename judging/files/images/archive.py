@@ -3,13 +3,15 @@
 Whatever the file says of itself, reading it takes little memory.
 """
 
+import os
 import tarfile
 from typing import IO
 from uuid import UUID
 
 import msgspec
+from django.conf import settings
 
-from judging.errors import ImageUnusable
+from judging.errors import ImageUnusable, PayloadTooLarge
 from judging.files.images import push
 from judging.files.images.manifest import OCI_CONFIG, OCI_LAYER, OCI_MANIFEST, Blob, Manifest, read_manifest
 from judging.models import JudgeImage
@@ -65,6 +67,8 @@ def _names(archive: tarfile.TarFile) -> set[str]:
     for count, member in enumerate(archive):
         if count == MOST_FILES:
             raise tarfile.ReadError("too many files")
+        if member.issparse():
+            raise tarfile.ReadError("a sparse file can state any size")
         found.add(member.name)
     return found
 
@@ -85,9 +89,21 @@ def _of_docker(problem: UUID, archive: tarfile.TarFile) -> bytes:
     saved = msgspec.json.decode(_document(archive, "manifest.json"), type=list[_Saved])
     if len(saved) != 1:
         raise ImageUnusable("The archive must hold one image.")
+    names = list(dict.fromkeys(saved[0].layers))
+    _check_size(archive, names)
     config = _kept(problem, archive, saved[0].config, OCI_CONFIG)
-    layers = [_kept(problem, archive, name, OCI_LAYER) for name in saved[0].layers]
-    return msgspec.json.encode(Manifest(config, layers))
+    kept = {name: _kept(problem, archive, name, OCI_LAYER) for name in names}
+    return msgspec.json.encode(Manifest(config, [kept[name] for name in saved[0].layers]))
+
+
+def _check_size(archive: tarfile.TarFile, layers: list[str]) -> None:
+    """Refuse before anything is stored: thousands of links can name one large file. Raises PayloadTooLarge."""
+    size = 0
+    for name in layers:
+        with _opened(archive, name) as content:
+            size += content.seek(0, os.SEEK_END)
+        if size > settings.LIMITS.image_bytes:
+            raise PayloadTooLarge(f"An image may have at most {settings.LIMITS.image_bytes:,} bytes.")
 
 
 def _kept(problem: UUID, archive: tarfile.TarFile, name: str, media_type: str) -> Blob:

@@ -114,7 +114,8 @@ class Bench:
             seen = Path(self.toolchains.paths[tool]).resolve().stat()
             digest.update(repr((tool, seen.st_size, seen.st_mtime_ns)).encode())
         for _, path in sorted(recipe.files.items()):
-            digest.update(hashlib.sha256(path.read_bytes()).digest())
+            with path.open("rb") as file:
+                digest.update(hashlib.file_digest(file, "sha256").digest())
         return digest.hexdigest()
 
     def _build(self, recipe: Recipe, target: Path, cancelled: Cancelled) -> None:

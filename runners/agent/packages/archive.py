@@ -1,30 +1,37 @@
-"""ZIP archives from strangers, unpacked under bounds.
+"""Unpack the ZIP file of a package. Names and sizes are all checked before the first byte is written."""
 
-Names and sizes are all checked before the first byte is written. zipfile reads no more of an entry than its stated size.
-"""
-
-import errno
-import lzma
 import os
 import re
 import stat
 import tempfile
 import unicodedata
 import zipfile
-import zlib
+from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
+from itertools import pairwise
 from pathlib import Path, PurePosixPath
 from typing import IO
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.settings_files import check_settings
 from runners.agent.packages.sizes import megabytes, size_fault
+from runners.agent.packages.zip_reader import (
+    MAX_DEPTH,
+    OF_THE_MACHINE,
+    PIECE,
+    Archive,
+    BadArchive,
+    TooLarge,
+    open_archive,
+    shared_length,
+)
 
 MAX_ENTRIES = 20_000
 MAX_AT_ONCE = 32 << 20
 """The most that is held in memory of one file."""
 
-SETTINGS = re.compile(r"config\.yml|problem\.yaml|domjudge-problem\.ini|\.timelimit|data/(?!.*\.files/).*\.(?:yaml|args)")
 AT_ROOT = re.compile(r"config\.yml|problem\.yaml|domjudge-problem\.ini|data/(?:sample|secret)/.*\.in")
 """The names by which a package's own folder is known."""
 
@@ -38,16 +45,9 @@ NEEDED = re.compile(
 """The folders that judging reads. Without one of their files a verdict could be wrong; a statement or a picture can be missing."""
 
 SECRET_TEST = re.compile(r"data/secret/.*\.(?:in|ans|out)")
-MAX_LINK_BYTES = 4096
+MAX_LINK_BYTES = 4095
 MAX_LINKS_IN_A_ROW = 40
 """As the kernel has it."""
-
-PIECE = 1 << 18
-BROKEN = (zipfile.BadZipFile, zlib.error, lzma.LZMAError, EOFError, NotImplementedError, RuntimeError, OSError, ValueError)
-"""The exceptions of zipfile for damage, encryption and unknown compression."""
-
-OF_THE_MACHINE = frozenset({errno.ENOSPC, errno.EDQUOT, errno.EIO, errno.EROFS, errno.EMFILE, errno.ENFILE})
-"""Errors that are not the archive's fault."""
 
 
 class OverLimit(Invalid):
@@ -70,25 +70,26 @@ def unpack(source: Path | IO[bytes], target: Path, *, skim: bool = False) -> tup
     `skim` is for readers that judge nothing: a large secret test keeps its size, but only its beginning is unpacked.
     Raises Invalid with every fault of the names, or with the first of the contents, and OSError for a fault of the machine.
     """
-    try:
-        archive = zipfile.ZipFile(source)
-    except BROKEN as error:
-        raise damaged("not a zip, or a damaged one", error) from error
-    with archive:
-        listing = survey(archive.infolist())
+    with refusing(), open_archive(source) as archive:
+        listing = survey(archive.entries)
         _resolve_links(archive, listing)
         if listing.faults:
             raise Invalid("archive", listing.faults)
         _check_sizes(listing.files)
         _write_all(archive, listing, target, skim=skim)
+    check_settings(target)
     return tuple(listing.notes)
 
 
-def damaged(what: str, error: Exception) -> Exception:
-    """Return what to raise for what reading an archive raised: a full disk is not the archive's fault."""
-    if isinstance(error, OSError) and error.errno in OF_THE_MACHINE:
-        return error
-    return Invalid("archive", [f"{what}: {error}"])
+@contextmanager
+def refusing() -> Iterator[None]:
+    """Raise Invalid for an archive that cannot be opened."""
+    try:
+        yield
+    except TooLarge as error:
+        raise Invalid("archive", [f"the ZIP is refused: {error}"]) from error
+    except BadArchive as error:
+        raise Invalid("archive", [f"not a zip, or a damaged one: {error}"]) from error
 
 
 def survey(entries: Iterable[zipfile.ZipInfo]) -> Listing:
@@ -166,63 +167,77 @@ def _strip_outer_folder(listing: Listing) -> None:
 
 
 def clashes(names: Iterable[str]) -> list[str]:
-    """Names that some file system would take for one, and files that would have to be folders too."""
-    seen: dict[str, str] = {}
+    """Return a fault for names that some file system would take for one, and for files that would have to be folders too.
+
+    In sorted order such names are neighbours, so no list of all folders is needed.
+    """
     faults = []
-    files = set(names)
-    for name in sorted(files):
-        path = PurePosixPath(name)
-        for prefix in (*[str(parent) for parent in path.parents][:-1], name):
-            other = seen.setdefault(unicodedata.normalize("NFC", prefix).casefold(), prefix)
-            if other != prefix:
-                faults.append(f"{prefix!r} and {other!r} differ only in case")
-        faults += [f"{str(parent)!r}: a file and a folder" for parent in path.parents if str(parent) in files]
+    for before, name in pairwise(sorted(names, key=_as_without_case)):
+        depth = shared_length(_as_without_case(before).split("\0"), _as_without_case(name).split("\0"))
+        one, other = before.split("/")[:depth], name.split("/")[:depth]
+        if one != other:
+            end = shared_length(one, other) + 1
+            faults.append(f"{'/'.join(other[:end])[:200]!r} and {'/'.join(one[:end])[:200]!r} differ only in case")
+        elif name.startswith(f"{before}/"):
+            faults.append(f"{before[:200]!r}: a file and a folder")
     return list(dict.fromkeys(faults))
 
 
-def _resolve_links(archive: zipfile.ZipFile, listing: Listing) -> None:
+def _as_without_case(name: str) -> str:
+    """NUL takes the slash's place, so that a folder's files follow its name directly."""
+    return unicodedata.normalize("NFC", name).casefold().replace("/", "\0")
+
+
+def _resolve_links(archive: Archive, listing: Listing) -> None:
     """Put a copy in the place of each link to a file or folder of the archive, also where it leads there by other links.
 
     A link that leads nowhere is a fault only where judging needs what it stands for.
     """
-    said = {name: _read_link(archive, entry) for name, entry in listing.links.items()}
+    said = {name: read_link(archive, entry) for name, entry in listing.links.items()}
     pending = {name: os.path.normpath(str(PurePosixPath(name).parent / aim)) for name, aim in said.items() if not aim.startswith("/")}
     dangling = set(said)
     for _ in range(MAX_LINKS_IN_A_ROW):
-        for name, aim in _that_lead_somewhere(pending, listing.files):
+        before = len(pending)
+        for name, copies in _followed(dict(pending), listing.files):
             del pending[name]
             dangling.remove(name)
-            listing.files |= _copies(name, aim, listing.files)
+            listing.files |= copies
             if len(listing.files) > MAX_ENTRIES:
                 listing.faults.append(f"more than {MAX_ENTRIES} entries, those behind links included")
                 return
+            if any(copy.count("/") >= MAX_DEPTH for copy in copies):
+                listing.faults.append(f"more than {MAX_DEPTH} folders inside each other, those behind links included")
+                return
+        if len(pending) == before:
+            break
     for name in sorted(dangling):
         where = listing.faults if NEEDED.fullmatch(name) else listing.notes
         where.append(f"{name!r}: a link to {said[name][:200]!r}, which leads to nothing in the archive")
 
 
-def _that_lead_somewhere(links: Mapping[str, str], files: Mapping[str, zipfile.ZipInfo]) -> list[tuple[str, str]]:
-    """Return the links to files, and those to folders in which no link is left to follow."""
-    if not links:
-        return []
-    folders = {str(above) for name in files for above in PurePosixPath(name).parents}
-    folders -= {str(above) for name in links for above in PurePosixPath(name).parents} | {"."}
-    return [(name, aim) for name, aim in links.items() if aim in files or aim in folders]
+def _followed(links: Mapping[str, str], files: Mapping[str, zipfile.ZipInfo]) -> Iterator[tuple[str, dict[str, zipfile.ZipInfo]]]:
+    """Yield each link to a file, or to a folder in which no link is left to follow, with the files that take its place."""
+    file_names, link_names = sorted(files), sorted(links)
+    for name, aim in links.items():
+        if aim in files:
+            yield name, {name: files[aim]}
+        elif not _below(aim, link_names) and (places := _below(aim, file_names)):
+            paths = (file_names[place] for place in places)
+            yield name, {f"{name}{path.removeprefix(aim)}": files[path] for path in paths}
 
 
-def _read_link(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> str:
+def _below(folder: str, names: list[str]) -> range:
+    """Return the places of the sorted names that lie below a folder. The character 0 follows the slash."""
+    return range(bisect_left(names, f"{folder}/"), bisect_left(names, f"{folder}0"))
+
+
+def read_link(archive: Archive, entry: zipfile.ZipInfo) -> str:
     """Return where a link leads. What cannot be read leads out, and so nowhere."""
     try:
-        return archive.read(entry).decode() if entry.file_size <= MAX_LINK_BYTES else "/"
-    except BROKEN:
+        aim = archive.read(entry, limit=MAX_LINK_BYTES).decode()
+    except (BadArchive, UnicodeError):
         return "/"
-
-
-def _copies(name: str, aim: str, files: Mapping[str, zipfile.ZipInfo]) -> dict[str, zipfile.ZipInfo]:
-    """Return the file at `aim`, or all below the folder, under the link's name."""
-    if aim in files:
-        return {name: files[aim]}
-    return {f"{name}{path.removeprefix(aim)}": entry for path, entry in files.items() if path.startswith(f"{aim}/")}
+    return aim if aim and "\0" not in aim else "/"
 
 
 def packed(folder: Path) -> IO[bytes]:
@@ -247,34 +262,28 @@ def _check_sizes(files: Mapping[str, zipfile.ZipInfo]) -> None:
     if fault := size_fault((name, entry.file_size) for name, entry in files.items()):
         raise OverLimit("archive", [fault])
     for name, entry in files.items():
-        if entry.file_size > MAX_AT_ONCE and SETTINGS.fullmatch(name):
-            raise Invalid("archive", [f"{name[:200]!r}: more than {megabytes(MAX_AT_ONCE)} of settings"])
+        # Runners of 0.3.0 refuse such a file, so the server must not accept it.
+        if entry.compress_type == zipfile.ZIP_BZIP2 and entry.file_size > max(MAX_AT_ONCE, 1000 * entry.compress_size):
+            remedy = "make an ordinary ZIP (Deflate)"
+            raise Invalid("archive", [f"{name[:200]!r}: {megabytes(entry.file_size)} are packed too tightly with bzip2; {remedy}"])
 
 
-def _write_all(archive: zipfile.ZipFile, listing: Listing, target: Path, *, skim: bool) -> None:
+def _write_all(archive: Archive, listing: Listing, target: Path, *, skim: bool) -> None:
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     for name, entry in listing.files.items():
         path = target / name
-        path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
         try:
+            path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
             with os.fdopen(os.open(path, flags, 0o600), "wb") as file:
                 if skim and entry.file_size > PIECE and SECRET_TEST.fullmatch(name):
-                    file.write(next(pieces(archive, entry), b""))
+                    with archive.open(entry) as content:
+                        file.write(content.read(PIECE))
                     file.truncate(entry.file_size)
                 else:
-                    file.writelines(pieces(archive, entry))
-        except BROKEN as error:
-            raise damaged(f"{name!r}: unreadable", error) from error
-
-
-def pieces(archive: zipfile.ZipFile, entry: zipfile.ZipInfo) -> Iterator[bytes]:
-    """Yield an entry's bytes. Raises one of BROKEN.
-
-    Of LZMA and bzip2, zipfile unpacks all that it has read at once. Small reads bound that, except for long runs in bzip2.
-    """
-    if entry.compress_type == zipfile.ZIP_BZIP2 and entry.file_size > max(MAX_AT_ONCE, 1000 * entry.compress_size):
-        raise ValueError(f"bzip2 would take more than {megabytes(MAX_AT_ONCE)} of memory for it; make an ordinary ZIP (Deflate)")
-    size = PIECE if entry.compress_type in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED} else 4096
-    with archive.open(entry) as member:
-        while piece := member.read(size):
-            yield piece
+                    file.writelines(archive.pieces(entry))
+        except BadArchive as error:
+            raise Invalid("archive", [f"{name[:200]!r}: unreadable: {error}"]) from error
+        except OSError as error:
+            if error.errno in OF_THE_MACHINE:
+                raise
+            raise Invalid("archive", [f"{name[:200]!r}: cannot be written: {error.strerror}"]) from error

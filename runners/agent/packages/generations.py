@@ -8,7 +8,6 @@ After a release, raise GENERATION and VERSION, add a function, and empty the ser
 
 import re
 import tempfile
-import zipfile
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import IO, Any
@@ -23,9 +22,10 @@ from runners.agent.packages.icpc.domjudge import INI
 from runners.agent.packages.icpc.metadata import Version, read_metadata
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 from runners.agent.packages.standard_io.config import Config, Jury, read_config
-from runners.agent.packages.standard_io.interactor_arguments import Arguments, arguments_of
+from runners.agent.packages.standard_io.interactor_arguments import MAX_SOURCE_BYTES, Arguments, arguments_of
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.zip_reader import open_archive
 
 LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
 CONFIG_1 = frozenset({"type", "limits", "overrideLimits", "languages", "groups", "checker", "interactor", "allTests"})
@@ -42,8 +42,10 @@ LATER_ARGUMENT = re.compile(rb"\barg[sv]\b(?!\s*\[1?\])")
 PARTIALLY_CORRECT = re.compile(rb"\b_pc\b|\b_partially\b|partially correct")
 FOR_CMS = re.compile(rb"""\bCMS\b|["'](?:Wrong Answer|Output is|translate:)""")
 ALIAS_OR_UTF_16 = re.compile(rb"[\s\[{,]\*[\w-]|\0")
-NEWER_INI = re.compile(rb"""special_\w+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.*;|T(?i:imelimit)|timeL|S(?i:pecial_)|\r[^\n]""")
-EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b[^;\n]*\b[127]\b[^;\n]*;")
+NEWER_INI = re.compile(
+    rb"""special_\w{1,100}+[ \t]*=[ \t'"]*\w|\A\xef\xbb\xbf|\0|timelimit.{0,500};|T(?i:imelimit)|timeL|S(?i:pecial_)|\r[^\n]"""
+)
+EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b(?>[^;\n]{0,200}?\b[127]\b)[^;\n]{0,200}+;")
 
 
 def generation_needed(package: Path | IO[bytes], problem_type: str, over: Mapping[str, Any]) -> int:
@@ -91,8 +93,8 @@ def _may_read_answer_second(root: Path, config: Config) -> bool:
 
 def _archive_signs_of_3(package: Path | IO[bytes], root: Path) -> Iterator[bool]:
     """Yield True for each of generation 2's limits on archives that is exceeded."""
-    with zipfile.ZipFile(package) as archive:
-        entries = archive.infolist()
+    with open_archive(package) as archive:
+        entries = archive.entries
     sizes = [path.stat().st_size for path in root.rglob("*") if path.is_file()]
     yield max(len(entries), len(sizes)) > 10_000 or max(sizes, default=0) > 256 << 20
     yield max(sum(sizes), sum(entry.compress_size for entry in entries)) > 1000 << 20
@@ -157,7 +159,10 @@ def _judges_by_exit_code(folder: Path, program: Mapping[str, Any]) -> bool:
     Generation 1 takes the exit code 0 for an acceptance, even after the program printed WRONG. It also gives an interactor
     other arguments after the first.
     """
-    sources = {str(path.relative_to(folder)): path.read_bytes() for path in folder.rglob("*") if path.is_file()}
+    files = [path for path in folder.rglob("*") if path.is_file()]
+    if sum(path.stat().st_size for path in files) > MAX_SOURCE_BYTES:
+        return False
+    sources = {str(path.relative_to(folder)): path.read_bytes() for path in files}
     main = sources.get(program["source"].removeprefix(f"{folder.name}/"), b"")
     text = b"\n".join(sources.values())
     if (VERDICT_WORD.search(text) and WRITES.search(text)) or (folder.name == "interactor" and LATER_ARGUMENT.search(text)):

@@ -1,6 +1,9 @@
 """YAML from strangers: bounded, without surprises."""
 
+import copy
+import re
 from collections import Counter
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -12,6 +15,12 @@ from runners.agent.text import marked_encoding
 
 MAX_BYTES = 1 << 20
 MAX_DEPTH = 100
+MAX_ITEMS = 100_000
+"""PyYAML needs some seconds for so many."""
+MAX_NUMBER_LENGTH = 3000
+"""YAML reads 1:2:3 as a number in base 60, in a time that grows with the square of its length."""
+NUMBER = re.compile(r"[-+]?[0-9][0-9a-fA-Fx_:.]*")
+NUMBER_TAGS = {"tag:yaml.org,2002:int", "tag:yaml.org,2002:float"}
 TOO_DEEP = f"nested too deeply: more than {MAX_DEPTH} levels"
 UNREADABLE = (yaml.YAMLError, RecursionError, ValueError, LookupError, ArithmeticError, TypeError, AttributeError)
 """PyYAML's exceptions for a document. For a tag that does not fit its text (`!!bool x`, `!!int ''`) it raises Python's own."""
@@ -29,6 +38,8 @@ class _PlainLoader(yaml.SafeLoader):
     def compose_node(self, parent: Any, index: Any) -> Any:
         if self._depth > MAX_DEPTH:
             raise yaml.YAMLError(TOO_DEEP)
+        if _is_long_number(self.peek_event()):
+            raise yaml.YAMLError(f"a number has more than {MAX_NUMBER_LENGTH:,} digits; put it in quotes")
         is_alias = self.check_event(yaml.events.AliasEvent)
         self._depth += 1
         node: Any = super().compose_node(parent, index)
@@ -60,29 +71,60 @@ for _tag in ("int", "float", "bool", "timestamp", "value"):
     _TextLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _TextLoader.construct_yaml_str)  # type: ignore[type-var]
 
 
+def _is_long_number(event: yaml.Event) -> bool:
+    if not isinstance(event, yaml.ScalarEvent) or len(event.value) <= MAX_NUMBER_LENGTH:
+        return False
+    is_unquoted = event.implicit[0]
+    return event.tag in NUMBER_TAGS or (is_unquoted and bool(NUMBER.fullmatch(event.value)))
+
+
 def _check_keys(node: yaml.MappingNode) -> None:
     met = Counter(key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode))
     if (twice := next((key for key, times in met.items() if times > 1), None)) is not None:
         raise yaml.YAMLError(f"the key {twice!r} occurs twice")
 
 
+def count_items(raw: bytes) -> int:
+    """Return an upper bound for the keys and list items of a document, without parsing it. Each needs one of these signs."""
+    return sum(raw.count(sign) for sign in b":-,?[{")
+
+
 def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
     if len(raw) > MAX_BYTES:
         raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
+    if count_items(raw) > MAX_ITEMS:
+        raise Invalid("package", [f"{name}: more than {MAX_ITEMS:,} keys and list items"])
     try:
-        return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader if as_text else _PlainLoader)
+        if as_text:
+            return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader)
+        return copy.deepcopy(_settings(raw))
     except UnicodeDecodeError as error:
         raise Invalid("package", [f"{name}: not readable YAML: its encoding is unknown; save it as UTF-8"]) from error
     except UNREADABLE as error:
         raise Invalid("package", [f"{name}: not readable YAML: {' '.join(str(error).split())[:500]}"]) from error
 
 
+@lru_cache(maxsize=2)
+def _settings(raw: bytes) -> Any:
+    """Several readers ask for the same `problem.yaml`, one after the other."""
+    return yaml.load(raw.decode(marked_encoding(raw)), Loader=_PlainLoader)
+
+
 def at_line(name: str, path: Path, key: object) -> str:
     """The file's name with the line on which a top-level key of it stands, where that can be told."""
     try:
-        top: Any = yaml.compose(path.read_bytes().decode("utf-8-sig"), Loader=_PlainLoader)
-        lines = [node.start_mark.line + 1 for node, _ in top.value if node.value == str(key)]
-    except (*UNREADABLE, OSError):
+        line = _lines_of_keys(path.read_bytes()).get(str(key))
+    except OSError:
         return name
-    return f"{name}:{lines[0]}" if lines else name
+    return f"{name}:{line}" if line else name
+
+
+@lru_cache(maxsize=1)
+def _lines_of_keys(raw: bytes) -> dict[str, int]:
+    """Parse a file once, however many of its keys are asked for."""
+    try:
+        top: Any = yaml.compose(raw.decode("utf-8-sig"), Loader=_PlainLoader)
+        return {node.value: node.start_mark.line + 1 for node, _ in top.value}
+    except UNREADABLE:
+        return {}

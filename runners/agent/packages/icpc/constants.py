@@ -1,25 +1,48 @@
 """The constants of `problem.yaml`: `{{name}}` or `{{name.variant}}` in programs, settings and statements stands for a value."""
 
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_AT_ONCE
+from runners.agent.packages.settings_files import check_settings
+from runners.agent.packages.sizes import MB, megabytes
 from runners.agent.packages.yaml_documents import parse_yaml
 
 USED = re.compile(rb"\{\{([a-zA-Z_][a-zA-Z0-9_]*(?:\.[a-zA-Z0-9_]+)?)\}\}")
 FOLDERS = ("input_validators", "output_validators", "output_validator", "static_validator", "include", "submissions")
 OTHERS = ("data/**/test_group.yaml", "data/**/testdata.yaml", "statement/*.md")
 """The format excludes the test data and `problem.yaml` itself."""
+MAX_ADDED_BYTES = 4 * MB
 
 
 def fill_in(root: Path) -> None:
-    """Write the values into the files of the package unpacked at `root`. What is wrong with the constants is left to its reader."""
+    """Write the values into the files of the package unpacked at `root`. Raises Invalid if that would add too much.
+
+    What else is wrong with the constants is left to the package's reader.
+    """
     values = constants_in(root / "problem.yaml")
-    for path in _files(root) if values else ():
+    if values:
+        replace_constants(_files(root), USED, values)
+        check_settings(root)
+
+
+def replace_constants(paths: Iterable[Path], pattern: re.Pattern[bytes], values: Mapping[str, bytes]) -> None:
+    """Replace each use in these files; the pattern's last group is the constant's name. Raises Invalid if that would add too much."""
+    added = 0
+
+    def value_of(use: re.Match[bytes]) -> bytes:
+        nonlocal added
+        value = values.get(use[use.lastindex or 0].decode(), use[0])
+        added += len(value)
+        if added > MAX_ADDED_BYTES:
+            raise Invalid("package", [f"problem.yaml: its constants would add more than {megabytes(MAX_ADDED_BYTES)} to the package"])
+        return value
+
+    for path in paths:
         text = path.read_bytes()
-        filled = USED.sub(lambda found: values.get(found[1].decode(), found[0]), text)
+        filled = pattern.sub(value_of, text)
         if filled != text:
             path.write_bytes(filled)
 

@@ -10,6 +10,7 @@ from runners.agent.text import marked_encoding
 
 INI = "domjudge-problem.ini"
 SETTING = re.compile(r"""[ \t]*([A-Za-z_-]+)[ \t]*=[ \t]*('[^']*'|"[^"]*"|[^;]*)""")
+OUTER_QUOTE = re.compile(r"""\A['"]|['"]\Z""")
 DEFAULT_PROGRAMS = {"special_compare": "compare", "special_run": "run"}
 
 
@@ -20,8 +21,20 @@ def read_text(path: Path) -> str:
 
 def read_ini(root: Path) -> dict[str, str]:
     """Return the settings of the package at `root`; none if it lacks the file."""
-    lines = read_text(root / INI).splitlines() if (root / INI).is_file() else []
-    return {found[1].lower(): found[2].strip().strip("'\"") for line in lines if (found := SETTING.match(line))}
+    return {found[1].lower(): found[2].strip().strip("'\"") for line in _lines(root) if (found := SETTING.match(line))}
+
+
+def read_name(root: Path) -> str:
+    """Return the problem's title, or nothing. Unlike other settings, it can contain quotes and semicolons."""
+    for line in _lines(root):
+        key, _, value = line.partition("=")
+        if key.strip() == "name" and value.strip():
+            return OUTER_QUOTE.sub("", value.strip()).strip()
+    return ""
+
+
+def _lines(root: Path) -> list[str]:
+    return read_text(root / INI).splitlines() if (root / INI).is_file() else []
 
 
 def with_named_programs(metadata: Metadata, root: Path, reading: Reading) -> Metadata:

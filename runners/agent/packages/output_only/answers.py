@@ -7,7 +7,8 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.archive import BROKEN, PIECE, damaged, survey
+from runners.agent.packages.archive import MAX_ENTRIES, refusing, survey
+from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 from runners.agent.sandbox.memfd import Blob, Capture
 
 
@@ -23,7 +24,7 @@ class Unreadable(Exception):
 class Answers:
     """An open archive of answers."""
 
-    archive: zipfile.ZipFile
+    archive: Archive
     files: Mapping[str, zipfile.ZipInfo]
     notes: tuple[str, ...]
 
@@ -36,16 +37,16 @@ class Answers:
         entry = next((self.files[name] for name in names if name in self.files), None)
         if entry is None:
             return None
+        if entry.file_size > limit:
+            raise TooLarge
         capture = Capture(limit)
         try:
-            with self.archive.open(entry) as packed:
-                while piece := packed.read(PIECE):
-                    if not capture.write(piece):
-                        raise TooLarge
-        except BROKEN as error:
+            for piece in self.archive.pieces(entry):
+                capture.write(piece)
+        except BadArchive as error:
             capture.discard()
             raise Unreadable from error
-        except TooLarge:
+        except OSError:
             capture.discard()
             raise
         return capture.seal()
@@ -54,14 +55,9 @@ class Answers:
 @contextlib.contextmanager
 def opened(source: Blob) -> Iterator[Answers]:
     """The archive a participant sent. Raises Invalid with every fault of it."""
-    with os.fdopen(source.reopened(), "rb") as file:
-        try:
-            archive = zipfile.ZipFile(file)
-        except BROKEN as error:
-            raise damaged("not a zip, or a damaged one", error) from error
-        with archive:
-            listing = survey(archive.infolist())
-            if listing.faults:
-                raise Invalid("archive", listing.faults)
-            links = [f"ignored {name!r}: a link" for name in listing.links]
-            yield Answers(archive, listing.files, (*listing.notes, *links))
+    with os.fdopen(source.reopened(), "rb") as file, refusing(), open_archive(file, max_entries=MAX_ENTRIES) as archive:
+        listing = survey(archive.entries)
+        if listing.faults:
+            raise Invalid("archive", listing.faults)
+        links = [f"ignored {name!r}: a link" for name in listing.links]
+        yield Answers(archive, listing.files, (*listing.notes, *links))

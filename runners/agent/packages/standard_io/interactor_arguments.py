@@ -9,6 +9,8 @@ from pathlib import Path
 
 from runners.agent.packages.standard_io.config import Config
 
+MAX_SOURCE_BYTES = 4 << 20
+"""No more of a source is searched."""
 TAKES_TWO = re.compile(
     rb"(?:\bargc|len\((?:sys\.)?argv\))\s*!=\s*3\b|assert\W{1,9}(?:argc|len\((?:sys\.)?argv\))\s*==\s*3\b|\bargs\.length\s*!=\s*2\b"
     rb"|^[ \t]*\w+, *\w+(?:, *\w+ *= *(?:sys\.)?argv| *= *(?:sys\.)?argv\[1:\])\s*$",
@@ -32,6 +34,10 @@ class Arguments(Enum):
 def arguments_of(config: Config, root: Path) -> Arguments:
     """Return what the interactor of the package at `root` expects."""
     path = config.interactor.path(root) if config.interactor and not config.checker else None
-    if path is None or TAKES_THREE.search(source := path.read_bytes()):
+    if path is None:
+        return Arguments.THREE
+    with path.open("rb") as file:
+        source = file.read(MAX_SOURCE_BYTES)
+    if TAKES_THREE.search(source):
         return Arguments.THREE
     return Arguments.TWO if TAKES_TWO.search(source) else Arguments.EITHER
