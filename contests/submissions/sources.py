@@ -2,7 +2,7 @@
 
 import io
 import re
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import PurePath
 
@@ -36,7 +36,8 @@ def main_first(sources: Sequence[Source]) -> list[Source]:
         return list(sources)
     endings = {ending for language in languages() for ending in language.extensions}
     texts = {source.name: decode(source.content)[0] for source in sources}
-    imports = {name: set(re.findall(r"\w+", " ".join(IMPORT.findall(text)))) for name, text in texts.items()}
+    stems = {PurePath(source.name).stem for source in sources}
+    imports = {name: stems.intersection(_imported_words(text)) for name, text in texts.items()}
 
     def rank(source: Source) -> tuple[bool, ...]:
         path = PurePath(source.name)
@@ -45,6 +46,12 @@ def main_first(sources: Sequence[Source]) -> list[Source]:
         return not is_code, is_imported, not ENTRY_POINT.search(texts[source.name]), path.stem.strip("_").lower() != "main"
 
     return sorted(sources, key=rank)
+
+
+def _imported_words(text: str) -> Iterator[str]:
+    """Yield the words one by one: a list of millions would take much memory."""
+    for line in IMPORT.finditer(text):
+        yield from (word[0] for word in re.finditer(r"\w+", line[0]))
 
 
 def store_sources(sources: Sequence[Source]) -> tuple[SourceFile, ...]:

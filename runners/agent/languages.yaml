@@ -96,7 +96,7 @@ java:
   keep: classes
   jar: true
   bad_names: '(?!(?:package|module)-info)(\d.*|.*[^\w$].*)'
-  named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+)*(?:class|interface|enum|record)\s+([\w$]+)'
+  named_by: '\bpublic\s+(?:(?:abstract|final|sealed|non-sealed|strictfp)\s+){0,5}(?:class|interface|enum|record)\s+([\w$]+)'
   run: java -Xmx{memory} -Xms{memory} -Xmn{young} -Xss{stack} -XX:StackReservedPages=0 -Dfile.encoding=UTF-8 -XX:+UseSerialGC -XX:-UsePerfData -cp {program} {main}
   entry: [Main.java]
   memory: 128

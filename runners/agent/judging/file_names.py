@@ -1,5 +1,6 @@
 """Name the file of a submission as its compiler wants it."""
 
+import io
 import re
 import sys
 from pathlib import PurePosixPath
@@ -8,7 +9,11 @@ from runners.agent.judging.languages import Language
 
 MOST_BYTES = 255
 # Each part ends at the end of the text, too: looking for a missing end again and again would take hours for a hostile source.
-APART = re.compile(r'//[^\n]*|/\*.*?(?:\*/|\Z)|""".*?(?:"""|\Z)|"(?:\\.|[^"\\\n])*"?|\'(?:\\.|[^\'\\\n])*\'?|[{}]', re.DOTALL)
+# Repeats are possessive: otherwise the search keeps about 100 bytes for each character of a string.
+APART = re.compile(
+    r'//[^\n]*|/\*.*?(?:\*/|\Z)|""".*?(?:"""|\Z)|"(?:\\.|[^"\\\n]++)*+"?|\'(?:\\.|[^\'\\\n]++)*+\'?|[{}]',
+    re.DOTALL,
+)
 """Comments and strings as C and its relatives write them, and braces."""
 
 
@@ -51,10 +56,12 @@ def demanded_name(source: bytes, language: Language) -> str | None:
 
 def _outermost(text: str) -> str:
     """Return what stands outside braces, comments and strings."""
-    kept, depth, at = [], 0, 0
+    kept, depth, at = io.StringIO(), 0, 0
     for apart in APART.finditer(text):
-        if depth == 0:
-            kept.append(text[at : apart.start()])
+        if depth == 0 and apart.start() > at:
+            kept.write(f"{text[at : apart.start()]} ")
         depth = max(0, depth + {"{": 1, "}": -1}.get(apart[0], 0))
         at = apart.end()
-    return " ".join([*kept, text[at:] if depth == 0 else ""])
+    if depth == 0:
+        kept.write(text[at:])
+    return kept.getvalue()
