@@ -77,7 +77,6 @@ INSTALLED_APPS = [
     "unfold.contrib.filters",
     "unfold.contrib.forms",
     "config.admin_site.site.OperatorsConfig",
-    "django.contrib.auth",
     "django.contrib.contenttypes",
     "django.contrib.sessions",
     "django.contrib.messages",
@@ -96,6 +95,8 @@ INSTALLED_APPS = [
     "runners",
     # For its commands, which concern the whole installation.
     "config",
+    # After contests, whose createsuperuser and changepassword know when two logins are the same.
+    "django.contrib.auth",
 ]
 
 MIDDLEWARE = [

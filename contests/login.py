@@ -16,7 +16,7 @@ from django_otp.models import Device
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.accounts import demo_passwords
+from contests.accounts import demo_passwords, logins
 from contests.accounts.guessing import Guesser, remember_browser
 from contests.accounts.passwords import is_generated
 from contests.accounts.registration import awaiting_approval
@@ -36,7 +36,7 @@ class NameAndPassword(ModelBackend):
         if password in demo_passwords.PUBLISHED.values() and request is not None and not demo_passwords.is_local(request):
             return None
         request = request or HttpRequest()
-        account: Any = User.objects.filter(username=username).first()
+        account: Any = logins.account_named(username)
         if not _is_right(request, username, account, password, otp_token):
             return None
         if not self.user_can_authenticate(account):

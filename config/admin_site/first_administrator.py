@@ -19,7 +19,7 @@ from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from unfold.widgets import BASE_INPUT_CLASSES
 
-from contests.accounts import demo_passwords
+from contests.accounts import demo_passwords, logins
 from contests.models import Activity
 
 
@@ -30,6 +30,11 @@ class AdministratorForm(UserCreationForm):
             field.widget.attrs["class"] = " ".join(BASE_INPUT_CLASSES)
             field.help_text = ""
         self.fields["password1"].help_text = "At least 8 characters, and hard to guess."
+
+    def clean_username(self) -> str:
+        login: str = self.cleaned_data["username"]
+        logins.refuse_taken(login)
+        return login
 
     def clean_password1(self) -> str:
         password = self.cleaned_data["password1"]

@@ -22,6 +22,7 @@ from django.http import HttpRequest, HttpResponseBase
 from django.utils.crypto import salted_hmac
 from django.utils.translation import gettext_noop
 
+from contests.accounts.logins import key_of
 from judging.api.throttling import network_of
 
 MOST_WRONG = 100
@@ -50,7 +51,7 @@ class Guesser:
     def of(cls, request: HttpRequest, username: str, account: User | None) -> Self:
         """Return the known browser, unless too many wrong passwords came from it, else the address."""
         # With the password's hash: counting begins anew when an operator gives the account another password.
-        target = f"{username}/{account.password if account else ''}"
+        target = f"{key_of(username)}/{account.password if account else ''}"
         browser = cls(request.get_signed_cookie(KNOWN_BROWSER, "", salt=KNOWN_BROWSER, max_age=KNOWN_FOR) or "", target)
         if account is not None and browser.who.startswith(f"{account.pk}/") and len(browser.tried) < MOST_WRONG:
             return browser

@@ -11,7 +11,7 @@ from typing import Any
 from django.contrib.auth.models import User
 from django.db import IntegrityError
 
-from contests.accounts import registration
+from contests.accounts import logins, registration
 from contests.models import RegistrationMode
 from judging.errors import StorageBusy
 from judging.transactions import one_transaction
@@ -36,4 +36,4 @@ def account_of(claims: Mapping[str, Any]) -> User:
 
 def _free_username(wanted: str) -> str:
     name = re.sub(r"[^\w.@+-]+", "-", User.normalize_username(wanted))[:100] or "user"
-    return f"{name}-{secrets.token_hex(3)}" if User.objects.filter(username__iexact=name).exists() else name
+    return f"{name}-{secrets.token_hex(3)}" if logins.is_taken(name) else name

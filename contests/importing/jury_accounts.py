@@ -4,6 +4,7 @@ from django.contrib.auth.models import Group, User
 from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 
+from contests.accounts import logins
 from contests.accounts.passwords import generate
 from contests.errors import PackageRefused
 from contests.importing.documents import Record, text_of
@@ -24,6 +25,7 @@ def import_jury(contest: Activity, content: bytes, name: str) -> list[str]:
     if not any(_type(account) in ROLES for account in accounts):
         raise PackageRefused(f"{name} has no account of the type judge or admin.")
     with one_transaction():
+        logins.lock()
         return [*file.notes, *(_add(contest, account) for account in accounts)]
 
 
@@ -36,7 +38,7 @@ def _add(contest: Activity, account: Record) -> str:
     if kind not in ROLES:
         return f"{login}: left out, no role fits the type {kind}. Tools log in with a key of the Contest API."
     # A stranger may have registered that name, so it must not get a role.
-    if User.objects.filter(username__iexact=login).exists():
+    if logins.is_taken(login):
         return f"{login}: exists already, and keeps its password and rights."
     role = Group.objects.filter(name=ROLES[kind]).first()
     if role is None:

@@ -5,11 +5,10 @@ Only a login that the table names joins an account that exists. A login made up 
 """
 
 import hashlib
-import unicodedata
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass
-from itertools import chain, count
+from itertools import count
 from uuid import UUID
 
 from django.contrib.auth.hashers import make_password
@@ -17,13 +16,15 @@ from django.contrib.auth.models import User
 from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
-from django.db.models import QuerySet
 
+from contests.accounts import logins
+from contests.accounts.logins import Namesakes
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import RosterMoved
+from contests.importing.team_logins import find_again, known_accounts, make_up_logins, spell_as_stored
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
-from contests.models import Activity, GroupProfile, Participant, TeamProfile
+from contests.models import Activity, GroupProfile, Participant, Registration, TeamProfile
 from contests.models.external_ids import VALID_ID
 from judging.errors import NotFound
 from judging.transactions import one_transaction
@@ -32,8 +33,6 @@ MOST_PASSWORDS = 1000
 """In one table: hashing one takes 25 ms of a processor, while the operator waits for the page."""
 
 HASHED_AT_ONCE = 4
-LONGEST_ADDRESS = 20
-"""Of a contest's address, in a login that people type."""
 
 NEEDS_PASSWORD = "new account, gets a generated password"
 UNTOLD = "joins; gets an account if there is none of this name, else keeps its own password"
@@ -55,12 +54,13 @@ def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_
     `only` is the one organization that whoever asks may see: of an account that never took part there nothing is told,
     not even that there is one.
     """
-    _find_again(activity, lines)
+    spell_as_stored(lines, only=only)
+    find_again(activity, lines)
     _number(activity, lines)
-    _make_up_logins(activity, lines, is_limited=only is not None)
-    logins = [line.login for line in lines if "\x00" not in line.login]
-    known = {user.username: user for user in _accounts(logins, only)}
-    elsewhere = _teams_elsewhere(logins, only)
+    make_up_logins(activity, lines, is_limited=only is not None)
+    namesakes = Namesakes(line.login for line in lines)
+    known = known_accounts(namesakes, only)
+    elsewhere = _teams_elsewhere(list(known), only)
     teams = Participant.objects.filter(activity=activity).values_list("user__username", "number", "name")
     there = {login for login, _, _ in teams} & set(known)
     taken: dict[int | None, tuple[str, str]] = {number: (login, name) for login, number, name in teams if number}
@@ -79,71 +79,26 @@ def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_
             line.joins = line.login not in there
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
-    _mark_registered([line for line in lines if line.login not in there], logins)
+    _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
 
 
-def _mark_registered(lines: list[Line], logins: list[str]) -> None:
+def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
     """Keep a stranger who registered a team's login from getting that team's place unnoticed."""
-    registered = set(User.objects.filter(username__in=logins, registration__isnull=False).values_list("username", flat=True))
-    for line in (line for line in lines if line.login in registered):
+    registered = {one.user for one in Registration.objects.filter(user__in=namesakes.accounts).select_related("user")}
+    for line in (line for line in lines if namesakes.meant_by(line.login) in registered):
         line.note = "uses an account that somebody registered: check that it is this team's"
         if line.password:
             line.faults.append("somebody registered this login: choose another, or leave out the password if the account is this team's")
 
 
-def _find_again(activity: UUID, lines: list[Line]) -> None:
-    """Give each line what it does not say of its team here, found by login, or else by name and, if the table has one, number."""
-    here: dict[str, list[tuple[int | None, str]]] = {}
-    teams = Participant.objects.filter(activity=activity).order_by("number")
-    for name, number, login in teams.values_list("name", "number", "user__username"):
-        here.setdefault(unicodedata.normalize("NFC", name), []).append((number, login))
-    numbers = {login: number for teams in here.values() for number, login in teams}
-    for line in lines:
-        line.number_of_team = line.number_of_team or numbers.get(line.login)
-    for line in (line for line in lines if line.made_up):
-        found = next((team for team in here.get(line.name, ()) if line.number_of_team in {None, team[0]}), None)
-        if found:
-            here[line.name].remove(found)
-            line.number_of_team, line.login = found
-            line.made_up = False
-
-
-def _make_up_logins(activity: UUID, lines: list[Line], *, is_limited: bool) -> None:
-    """Give each new team without a login one that no account has: team17, or finals-17 if other contests have such teams."""
-    new = [line for line in lines if line.made_up]
-    if not new:
-        return
-    address = Activity.objects.filter(id=activity).values_list("slug", flat=True).first() or "contest"
-    own = (f"{address[:LONGEST_ADDRESS].lower()}{again}-" for again in chain([""], count(2)))
-    # A limited operator must not learn from a name that is taken which teams other organizers have.
-    beginning = next(each for each in chain([] if is_limited else ["team"], own) if _is_free(activity, each, new, lines))
-    for line in new:
-        line.login = f"{beginning}{line.number_of_team}"
-
-
-def _is_free(activity: UUID, beginning: str, new: list[Line], lines: list[Line]) -> bool:
-    """Return True if logins that begin so would belong to no other account, for the new teams and for those that are here."""
-    wanted = {f"{beginning}{line.number_of_team}" for line in new}
-    here = Participant.objects.filter(activity=activity)
-    others = {f"{beginning}{number}" for number in here.values_list("number", flat=True)}
-    foreign = User.objects.filter(username__in=others).exclude(participations__in=here)
-    return not (wanted & {line.login for line in lines} or User.objects.filter(username__in=wanted).exists() or foreign.exists())
-
-
-def _teams_elsewhere(logins: list[str], only: UUID | None) -> dict[str, str]:
+def _teams_elsewhere(usernames: list[str], only: UUID | None) -> dict[str, str]:
     """Return the latest team of each account, in words."""
-    teams = Participant.objects.filter(user__username__in=logins)
+    teams = Participant.objects.filter(user__username__in=usernames)
     teams = teams if only is None else teams.filter(activity__organization=only)
     rows = teams.order_by("joined_at").values_list("user__username", "name", "activity__title")
     return {login: f"the account of {name} in {contest}" for login, name, contest in rows}
-
-
-def _accounts(logins: list[str], only: UUID | None) -> QuerySet[User]:
-    """The accounts of these names, those alone that have taken part in something of this organization, if one is named."""
-    found = User.objects.filter(username__in=logins)
-    return found if only is None else found.filter(participations__activity__organization=only).distinct()
 
 
 def _faults_of_account(line: Line, *, allow_weak: bool) -> list[str]:
@@ -183,6 +138,7 @@ def take_in(activity: UUID, lines: list[Line], *, only: UUID | None = None) -> t
     accounts = accounts_of(lines, only=only)
     try:
         with one_transaction():
+            logins.lock()
             return add_teams(activity, lines, accounts), accounts.generated
     except IntegrityError as error:
         raise RosterMoved from error
@@ -194,9 +150,13 @@ def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
     For `only` see `check`: a line whose account is not to be told of costs a hash and shows a password whether there is an account
     or not, so that neither tells anything.
     """
-    logins = [line.login for line in lines]
-    known = {user.username: user for user in User.objects.filter(username__in=logins)}
-    seen = set(_accounts(logins, only).values_list("username", flat=True))
+    namesakes = Namesakes(line.login for line in lines)
+    known = {}
+    for line in lines:
+        if not line.made_up and (account := namesakes.meant_by(line.login)):
+            line.login = account.username
+            known[line.login] = account
+    seen = known_accounts(namesakes, only)
     new = [line for line in lines if line.made_up or line.login not in seen]
     generated = {line.login: generate() for line in new if not line.password}
     # Hashing lets other threads run.
@@ -209,11 +169,14 @@ def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
 def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
     """Make what is missing, in the caller's transaction, and return how many places are new.
 
-    Raises IntegrityError if another request changes the same teams, maybe only when the transaction ends.
+    The caller holds the lock on logins. Raises RosterMoved, and IntegrityError if another request changes the same teams, maybe
+    only when the transaction ends.
     """
+    if Namesakes(line.login for line in lines if line.login not in accounts.known).accounts:
+        raise RosterMoved
     _number(activity, lines)
     keep_group_ids(activity, lines)
-    return sum(_place(activity, line, None if line.made_up else accounts.known.get(line.login), accounts.hashed) for line in lines)
+    return sum(_place(activity, line, accounts.known.get(line.login), accounts.hashed) for line in lines)
 
 
 def keep_group_ids(activity: UUID, lines: list[Line]) -> None:

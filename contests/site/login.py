@@ -15,11 +15,16 @@ from contests.models import Activity, RegistrationMode
 from contests.site.contests import by_phase
 from runners.database import database_now
 
+AS_TYPED = {"autocapitalize": "none", "autocorrect": "off", "spellcheck": "false"}
+
 
 class TeamLogin(AuthenticationForm):
     """A team's name and the password on its sheet."""
 
-    username = forms.CharField(label=_("Team or user name"), widget=forms.TextInput({"autocomplete": "username", "autofocus": True}))
+    username = forms.CharField(
+        label=_("Team or user name"),
+        widget=forms.TextInput({"autocomplete": "username", "autofocus": True, **AS_TYPED}),
+    )
     error_messages = {**AuthenticationForm.error_messages, "invalid_login": _("Team name or password is wrong.")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

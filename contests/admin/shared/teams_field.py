@@ -5,6 +5,7 @@ from uuid import UUID
 
 from django import forms
 
+from contests.accounts.logins import key_of
 from contests.models import Activity, Participant
 
 
@@ -20,17 +21,28 @@ class TeamsField(forms.CharField):
         text = super().clean(value)
         if not text:
             return []
-        known = self._known()
-        words = [text] if text.casefold() in known else [word.strip() for word in text.strip(",").split(",")]
-        if unknown := [word for word in words if word.casefold() not in known]:
+        teams = list(Participant.objects.filter(activity=self.contest).select_related("user"))
+        known = _by_word(teams)
+        if whole := _named(text, known):
+            return whole
+        words = [word.strip() for word in text.strip(",").split(",")]
+        if unknown := [word for word in words if not _named(word, known)]:
             raise forms.ValidationError(f"No team has the number, login or name “{unknown[0]}”.")
-        return [team for word in words for team in known[word.casefold()]]
+        return [team for word in words for team in _named(word, known)]
 
-    def _known(self) -> dict[str, list[UUID]]:
-        """Names can be shared. A login wins over a name, and a number over both."""
-        teams = Participant.objects.filter(activity=self.contest).values_list("id", "name", "user__username", "number")
-        known: dict[str, list[UUID]] = {}
-        for team, name, _, _ in teams:
-            known.setdefault(name.casefold(), []).append(team)
-        known |= {login.casefold(): [team] for team, _, login, _ in teams if login}
-        return known | {str(number): [team] for team, _, _, number in teams if number}
+
+def _by_word(teams: list[Participant]) -> dict[str, list[Participant]]:
+    """Names can be shared. A login wins over a name, and a number over both."""
+    names: dict[str, list[Participant]] = {}
+    logins: dict[str, list[Participant]] = {}
+    for team in teams:
+        names.setdefault(key_of(team.name), []).append(team)
+        logins.setdefault(key_of(team.user.username), []).append(team)
+    return names | logins | {str(team.number): [team] for team in teams if team.number}
+
+
+def _named(word: str, known: dict[str, list[Participant]]) -> list[UUID]:
+    """Return the teams that a word names. Accounts that share a login are told apart by its spelling."""
+    teams = known.get(key_of(word), [])
+    spelled_so = [team for team in teams if team.user.username == word]
+    return [team.id for team in spelled_so or teams]

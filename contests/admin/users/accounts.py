@@ -2,6 +2,7 @@
 
 from typing import Any
 
+from django import forms
 from django.conf import settings
 from django.contrib import admin
 from django.contrib.admin import RelatedFieldListFilter
@@ -17,7 +18,7 @@ from unfold.enums import ActionVariant
 from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationForm
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
-from contests.accounts import registration
+from contests.accounts import logins, registration
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act
 from contests.admin.shared.base import Page, Watched, column
@@ -46,7 +47,23 @@ Group._meta.verbose_name, Group._meta.verbose_name_plural = "role", "roles"
 TOTPDevice._meta.verbose_name, TOTPDevice._meta.verbose_name_plural = "login code", "login codes"
 
 
-class AccountForm(UserChangeForm):
+class OneSpelling(forms.ModelForm):
+    """Refuses a new login that another account has in any spelling."""
+
+    def clean_username(self) -> str:
+        login: str = self.cleaned_data["username"]
+        # An account of an earlier release may share its login, and must stay editable.
+        if login != self.instance.username:
+            logins.lock()  # the admin validates and saves in one transaction
+            logins.refuse_taken(login, besides=self.instance)
+        return login
+
+
+class NewAccountForm(OneSpelling, UserCreationForm):
+    """A new account."""
+
+
+class AccountForm(OneSpelling, UserChangeForm):
     """An account, with its rights in the words of this site."""
 
     class Meta(UserChangeForm.Meta):
@@ -84,7 +101,7 @@ class AccountPages(UserAdmin, Page):
     """Everybody who can log in: operators, and participants."""
 
     form = AccountForm
-    add_form = UserCreationForm
+    add_form = NewAccountForm
     change_password_form = AdminPasswordChangeForm
     list_display = ("username", "full_name", "roles", "is_active", "origin")
     list_filter = (("groups", RoleFilter), "is_active", RegistrationFilter)

@@ -13,6 +13,7 @@ from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
 from contests.accounts.demo_passwords import is_local
+from contests.accounts.logins import account_named
 from contests.api.icpc.keys import find_key
 from contests.models import ApiKey
 from judging.errors import RateLimited, Unauthenticated
@@ -50,7 +51,9 @@ def _credentials(header: str) -> tuple[str, str]:
 
 def _account(request: HttpRequest, name: str, password: str) -> User:
     key = salted_hmac(__name__, repr((name, password, is_local(request))), algorithm="sha256").hexdigest()
-    if (checked := cache.get(key)) and (known := User.objects.filter(username=name, password=checked, is_active=True).first()):
+    checked = cache.get(key)
+    known = account_named(name) if checked else None
+    if known and known.password == checked and known.is_active:
         return known
     try:
         user = authenticate(request, username=name, password=password)

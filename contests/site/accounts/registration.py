@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.crypto import constant_time_compare
 from django.utils.translation import gettext_lazy as _
 
-from contests.accounts import joining, rate_limits, registration
+from contests.accounts import joining, logins, rate_limits, registration
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
@@ -45,6 +45,11 @@ class RegistrationForm(UserCreationForm):
         self.fields["password1"].validators.append(refuse_published)
         if not settings.SENDS_MAIL:
             del self.fields["email"]
+
+    def clean_username(self) -> str:
+        login: str = self.cleaned_data["username"]
+        logins.refuse_taken(login)
+        return login
 
     def clean_code(self) -> str:
         code = normalized(self.cleaned_data["code"])

@@ -1,0 +1,80 @@
+"""Decide which login each line of a table of teams means, and make up the missing ones."""
+
+import unicodedata
+from itertools import chain, count
+from uuid import UUID
+
+from django.contrib.auth.models import User
+
+from contests.accounts.logins import Namesakes, key_of
+from contests.importing.teams.lines import Line
+from contests.models import Activity, Participant
+
+LONGEST_ADDRESS = 20
+"""Of a contest's address, in a login that people type."""
+
+
+def known_accounts(namesakes: Namesakes, only: UUID | None) -> dict[str, User]:
+    """Return these accounts by login. With `only`, return those alone that take part in a contest of this organization."""
+    if only is None:
+        return {account.username: account for account in namesakes.accounts}
+    teams = Participant.objects.filter(user__in=namesakes.accounts, activity__organization=only)
+    return {team.user.username: team.user for team in teams.select_related("user")}
+
+
+def spell_as_stored(lines: list[Line], *, only: UUID | None) -> None:
+    """Give the login of each known account its stored spelling. Add a fault where a login is ambiguous, or is another line's."""
+    named = [line for line in lines if line.login]
+    namesakes = Namesakes(line.login for line in named)
+    known = known_accounts(namesakes, only)
+    first: dict[User | str, tuple[int, str]] = {}
+    for line in named:
+        account = namesakes.meant_by(line.login)
+        if account is None and namesakes.of(line.login):
+            line.faults.append("several accounts have this login: write it exactly as the team's account has it")
+        number, spelling = first.setdefault(account or key_of(line.login), (line.number, line.login))
+        # `lines_of` has marked the lines that repeat a login exactly.
+        if spelling != line.login:
+            line.faults.append(f"this login name comes more than once, first in line {number} as {spelling}")
+        if account is not None and account.username in known:
+            line.login = account.username
+
+
+def find_again(activity: UUID, lines: list[Line]) -> None:
+    """Give each line what it does not say of its team here, found by login, or else by name and, if the table has one, number."""
+    here: dict[str, list[tuple[int | None, str]]] = {}
+    teams = Participant.objects.filter(activity=activity).order_by("number")
+    for name, number, login in teams.values_list("name", "number", "user__username"):
+        here.setdefault(unicodedata.normalize("NFC", name), []).append((number, login))
+    numbers = {login: number for teams in here.values() for number, login in teams}
+    for line in lines:
+        line.number_of_team = line.number_of_team or numbers.get(line.login)
+    for line in (line for line in lines if line.made_up):
+        found = next((team for team in here.get(line.name, ()) if line.number_of_team in {None, team[0]}), None)
+        if found:
+            here[line.name].remove(found)
+            line.number_of_team, line.login = found
+            line.made_up = False
+
+
+def make_up_logins(activity: UUID, lines: list[Line], *, is_limited: bool) -> None:
+    """Give each new team without a login one that no account has: team17, or finals-17 if other contests have such teams."""
+    new = [line for line in lines if line.made_up]
+    if not new:
+        return
+    address = Activity.objects.filter(id=activity).values_list("slug", flat=True).first() or "contest"
+    own = (f"{address[:LONGEST_ADDRESS].lower()}{again}-" for again in chain([""], count(2)))
+    # A limited operator must not learn from a name that is taken which teams other organizers have.
+    beginning = next(each for each in chain([] if is_limited else ["team"], own) if _is_free(activity, each, new, lines))
+    for line in new:
+        line.login = f"{beginning}{line.number_of_team}"
+
+
+def _is_free(activity: UUID, beginning: str, new: list[Line], lines: list[Line]) -> bool:
+    """Return True if logins that begin so would belong to no other account, for the new teams and for those that are here."""
+    wanted = {key_of(f"{beginning}{line.number_of_team}") for line in new}
+    if wanted & {key_of(line.login) for line in lines} or Namesakes(wanted).accounts:
+        return False
+    here = dict(Participant.objects.filter(activity=activity).values_list("user", "number"))
+    others = Namesakes(f"{beginning}{number}" for number in here.values())
+    return all(account.pk in here for account in others.accounts)
