@@ -39,6 +39,11 @@ class Topic(NamedTuple):
     about: Assignment | None = None
     category: str = Category.GENERAL
 
+    @property
+    def short_label(self) -> str:
+        """Return the label without a problem's title, for readers who may not know that yet."""
+        return self.about.slug if self.about else self.label
+
 
 def topics(tasks: Iterable[Assignment]) -> dict[str, Topic]:
     """Return the choices by their values in a form. No problem's letter has a dot."""

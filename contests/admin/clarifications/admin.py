@@ -20,6 +20,7 @@ from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Activity, Clarification
 from contests.scoreboard.board import assignments_of
+from contests.visibility import JURY, may
 
 READY = [("", "None"), *((text, text) for text in clarifications.READY)]
 
@@ -69,7 +70,9 @@ class ChangeCategory(Dialog):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         self.topics = clarifications.topics(assignments_of(self.row.activity))
-        self.fields["category"].choices = [(value, topic.label) for value, topic in self.topics.items()]  # type: ignore[attr-defined]
+        reads_titles = may(self.request.user, JURY)
+        choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
+        self.fields["category"].choices = choices  # type: ignore[attr-defined]
         self.initial["category"] = self.row.about.slug if self.row.about else f".{self.row.category}"
 
     def clean_category(self) -> clarifications.Topic:
@@ -138,7 +141,8 @@ class ClarificationPages(WithJuryPage, Watched):
     )
     def change_category(self, request: HttpRequest, row: Clarification, said: Said) -> str:
         clarifications.change_topic(row.id, said["category"])
-        return f"The category is now {said['category'].label}."
+        # This sentence stays in the question's history, which helpers read too.
+        return f"The category is now {said['category'].short_label}."
 
     @act(
         "Announce",

@@ -24,7 +24,7 @@ class ClarificationFilter(forms.Form):
     def __init__(self, data: QueryDict, contest: Activity) -> None:
         super().__init__(data)
         self.topics = topics(assignments_of(contest))
-        choices = [(value, value if topic.about else topic.label) for value, topic in self.topics.items()]
+        choices = [(value, topic.short_label) for value, topic in self.topics.items()]
         self.fields["teams"] = TeamsField(contest)
         self.fields["category"] = forms.MultipleChoiceField(choices=choices, required=False, widget=forms.CheckboxSelectMultiple)
 
