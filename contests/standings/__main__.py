@@ -18,7 +18,7 @@ def main(arguments: list[str] | None = None) -> int:
     """Compare and say what came of it; return the exit code."""
     parser = argparse.ArgumentParser(prog="python -m contests.standings", description="Check a published ranking.")
     parser.add_argument("results", type=Path, help="the published results, a JSON file")
-    parser.add_argument("ledger", type=Path, help="the contest's ledger, as `manage.py audit --export` wrote it")
+    parser.add_argument("ledger", type=Path, help="the contest's ledger, as `manage.py audit --activity SLUG --export` wrote it")
     parser.add_argument("--reports", type=Path, help="reports.json from Download everything, to check the points of subtasks")
     asked = parser.parse_args(arguments)
     try:
