@@ -7,6 +7,7 @@ from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
 from contests.access import ended_now
+from contests.accounts.ownership import protected
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
@@ -15,23 +16,27 @@ from runners.database import database_now
 
 
 def renew(teams: Iterable[Participant], *, only: UUID | None) -> dict[UUID, str]:
-    """Give each team's account a new password; return them by team. Whoever is logged in with the old one is logged out.
+    """Give new passwords to the teams whose accounts are not protected, and return them by team. That logs those teams out.
 
-    `only` is the one organizer that whoever asks may see. Raises NotATeamsAccount for the account of an operator, and for one that
-    also takes part in another organizer's contest: this password is not theirs to change.
+    `only` is the organization to which the operator is limited. Raises NotATeamsAccount if every account is protected.
     """
     rows = list(teams)
-    accounts = User.objects.filter(participations__in=rows)
-    foreign = accounts.filter(is_staff=True)
-    if only is not None:
-        foreign |= accounts.filter(participations__in=Participant.objects.exclude(activity__organization=only))
-    if first := foreign.first():
-        raise NotATeamsAccount(f"{first.username} is not only a team's account here: an administrator can change its password.")
-    made = {team.id: generate() for team in rows}
     with one_transaction():
-        for team in rows:
-            User.objects.filter(id=team.user_id).update(password=hash_generated(made[team.id]))
-    return made
+        # The lock keeps an account from becoming an operator's between the check and the change.
+        locked = User.objects.select_for_update(no_key=True).filter(id__in=[team.user_id for team in rows]).order_by("id")
+        reasons = protected(list(locked), only=only)
+        kept = {account.pk for account in reasons}
+        made = {team: generate() for team in rows if team.user_id not in kept}
+        if reasons and not made:
+            raise NotATeamsAccount(why_kept(*next(iter(reasons.items()))))
+        for team, password in made.items():
+            User.objects.filter(id=team.user_id).update(password=hash_generated(password))
+    return {team.id: password for team, password in made.items()}
+
+
+def why_kept(account: User, reason: str) -> str:
+    """Return what an operator is told about a protected account."""
+    return f"{account.username} keeps its password. {reason}"
 
 
 def other_contests(teams: Iterable[Participant], *, only: UUID | None) -> QuerySet[Activity]:

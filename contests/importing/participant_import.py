@@ -17,7 +17,7 @@ from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
-from contests.accounts import logins
+from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import RosterMoved
@@ -36,6 +36,7 @@ HASHED_AT_ONCE = 4
 
 NEEDS_PASSWORD = "new account, gets a generated password"
 UNTOLD = "joins; gets an account if there is none of this name, else keeps its own password"
+FOUND_LATE = "the account existed already and keeps its password"
 
 
 def read(text: str) -> list[Line]:
@@ -147,17 +148,19 @@ def take_in(activity: UUID, lines: list[Line], *, only: UUID | None = None) -> t
 def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
     """Find the accounts of a table, and hash the passwords of new ones. That takes long, so call it before the transaction.
 
-    For `only` see `check`: a line whose account is not to be told of costs a hash and shows a password whether there is an account
-    or not, so that neither tells anything.
+    Each line gets its account's spelling of the login. For `only` see `check`: a line whose account the preview did not tell of is
+    marked, so that the operator learns after saving that its password is somebody else's.
     """
     namesakes = Namesakes(line.login for line in lines)
+    told = known_accounts(namesakes, only)
     known = {}
     for line in lines:
         if not line.made_up and (account := namesakes.meant_by(line.login)):
             line.login = account.username
             known[line.login] = account
-    seen = known_accounts(namesakes, only)
-    new = [line for line in lines if line.made_up or line.login not in seen]
+            if line.login not in told:
+                line.note = FOUND_LATE
+    new = [line for line in lines if line.login not in known]
     generated = {line.login: generate() for line in new if not line.password}
     # Hashing lets other threads run.
     with ThreadPoolExecutor(HASHED_AT_ONCE) as pool:
@@ -176,7 +179,20 @@ def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
         raise RosterMoved
     _number(activity, lines)
     keep_group_ids(activity, lines)
-    return sum(_place(activity, line, accounts.known.get(line.login), accounts.hashed) for line in lines)
+    made = {
+        line.login: User.objects.create(username=line.login, password=accounts.hashed[line.login])
+        for line in lines
+        if line.login not in accounts.known
+    }
+    organization = Activity.objects.filter(id=activity).values_list("organization", flat=True).first()
+    ownership.set_owner(list(made.values()), organization)
+    users = {**accounts.known, **made}
+    return sum(_place(activity, line, users[line.login]) for line in lines)
+
+
+def found_late(lines: list[Line]) -> list[str]:
+    """Return the logins of a saved table that turned out to be accounts of which the preview had not told."""
+    return [line.login for line in lines if line.note == FOUND_LATE]
 
 
 def keep_group_ids(activity: UUID, lines: list[Line]) -> None:
@@ -205,9 +221,8 @@ def _number(activity: UUID, lines: list[Line]) -> None:
         line.number_of_team = line.number_of_team or next(free)
 
 
-def _place(activity: UUID, line: Line, user: User | None, hashed: Mapping[str, str]) -> bool:
-    """One line's account and place; whether the place is new."""
-    user = user or User.objects.create(username=line.login, password=hashed[line.login])
+def _place(activity: UUID, line: Line, user: User) -> bool:
+    """Give the account its place, and return True if the place is new."""
     said: dict[str, object] = {"name": line.name, "number": line.number_of_team, "affiliation": line.affiliation, "seat": line.seat}
     said |= {"groups": line.groups, "ranked": line.ranked}
     team, is_new = Participant.objects.get_or_create(activity_id=activity, user=user, defaults=said)

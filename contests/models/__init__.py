@@ -1,7 +1,7 @@
 """Contests: who organises, what is on, who takes part."""
 
 from contests.access import Feedback
-from contests.models.accounts import Registration, RegistrationMode, RegistrationPolicy
+from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy
 from contests.models.clarifications import Clarification, TakenMatter
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of
 from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, Operator, Organization, Round
@@ -19,6 +19,7 @@ from contests.models.teams import Participant, TeamProfile
 __all__ = [
     "HEX",
     "POOL_HELP",
+    "AccountOwner",
     "Activity",
     "ApiKey",
     "Assignment",

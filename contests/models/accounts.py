@@ -1,8 +1,10 @@
-"""Accounts that people make themselves."""
+"""Who made an account: an organization, or the person who uses it."""
 
 from django.conf import settings
 from django.db import models
 from django.db.models import Q
+
+from contests.models.contests import Organization
 
 
 class RegistrationMode(models.TextChoices):
@@ -42,3 +44,16 @@ class Registration(models.Model):
 
     def __str__(self) -> str:
         return f"registration of {self.user}"
+
+
+class AccountOwner(models.Model):
+    """The organization whose limited operators may replace an account's password (contests.accounts.ownership)."""
+
+    user = models.OneToOneField(settings.AUTH_USER_MODEL, on_delete=models.CASCADE, primary_key=True, related_name="owner")
+    organization = models.ForeignKey(Organization, on_delete=models.CASCADE, related_name="+")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"{self.user} of {self.organization}"

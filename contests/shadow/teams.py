@@ -7,7 +7,7 @@ from django.contrib.auth.models import User
 from django.db.models import Q
 from django.utils.text import slugify
 
-from contests.accounts import logins
+from contests.accounts import logins, ownership
 from contests.importing import participant_import
 from contests.importing.documents import Record, is_set, text_of
 from contests.importing.teams.icpc import Registration
@@ -78,5 +78,6 @@ class TeamFollower:
         candidates = chain([wanted], (f"{wanted}-{number}" for number in count(2)))
         logins.lock()
         user = User.objects.create_user(next(login for login in candidates if not logins.is_taken(login)))
+        ownership.set_owner([user], contest.organization_id)
         number = None if self.ours.filter(number=line.number_of_team).exists() else line.number_of_team
         return Participant.objects.create(activity=contest, user=user, name=line.name, number=number, seat=line.seat)

@@ -115,6 +115,7 @@ def test_every_act_on_many_rows_has_a_dialog_and_a_permission(admin):
         "rejudge_many",
         "download_many",
         "decide_many",
+        "set_owner_many",
     }
     assert all(act.permission and (act.dialog or act.reads) for _, _, act in acts)
 

@@ -125,7 +125,7 @@ ACTS = {
     "auth.User": {"set_registration": "A"},
 }
 ON_MANY = {
-    "auth.User": {"decide_many": "A"},
+    "auth.User": {"decide_many": "A", "set_owner_many": "A"},
     "judging.Job": {"rejudge_many": "ACJ", "prioritise_many": "AC", "cancel_many": "AC"},
     "judging.Submission": {"rejudge_many": "ACJ", "download_many": "ACJ"},
     "runners.Runner": {"approve_many": "AC", "retag_many": "AC", "pause_many": "AC", "resume_many": "AC"},

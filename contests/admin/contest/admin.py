@@ -13,7 +13,6 @@ from unfold.enums import ActionVariant
 
 from contests import publishing
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
-from contests.accounts import team_passwords
 from contests.admin.contest.importing import Importing
 from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
 from contests.admin.contest.new_contest import new_contest
@@ -29,7 +28,7 @@ from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.teams.erasing import Erasing, Removing
 from contests.admin.teams.participant_import import Roster
-from contests.admin.teams.team_sheet import Renewing, sheet, teams_of
+from contests.admin.teams.team_sheet import Renewing, after_import, renew_all
 from contests.importing import contest_package, copying, import_contest, participant_import
 from contests.models import Activity
 from contests.models.contest_api import postponed
@@ -225,9 +224,7 @@ class ActivityPages(Settled):
     def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
         words = f"{many(taken, 'team')} joined {row.title}."
-        if not generated:
-            return words
-        return sheet(request, row, words, {team: generated[team.user.username] for team in teams_of(row, logins=generated)})
+        return after_import(request, row, words, lines=said["lines"], generated=generated)
 
     @act(
         "Import contest package",
@@ -248,9 +245,7 @@ class ActivityPages(Settled):
         remove_unattached(said["kept_file"].id)  # it may hold passwords
         row.refresh_from_db()
         words = f"{row.title} has the times, problems and teams of the package."
-        if not generated:
-            return words
-        return sheet(request, row, words, {team: generated[team.user.username] for team in teams_of(row, logins=generated)})
+        return after_import(request, row, words, lines=said["lines"], generated=generated)
 
     @act(
         "Copy teams from another contest",
@@ -391,10 +386,7 @@ class ActivityPages(Settled):
         variant=ActionVariant.DANGER,
     )
     def print_passwords(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        teams = list(teams_of(row))
-        made = team_passwords.renew(teams, only=self.organization(request))
-        words = f"{many(len(teams), 'team')} of {row.title} have new passwords."
-        return sheet(request, row, words, {team: made[team.id] for team in teams})
+        return renew_all(request, row)
 
     @act(
         "Reveal the scoreboard",

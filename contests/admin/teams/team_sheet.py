@@ -9,10 +9,16 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
 
-from contests.accounts.team_passwords import note_sheet, other_contests
-from contests.admin.shared.actions import Reason, Secret
+from contests.accounts.ownership import protected
+from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
+from contests.admin.shared.actions import Done, Reason, Secret
 from contests.admin.shared.csv_table import csv_table
+from contests.importing.participant_import import FOUND_LATE, found_late
+from contests.importing.teams.lines import Line
 from contests.models import Activity, Participant
+from judging.text import many
+
+MOST_NAMED = 20
 
 
 def teams_of(contest: Activity, *, logins: Iterable[str] | None = None) -> QuerySet[Participant]:
@@ -27,14 +33,43 @@ class Renewing(Reason):
     """Why a team, or every team of a contest, gets a new password."""
 
     def effects(self) -> Iterator[object]:
-        """Yield whose password it is, and where else it changes."""
+        """Yield whose password it is, which accounts keep theirs, and where else it changes."""
         is_one = isinstance(self.row, Participant)
         if is_one:
             yield f"{self.row.called}, login {self.row.user.get_username()}"
-        teams = [self.row] if is_one else teams_of(self.row)
+        teams = [self.row] if is_one else list(teams_of(self.row))
         only = admin.site.organization(self.request)  # type: ignore[attr-defined]
-        for contest in other_contests(teams, only=only):
+        reasons = protected([team.user for team in teams], only=only)
+        for account, reason in list(reasons.items())[:MOST_NAMED]:
+            yield format_html('<span class="az-warn">{}</span>', why_kept(account, reason))
+        if len(reasons) > MOST_NAMED:
+            yield f"In all, {len(reasons)} accounts keep their passwords."
+        for contest in other_contests([team for team in teams if team.user not in reasons], only=only):
             yield format_html('<span class="az-warn">The password changes in {} too: the accounts are the same.</span>', contest.title)
+
+
+def renew_all(request: HttpRequest, contest: Activity) -> Secret:
+    """Give a contest's teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
+    teams = list(teams_of(contest))
+    made = renew(teams, only=admin.site.organization(request))  # type: ignore[attr-defined]
+    words = f"{many(len(made), 'team')} of {contest.title} have new passwords."
+    if kept := [team.user.username for team in teams if team.id not in made]:
+        words += f" Unchanged: {_listed(kept)}."
+    return sheet(request, contest, words, {team: made[team.id] for team in teams if team.id in made})
+
+
+def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> Done:
+    """Return what an import of teams did, with the sheet of its generated passwords if there are any."""
+    if strangers := found_late(lines):
+        words += f" {_listed(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."
+    if not generated:
+        return words
+    return sheet(request, contest, words, {team: generated[team.user.username] for team in teams_of(contest, logins=generated)})
+
+
+def _listed(logins: list[str]) -> str:
+    named = ", ".join(logins[:MOST_NAMED])
+    return f"{named} and {len(logins) - MOST_NAMED} more" if len(logins) > MOST_NAMED else named
 
 
 def sheet(request: HttpRequest, contest: Activity, words: str, passwords: Mapping[Participant, str]) -> Secret:

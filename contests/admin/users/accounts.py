@@ -18,14 +18,16 @@ from unfold.enums import ActionVariant
 from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationForm
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
-from contests.accounts import logins, registration
+from contests.accounts import logins, ownership, registration
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act
 from contests.admin.shared.base import Page, Watched, column
 from contests.admin.shared.bulk_actions import joint_act
+from contests.admin.users.organizations import OwnerDialog
 from contests.admin.users.registration import DecisionDialog, RegistrationDialog, RegistrationFilter
 from contests.models import Registration
 from judging.text import many
+from judging.transactions import one_transaction
 
 ROLES = {
     "balloons": "brings balloons and printouts",
@@ -103,7 +105,7 @@ class AccountPages(UserAdmin, Page):
     form = AccountForm
     add_form = NewAccountForm
     change_password_form = AdminPasswordChangeForm
-    list_display = ("username", "full_name", "roles", "is_active", "origin")
+    list_display = ("username", "full_name", "roles", "is_active", "origin", "organizer")
     list_filter = (("groups", RoleFilter), "is_active", RegistrationFilter)
     add_fieldsets = [(None, {"fields": ["username", "password1", "password2", "groups"]})]
     fieldsets = [
@@ -113,17 +115,18 @@ class AccountPages(UserAdmin, Page):
     ]
     readonly_fields = ["new_password", "last_login"]
     filter_horizontal = ["user_permissions"]
-    actions = ["decide_many"]
+    actions = ["decide_many", "set_owner_many"]
     actions_list = ["set_registration"]
     when_empty = "Nobody has an account yet."
 
     new_password = column("Password", lambda user: format_html('<a class="az-link" href="{}">Set a new one</a>', _password_page(user)))
     origin = column("Registration", _origin)
+    organizer = column("Organizer", lambda user: user.owner.organization.name if hasattr(user, "owner") else "")
     full_name = column("Name", lambda user: user.get_full_name())
     roles = column("Roles", lambda user: ", ".join(role.name for role in user.groups.all()) or ("all rights" if user.is_superuser else ""))
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[User]:
-        return super().get_queryset(request).select_related("registration").prefetch_related("groups")
+        return super().get_queryset(request).select_related("registration", "owner__organization").prefetch_related("groups")
 
     def formfield_for_manytomany(self, db_field: Any, request: HttpRequest, **more: Any) -> Any:
         """Show the roles as boxes to tick."""
@@ -168,6 +171,22 @@ class AccountPages(UserAdmin, Page):
         for account in decided:
             self.log_change(request, account, f"Registration {said['decision']}d.")
         return f"{many(len(decided), 'account')} {said['decision']}d."
+
+    @joint_act(
+        "Hand to an organizer",
+        permission="auth.change_user",
+        text="The limited operators of this organizer can then give these accounts new passwords, and so log in as them.",
+        submit="Save",
+        form=OwnerDialog,
+    )
+    def set_owner_many(self, request: HttpRequest, rows: list[User], said: Said) -> str:
+        organization = said["organization"]
+        with one_transaction():
+            ownership.set_owner(rows, organization.id if organization else None)
+        words = f"handed to {organization or 'no organizer'}."
+        for account in rows:
+            self.log_change(request, account, f"Account {words}")
+        return f"{many(len(rows), 'account')} {words}"
 
 
 def _in_words(field: Any) -> Any:

@@ -13,7 +13,7 @@ from django.shortcuts import redirect
 from django.utils.crypto import constant_time_compare
 from django.utils.translation import gettext_lazy as _
 
-from contests.accounts import joining, logins, rate_limits, registration
+from contests.accounts import joining, logins, ownership, rate_limits, registration
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
@@ -107,5 +107,6 @@ class Register(RedirectURLMixin, AccountPage):
         with one_transaction():
             registration.register(account, needs_approval=self.mode == RegistrationMode.APPROVAL)
             if form.contest:
+                ownership.set_owner([account], form.contest.organization_id)
                 joining.join(form.contest, account, name=account.first_name)
         return account

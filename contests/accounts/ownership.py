@@ -1,0 +1,61 @@
+"""The one rule for whose password an operator may replace.
+
+Any operator can add any login to a contest, so taking part proves nothing. An account belongs to the organization whose list of
+teams, joining code or shadow made it, or to which an administrator has handed it.
+"""
+
+from collections.abc import Collection
+from uuid import UUID
+
+from django.contrib.auth.models import User
+from django.db.models import Exists, OuterRef
+
+from contests.models import AccountOwner, Participant, Registration
+from judging.models import Submission
+
+OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
+BY_OPENID = "It logs in through OpenID, and needs none here."
+NOT_OURS = "Your organizer did not make this account: an administrator can change its password."
+USED_ELSEWHERE = "It has sent programs to a contest of another organizer: an administrator can change its password."
+
+
+def set_owner(accounts: Collection[User], organization: UUID | None) -> None:
+    """Let these accounts belong to this organization, or to none, in the caller's transaction."""
+    if organization is None:
+        AccountOwner.objects.filter(user__in=accounts).delete()
+        return
+    rows = [AccountOwner(user=account, organization_id=organization) for account in accounts]
+    AccountOwner.objects.bulk_create(rows, update_conflicts=True, unique_fields=["user"], update_fields=["organization"])
+
+
+def protected(accounts: Collection[User], *, only: UUID | None) -> dict[User, str]:
+    """Return those of these accounts whose password an operator may not replace, each with the reason.
+
+    `only` is the organization to which the operator is limited.
+    """
+    vouched = set(Registration.objects.filter(user__in=accounts).exclude(subject="").values_list("user", flat=True))
+    ours = set(AccountOwner.objects.filter(user__in=accounts, organization=only).values_list("user", flat=True))
+    used_elsewhere = _used_elsewhere(accounts, only) if only else set()
+    reasons = {}
+    for account in accounts:
+        # This comes first, so that a limited operator does not learn what a stranger's account is.
+        if only is not None and account.pk not in ours:
+            reasons[account] = NOT_OURS
+        elif account.is_staff or account.is_superuser:
+            reasons[account] = OF_AN_OPERATOR
+        elif account.pk in vouched:
+            reasons[account] = BY_OPENID
+        elif account.pk in used_elsewhere:
+            reasons[account] = USED_ELSEWHERE
+    return reasons
+
+
+def _used_elsewhere(accounts: Collection[User], organization: UUID) -> set[int]:
+    """Return the accounts whose password would open programs in another organization's contest.
+
+    A place there is not enough, or that organization could block new passwords by adding the login. For the same reason a shadow
+    does not count: it submits in its teams' names.
+    """
+    teams = Participant.objects.filter(user__in=accounts, activity__shadow=None).exclude(activity__organization=organization)
+    has_sent = Exists(Submission.objects.filter(author=OuterRef("id")))
+    return set(teams.filter(has_sent).values_list("user", flat=True))
