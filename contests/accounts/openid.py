@@ -16,24 +16,76 @@ from contests.models import RegistrationMode
 from judging.errors import StorageBusy
 from judging.transactions import one_transaction
 
+NAME_CLAIMS = ("name", "given_name", "family_name", "preferred_username")
+NAMELESS_LOGIN = re.compile(r"user(-[0-9a-f]{6})?")
+"""What `_free_username` makes without a name."""
+
 
 def account_of(claims: Mapping[str, Any]) -> User:
-    """Return the account for a verified ID token. A new one waits for approval if registering needs approval or a code."""
-    issuer, subject = str(claims["iss"]), str(claims["sub"])
-    if known := User.objects.filter(registration__issuer=issuer, registration__subject=subject).first():
-        return known
-    name = "".join(filter(str.isprintable, str(claims.get("name") or "")))[:150]
-    account = User(username=_free_username(str(claims.get("preferred_username") or name)), first_name=name)
-    account.set_unusable_password()
-    needs_approval = registration.policy().mode in (RegistrationMode.APPROVAL, RegistrationMode.CODE)
+    """Return the account for verified claims. A new one waits for approval if registering needs approval or a code."""
     try:
         with one_transaction():
-            registration.register(account, needs_approval=needs_approval, issuer=issuer, subject=subject)
+            known = _known(claims)
+            if known is None:
+                return _register(claims)
+            if not known.get_full_name():
+                _add_names(known, claims)
+            return known
     except IntegrityError as error:
         raise StorageBusy from error
+
+
+def lacks_name(claims: Mapping[str, Any]) -> bool:
+    """Return True if neither these claims nor the person's account have a name."""
+    if _full_name(claims):
+        return False
+    known = _known(claims)
+    return known is None or not known.get_full_name()
+
+
+def _known(claims: Mapping[str, Any]) -> User | None:
+    return User.objects.filter(registration__issuer=str(claims["iss"]), registration__subject=str(claims["sub"])).first()
+
+
+def _register(claims: Mapping[str, Any]) -> User:
+    logins.lock()
+    # A second request of the same person may have made the account while this one waited.
+    if known := _known(claims):
+        return known
+    account = User(username=_free_username(_wanted_login(claims)), first_name=_full_name(claims))
+    account.set_unusable_password()
+    needs_approval = registration.policy().mode in (RegistrationMode.APPROVAL, RegistrationMode.CODE)
+    registration.register(account, needs_approval=needs_approval, issuer=str(claims["iss"]), subject=str(claims["sub"]))
     return account
 
 
-def _free_username(wanted: str) -> str:
+def _add_names(account: User, claims: Mapping[str, Any]) -> None:
+    """Name an account that the provider sent without names before. A login that somebody chose or types stays."""
+    wanted = _wanted_login(claims)
+    is_placeholder = NAMELESS_LOGIN.fullmatch(account.username) and not account.has_usable_password()
+    if is_placeholder and wanted and not NAMELESS_LOGIN.fullmatch(wanted):
+        logins.lock()
+        account.username = _free_username(wanted, besides=account)
+        account.save(update_fields=["username"])
+    if name := _full_name(claims):
+        account.first_name = name
+        account.save(update_fields=["first_name"])
+
+
+def _text(claims: Mapping[str, Any], claim: str) -> str:
+    words = " ".join(str(claims.get(claim) or "").split())
+    return "".join(filter(str.isprintable, words))
+
+
+def _full_name(claims: Mapping[str, Any]) -> str:
+    in_parts = f"{_text(claims, 'given_name')} {_text(claims, 'family_name')}"
+    return (_text(claims, "name") or in_parts)[:150].strip()
+
+
+def _wanted_login(claims: Mapping[str, Any]) -> str:
+    return _text(claims, "preferred_username") or _full_name(claims)
+
+
+def _free_username(wanted: str, *, besides: User | None = None) -> str:
     name = re.sub(r"[^\w.@+-]+", "-", User.normalize_username(wanted))[:100] or "user"
-    return f"{name}-{secrets.token_hex(3)}" if logins.is_taken(name) else name
+    return f"{name}-{secrets.token_hex(3)}" if logins.is_taken(name, besides=besides) else name

@@ -16,12 +16,14 @@ from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_GET
 
 from contests.accounts import rate_limits, registration
-from contests.accounts.openid import account_of
+from contests.accounts.openid import NAME_CLAIMS, account_of, lacks_name
 from contests.site.accounts.forms import log_in, notice, waiting_notice
 from judging.errors import Unauthenticated
 
 NEXT = "openid_next"
 MAX_SUBJECT, MAX_NEXT, TIMEOUT_SECONDS = 255, 1000, 5
+ANY_TENANT = "{tenantid}"
+"""Microsoft's shared addresses state an issuer with this placeholder, which no token's issuer can match."""
 
 log = structlog.get_logger()
 
@@ -31,6 +33,8 @@ log = structlog.get_logger()
 def start(request: HttpRequest) -> HttpResponse:
     """Send the browser to the provider."""
     with _provider(request) as client:
+        if ANY_TENANT in client.load_server_metadata().get("issuer", ""):
+            return _refuse_shared_address(request)
         response: HttpResponse = client.authorize_redirect(
             request, request.build_absolute_uri(settings.PUBLIC_URL + reverse("openid_done"))
         )
@@ -43,9 +47,12 @@ def start(request: HttpRequest) -> HttpResponse:
 def finish(request: HttpRequest) -> HttpResponse:
     """Log in the person whom the provider sends back, unless that is an operator."""
     with _provider(request) as client:
-        claims = client.authorize_access_token(request)["userinfo"]
+        token = client.authorize_access_token(request)
+        claims = dict(token["userinfo"])  # Authlib's name for the ID token's claims
         if not (0 < len(subject := str(claims["sub"])) <= MAX_SUBJECT and subject.isprintable()):
             raise ValueError("the token's subject cannot be stored")
+        if lacks_name(claims):
+            claims |= _names_from_endpoint(client, token, subject=subject)
     account = account_of(claims)
     if registration.awaiting_approval().filter(pk=account.pk).exists():
         return waiting_notice(request)
@@ -55,6 +62,25 @@ def finish(request: HttpRequest) -> HttpResponse:
     log_in(request, account)
     # The login page checks the target, and knows where to go without one.
     return redirect(reverse("login", query={"next": target}))
+
+
+def _names_from_endpoint(client: Any, token: Any, *, subject: str) -> dict[str, Any]:
+    """Ask the UserInfo endpoint: a provider need not put names into the ID token. Raises ValueError if they are another person's."""
+    try:
+        answer = client.userinfo(token=token)
+    except Exception as error:  # of the network, or of an answer in any shape
+        # The ID token has proved who this is, and the next login asks again.
+        log.warning("openid_names_missing", error=repr(error)[:500])
+        return {}
+    if str(answer.get("sub")) != subject:
+        raise ValueError("the UserInfo endpoint names another subject than the ID token")
+    return {claim: answer[claim] for claim in NAME_CLAIMS if answer.get(claim)}
+
+
+def _refuse_shared_address(request: HttpRequest) -> HttpResponse:
+    log.error("openid_failed", error="ASSIZE_OPENID_ISSUER is shared by all tenants. Set it to the address of your own tenant.")
+    text = _("Logging in with %(name)s is not set up correctly. The organisers must enter their own tenant's address.")
+    return notice(request, _("Log in"), text % {"name": settings.OPENID["name"]}, status=HTTPStatus.SERVICE_UNAVAILABLE)
 
 
 @contextmanager
