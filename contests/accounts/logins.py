@@ -1,15 +1,15 @@
 """The one rule for when two logins are the same: case, Unicode form and surrounding spaces make no difference.
 
 Earlier releases let several accounts have the same login. Each of those opens under its own spelling only. No constraint can
-therefore forbid a second spelling, and code that makes or renames an account must call `lock`, then `is_taken`.
+therefore forbid a second spelling, and code that makes or renames an account must end with `claim`, or ask under `lock`.
 """
 
 import unicodedata
 from collections import defaultdict
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
 from django.contrib.auth.models import User
-from django.db import connection
+from django.db import IntegrityError, connection
 from django.db.models import F, Func, Q, TextField
 
 from judging.text import storable
@@ -81,7 +81,18 @@ def refuse_taken(login: str, *, besides: User | None = None) -> None:
         raise User().unique_error_message(User, ["username"])
 
 
+def claim(accounts: Collection[User]) -> None:
+    """Raise IntegrityError if another account has the login of one of these, which this transaction has made or renamed.
+
+    Call it last: a long import then holds the lock only for its commit, and waits for no row while it does.
+    """
+    lock()
+    namesakes = Namesakes(account.username for account in accounts)
+    if any(len(namesakes.of(account.username)) > 1 for account in accounts):
+        raise IntegrityError("another account has this login")
+
+
 def lock() -> None:
-    """Keep other transactions from taking a login until this one ends. Take this lock before any row's."""
+    """Keep other transactions from taking a login until this one ends."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_advisory_xact_lock(hashtextextended('logins', 0))")

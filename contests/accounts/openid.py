@@ -48,28 +48,25 @@ def _known(claims: Mapping[str, Any]) -> User | None:
 
 
 def _register(claims: Mapping[str, Any]) -> User:
-    logins.lock()
-    # A second request of the same person may have made the account while this one waited.
-    if known := _known(claims):
-        return known
     account = User(username=_free_username(_wanted_login(claims)), first_name=_full_name(claims))
     account.set_unusable_password()
     needs_approval = registration.policy().mode in (RegistrationMode.APPROVAL, RegistrationMode.CODE)
     registration.register(account, needs_approval=needs_approval, issuer=str(claims["iss"]), subject=str(claims["sub"]))
+    logins.claim([account])
     return account
 
 
 def _add_names(account: User, claims: Mapping[str, Any]) -> None:
     """Name an account that the provider sent without names before. A login that somebody chose or types stays."""
-    wanted = _wanted_login(claims)
-    is_placeholder = NAMELESS_LOGIN.fullmatch(account.username) and not account.has_usable_password()
-    if is_placeholder and wanted and not NAMELESS_LOGIN.fullmatch(wanted):
-        logins.lock()
-        account.username = _free_username(wanted, besides=account)
-        account.save(update_fields=["username"])
     if name := _full_name(claims):
         account.first_name = name
         account.save(update_fields=["first_name"])
+    wanted = _wanted_login(claims)
+    is_placeholder = NAMELESS_LOGIN.fullmatch(account.username) and not account.has_usable_password()
+    if is_placeholder and wanted and not NAMELESS_LOGIN.fullmatch(wanted):
+        account.username = _free_username(wanted)
+        account.save(update_fields=["username"])
+        logins.claim([account])
 
 
 def _text(claims: Mapping[str, Any], claim: str) -> str:
@@ -86,6 +83,6 @@ def _wanted_login(claims: Mapping[str, Any]) -> str:
     return _text(claims, "preferred_username") or _full_name(claims)
 
 
-def _free_username(wanted: str, *, besides: User | None = None) -> str:
+def _free_username(wanted: str) -> str:
     name = re.sub(r"[^\w.@+-]+", "-", User.normalize_username(wanted))[:100] or "user"
-    return f"{name}-{secrets.token_hex(3)}" if logins.is_taken(name, besides=besides) else name
+    return f"{name}-{secrets.token_hex(3)}" if logins.is_taken(name) else name

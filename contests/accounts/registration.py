@@ -1,10 +1,8 @@
 """Make and approve accounts that people ask for themselves."""
 
 from django.contrib.auth.models import User
-from django.db import IntegrityError
 from django.db.models import QuerySet
 
-from contests.accounts import logins
 from contests.accounts.codes import new_code
 from contests.models import Registration, RegistrationMode, RegistrationPolicy
 from judging.transactions import one_transaction
@@ -22,10 +20,7 @@ def set_mode(mode: str) -> RegistrationPolicy:
 
 
 def register(account: User, *, needs_approval: bool, issuer: str = "", subject: str = "") -> None:
-    """Save a new account in the caller's transaction. Raises IntegrityError if its name was taken meanwhile."""
-    logins.lock()
-    if logins.is_taken(account.username):
-        raise IntegrityError("another account has this login")
+    """Save a new account in the caller's transaction, which must end with `logins.claim`. Raises IntegrityError."""
     account.is_active = not needs_approval
     account.save(force_insert=True)
     Registration.objects.create(user=account, awaits_approval=needs_approval, issuer=issuer, subject=subject)

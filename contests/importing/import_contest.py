@@ -11,7 +11,6 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from contests.access import has_started
-from contests.accounts import logins
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
@@ -100,7 +99,6 @@ def take_over(
     accounts = participant_import.accounts_of(lines, only=only)
     try:
         with one_transaction():
-            logins.lock()
             row = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
             if has_started(row, at=database_now()):
                 raise ContestHasBegun

@@ -139,7 +139,6 @@ def take_in(activity: UUID, lines: list[Line], *, only: UUID | None = None) -> t
     accounts = accounts_of(lines, only=only)
     try:
         with one_transaction():
-            logins.lock()
             return add_teams(activity, lines, accounts), accounts.generated
     except IntegrityError as error:
         raise RosterMoved from error
@@ -172,22 +171,16 @@ def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
 def add_teams(activity: UUID, lines: list[Line], accounts: Accounts) -> int:
     """Make what is missing, in the caller's transaction, and return how many places are new.
 
-    The caller holds the lock on logins. Raises RosterMoved, and IntegrityError if another request changes the same teams, maybe
-    only when the transaction ends.
+    Raises IntegrityError if another request changes the same teams or takes one of the logins, maybe only when the transaction ends.
     """
-    if Namesakes(line.login for line in lines if line.login not in accounts.known).accounts:
-        raise RosterMoved
     _number(activity, lines)
     keep_group_ids(activity, lines)
-    made = {
-        line.login: User.objects.create(username=line.login, password=accounts.hashed[line.login])
-        for line in lines
-        if line.login not in accounts.known
-    }
+    placed = [_place(activity, line, accounts.known.get(line.login), accounts.hashed) for line in lines]
+    made = list(User.objects.filter(username__in=list(accounts.hashed)))
     organization = Activity.objects.filter(id=activity).values_list("organization", flat=True).first()
-    ownership.set_owner(list(made.values()), organization)
-    users = {**accounts.known, **made}
-    return sum(_place(activity, line, users[line.login]) for line in lines)
+    ownership.set_owner(made, organization)
+    logins.claim(made)
+    return sum(placed)
 
 
 def found_late(lines: list[Line]) -> list[str]:
@@ -221,8 +214,9 @@ def _number(activity: UUID, lines: list[Line]) -> None:
         line.number_of_team = line.number_of_team or next(free)
 
 
-def _place(activity: UUID, line: Line, user: User) -> bool:
-    """Give the account its place, and return True if the place is new."""
+def _place(activity: UUID, line: Line, user: User | None, hashed: Mapping[str, str]) -> bool:
+    """One line's account and place; whether the place is new."""
+    user = user or User.objects.create(username=line.login, password=hashed[line.login])
     said: dict[str, object] = {"name": line.name, "number": line.number_of_team, "affiliation": line.affiliation, "seat": line.seat}
     said |= {"groups": line.groups, "ranked": line.ranked}
     team, is_new = Participant.objects.get_or_create(activity_id=activity, user=user, defaults=said)

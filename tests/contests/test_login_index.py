@@ -20,6 +20,7 @@ from contests.errors import RosterMoved
 from contests.importing import participant_import
 from judging.transactions import one_transaction
 from tests.factories import ActivityFactory, UserFactory
+from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
 
@@ -69,15 +70,16 @@ def test_a_database_of_another_encoding_can_have_the_index(encoding):
 
 @pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
-def test_of_several_spellings_that_register_at_once_one_gets_an_account():
+def test_of_several_spellings_that_are_saved_at_once_one_gets_an_account():
     spellings = ["anna", "Anna", "ANNA", "aNNa"]
     together = Barrier(len(spellings))
 
     def register(login):
         try:
             with one_transaction():
+                account = UserFactory(username=login)
                 together.wait(60)
-                registration.register(User(username=login), needs_approval=False)
+                logins.claim([account])
         except IntegrityError:
             return False
         finally:
@@ -86,6 +88,16 @@ def test_of_several_spellings_that_register_at_once_one_gets_an_account():
 
     with ThreadPoolExecutor(len(spellings)) as pool:
         assert sum(pool.map(register, spellings)) == User.objects.count() == 1
+
+
+def test_a_registration_is_refused_if_another_spelling_is_taken_after_the_form_was_checked(client, monkeypatch):
+    registration.set_mode("open")
+    monkeypatch.setattr(logins, "refuse_taken", lambda login: UserFactory(username="Anna"))
+
+    answer = client.post("/register", {"name": "Anna", "username": "anna", "password1": "seven herons", "password2": "seven herons"})
+
+    assert "already exists" in words(answer)
+    assert User.objects.get().username == "Anna"
 
 
 def test_a_list_of_teams_is_refused_if_another_spelling_is_taken_while_its_passwords_are_hashed(monkeypatch):

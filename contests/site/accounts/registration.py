@@ -109,4 +109,5 @@ class Register(RedirectURLMixin, AccountPage):
             if form.contest:
                 ownership.set_owner([account], form.contest.organization_id)
                 joining.join(form.contest, account, name=account.first_name)
+            logins.claim([account])
         return account
