@@ -36,7 +36,7 @@ def renew(teams: Iterable[Participant], *, only: UUID | None) -> dict[UUID, str]
 
 def why_kept(account: User, reason: str) -> str:
     """Return what an operator is told about a protected account."""
-    return f"{account.username} keeps its password. {reason}"
+    return f"{account.username} gets no new password. {reason}"
 
 
 def other_contests(teams: Iterable[Participant], *, only: UUID | None) -> QuerySet[Activity]:

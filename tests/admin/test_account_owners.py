@@ -1,14 +1,18 @@
 """A limited operator sets passwords only for the accounts that their organization made."""
 
+import json
 import re
+from datetime import timedelta
 
 import pytest
 from django.contrib.auth.models import User
 from django.core.cache import cache
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
+from django.utils import timezone
 
 from contests.accounts import openid, registration
-from contests.models import ContestOptions
+from contests.models import Activity, ContestOptions
 from contests.pools.routing import assign
 from tests.factories import (
     ActivityFactory,
@@ -23,6 +27,7 @@ from tests.factories import (
     package,
 )
 from tests.support.contests import API, program
+from tests.support.dropping import archive
 from tests.support.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
@@ -115,7 +120,7 @@ def test_adding_a_stranger_as_a_team_gives_no_password_for_the_account(x, make, 
 
     assert stored_password() == before
     assert [slips(answer) for answer in answers] == [{}] * 4
-    assert "keeps its password" in words(answers[1])
+    assert "heron gets no new password" in words(answers[1])
     assert User.objects.filter(username__iexact="heron").count() == 1
 
 
@@ -136,6 +141,25 @@ def test_a_password_in_the_table_that_is_not_used_is_named(x, y):
     assert "heron: the account existed already" in told(x.client)[0]
 
 
+def test_a_contest_package_follows_the_same_rule(x, y):
+    y.add("heron,Heron")
+    Activity.objects.filter(slug="x").update(opens_at=timezone.now() + timedelta(days=1))
+    logins = ("Heron", "otter")
+    documents = {
+        "contest.json": {"id": "cup", "name": "Cup", "duration": "5:00:00"},
+        "teams.json": [{"id": login, "name": login} for login in logins],
+        "accounts.json": [{"id": login, "username": login, "password": PASSWORD, "type": "team", "team_id": login} for login in logins],
+    }
+    file = SimpleUploadedFile("cup.zip", archive({name: json.dumps(document) for name, document in documents.items()}))
+    address = f"/admin/contests/activity/{x.contest.id}/import-package/"
+
+    x.client.post(address, {"kept": x.client.post(address, {"file": file}).context["form"]["kept"].value()})
+
+    assert "heron: the account existed already" in told(x.client)[0]
+    assert not Client().login(username="heron", password=PASSWORD)
+    assert opens(x.new_passwords()) == {"otter"}
+
+
 def test_another_organizer_cannot_take_new_password_away(x, y):
     y.add("team17,Otters")
     x.add("team17,Otters")
@@ -151,7 +175,7 @@ def test_a_stranger_among_the_teams_does_not_stop_the_others_passwords(x):
     asked = words(x.client.get(f"/admin/contests/activity/{x.contest.id}/print-passwords/"))
     answer = x.new_passwords()
 
-    assert "heron keeps its password" in asked
+    assert "heron gets no new password" in asked
     assert opens(answer) == {"otter", "vole"}
     assert "2 teams of X have new passwords. Unchanged: heron." in words(answer)
     assert Client().login(username="heron", password=PASSWORD)
@@ -221,6 +245,7 @@ def test_an_administrator_hands_accounts_to_an_organizer_and_takes_them_back(x, 
     by_an_administrator()
     x.add("heron,Heron")
     ticked = {"action": "set_owner_many", "_selected_action": User.objects.get(username="heron").pk, "confirmed": "1"}
+    ticked["reason"] = "their team"
 
     client.post("/admin/auth/user/", ticked | {"organization": x.contest.organization_id})
     assert texts(client.get("/admin/auth/user/", {"q": "heron"}), ".field-organizer") == ["X"]
@@ -240,7 +265,7 @@ def test_a_limited_administrator_has_no_other_way_to_a_stranger_s_account():
 
     x.client.post(f"/admin/auth/user/{heron.pk}/password/", {"password1": "a new long one", "password2": "a new long one"})
     x.client.post(f"/admin/auth/user/{heron.pk}/change/", {"username": "gone", "email": "x@example.org"})
-    x.client.post("/admin/auth/user/", owning)
+    x.client.post("/admin/auth/user/", owning | {"reason": "ours"})
     x.client.post(f"/admin/contests/participant/{team.id}/change/", {"number": 9, "user": heron.pk})
     x.client.post("/admin/contests/operator/add/", {"user": heron.pk, "organization": x.contest.organization_id})
     x.new_passwords()

@@ -38,7 +38,8 @@ def test_the_teams_of_a_release_belong_to_their_first_contest_s_organizer(releas
         teams = Participant.objects.filter(user__is_staff=False, user__registration=None)
         assert owners().items() >= {(team.user.username, "host") for team in teams} != set()
         assert not AccountOwner.objects.filter(user__is_staff=True).exists()
-        assert {login: logins.account_named(login.upper()).password for login in stored} == stored
+        assert "wren" not in owners()  # by OpenID
+        assert {login: logins.account_named(login).password for login in stored} == stored
 
 
 def store_accounts_of_every_origin():

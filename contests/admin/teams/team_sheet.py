@@ -43,7 +43,7 @@ class Renewing(Reason):
         for account, reason in list(reasons.items())[:MOST_NAMED]:
             yield format_html('<span class="az-warn">{}</span>', why_kept(account, reason))
         if len(reasons) > MOST_NAMED:
-            yield f"In all, {len(reasons)} accounts keep their passwords."
+            yield f"In all, {len(reasons)} accounts get no new password."
         for contest in other_contests([team for team in teams if team.user not in reasons], only=only):
             yield format_html('<span class="az-warn">The password changes in {} too: the accounts are the same.</span>', contest.title)
 
@@ -52,7 +52,8 @@ def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     """Give a contest's teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
     teams = list(teams_of(contest))
     made = renew(teams, only=admin.site.organization(request))  # type: ignore[attr-defined]
-    words = f"{many(len(made), 'team')} of {contest.title} have new passwords."
+    got = "has a new password" if len(made) == 1 else "have new passwords"
+    words = f"{many(len(made), 'team')} of {contest.title} {got}."
     if kept := [team.user.username for team in teams if team.id not in made]:
         words += f" Unchanged: {_listed(kept)}."
     return sheet(request, contest, words, {team: made[team.id] for team in teams if team.id in made})

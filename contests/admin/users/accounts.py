@@ -185,7 +185,7 @@ class AccountPages(UserAdmin, Page):
             ownership.set_owner(rows, organization.id if organization else None)
         words = f"handed to {organization or 'no organizer'}."
         for account in rows:
-            self.log_change(request, account, f"Account {words}")
+            self.log_change(request, account, f"Account {words} {said['reason']}")
         return f"{many(len(rows), 'account')} {words}"
 
 

@@ -7,18 +7,19 @@ from django.contrib import admin
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from contests.admin.shared.actions import Dialog
+from contests.admin.shared.actions import Reason
 from contests.admin.shared.base import Page
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Operator, Organization
 
 
-class OwnerDialog(Dialog):
-    """Ask which organization accounts belong to."""
+class OwnerDialog(Reason):
+    """Ask which organization accounts belong to, and why."""
 
     organization = forms.ModelChoiceField(
         Organization.objects.all(), label="Organizer", required=False, empty_label="None", widget=UnfoldAdminSelectWidget
     )
+    field_order = ("organization", "reason")
 
 
 @admin.register(Organization)
