@@ -6,6 +6,7 @@ from uuid import UUID
 
 from django.db import connection
 
+from judging.ledger.restarts import SERVER_RUN
 from runners.database import prepared_cursor
 
 MOST_RECORDS = 50_000
@@ -13,11 +14,11 @@ MOST_RECORDS = 50_000
 OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length"})
 WITHOUT_EFFECT = frozenset({"publication", "withdrawal"})
 
-# A restore takes records away without leaving one. Restored files and a promoted standby belong to a server that started at
-# another time. A restored dump has lost the newest record of the last look, or has it from another transaction (`xmin`).
+# After a restart of the database, the last snapshot says nothing. A dump can be restored without a restart. It has lost the
+# newest record of the last look, or has it from another transaction (`xmin`).
 # The titles of problems are not in the ledger.
-_POSITION = """
-SELECT pg_current_snapshot()::text, extract(epoch FROM pg_postmaster_start_time())::text,
+_POSITION = f"""
+SELECT pg_current_snapshot()::text, {SERVER_RUN},
     (SELECT r.id || '/' || r.xmin || '/' || r.job FROM judging_ledgerrecord r ORDER BY r.id DESC LIMIT 1),
     (SELECT string_agg(p.xmin::text, ',' ORDER BY a.id) FROM contests_round o JOIN contests_assignment a ON a.round_id = o.id
         JOIN judging_problem p ON p.id = a.problem_id WHERE o.activity_id = %(activity)s),

@@ -14,11 +14,12 @@ from django.utils.translation import get_language
 from contests.scoreboard.board import board_of
 from contests.site.cells import reached
 from contests.site.viewer import Viewer, own_board
+from judging.ledger.restarts import SERVER_RUN
 from runners.database import prepared_cursor
 
-# Whatever happens to a submission or its jobs is a record in its thread.
-_STATES = """
-SELECT team, sent.*, (SELECT o::text FROM contests_contestoptions o WHERE o.activity_id = %(activity)s),
+# Whatever happens to a submission or its jobs is a record in its thread. A restart of the database can repeat numbers.
+_STATES = f"""
+SELECT team, sent.*, {SERVER_RUN}, (SELECT o::text FROM contests_contestoptions o WHERE o.activity_id = %(activity)s),
     (SELECT string_agg(c.xmin::text, ',' ORDER BY c.id) FROM contests_clarification c
         WHERE c.activity_id = %(activity)s AND (c.to_all OR c.team_id = team))
 FROM unnest(%(teams)s::uuid[]) team, LATERAL (

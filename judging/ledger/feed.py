@@ -4,7 +4,7 @@ Ids are drawn in one order and committed in another: a reader that remembers the
 was still under way. Here records come in the order of their transactions, and only those of transactions older than
 every one still running, so that nothing can appear behind a reader.
 
-A restored backup ends the epoch that every cursor names. Readers then start again and learn which records are gone.
+A restart of the database or a restored backup ends the epoch that every cursor names. Readers then start again and learn which records are gone.
 """
 
 import json
@@ -18,25 +18,23 @@ from django.db import connection
 
 from judging.errors import MalformedRequest, Refusal
 from judging.ledger.records import Record
+from judging.ledger.restarts import SERVER_RUN
 from judging.transactions import one_transaction
 
 MOST = 1_000
 _LAST_ID = 2**63 - 1
 
-# Files cannot be put back beneath a running server, so every start of it may follow a restored copy of its files. A start
-# that follows none cannot be told apart, and costs readers one more pass.
-_SERVER = "judge_server() || '/' || extract(epoch FROM pg_postmaster_start_time())"
 # The horizon is read before the records are: all transactions below it have ended, so none of their records can still appear.
 # A dump keeps the column `xid`, but each row that it brings back was written by the transaction that restored it (`xmin`).
 _HERE = f"""
-SELECT pg_snapshot_xmin(pg_current_snapshot())::text, e.number, e.first_id, e.server = {_SERVER} AND e.xmin = e.xid::xid
+SELECT pg_snapshot_xmin(pg_current_snapshot())::text, e.number, e.first_id, e.server = {SERVER_RUN} AND e.xmin = e.xid::xid
 FROM (SELECT 1) one LEFT JOIN judging_feedepoch e ON e.number = (SELECT max(number) FROM judging_feedepoch)
 """
 # Numbered by the clock: a number that only counts up would come again after a restore, and old cursors would fit.
 _BEGIN = f"""
 INSERT INTO judging_feedepoch (number, server, first_id)
 SELECT greatest((extract(epoch FROM clock_timestamp()) * 1000000)::bigint, (SELECT max(number) + 1 FROM judging_feedepoch)),
-    {_SERVER}, coalesce((SELECT max(id) FROM judging_ledgerrecord), 0) + 1
+    {SERVER_RUN}, coalesce((SELECT max(id) FROM judging_ledgerrecord), 0) + 1
 """
 _COLUMNS = "r.thread, r.n, r.at, r.v, r.type, r.job, r.actor, r.data::text, r.after, r.hash"
 _IN_LANES = "(%(lanes)s::uuid[] IS NULL OR r.thread IN (SELECT id FROM judging_thread WHERE lane_id = ANY (%(lanes)s)))"

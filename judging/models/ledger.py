@@ -78,7 +78,7 @@ class ThreadTail(models.Model):
 class FeedEpoch(models.Model):
     """A stretch of time in which no backup was restored, so transaction numbers only grow and no record disappears.
 
-    `server` is the database cluster, its timeline and when it was started. Records below `first_id` were there before the
+    `server` is the server's run, as `judging.ledger.restarts` names it. Records below `first_id` were there before the
     epoch began. The table also has `xid`, the transaction that wrote the row: a restored row was written by another one.
     """
 

@@ -18,10 +18,12 @@ from contests.standings.compute import Rules, Scoring
 from contests.standings.timetable import Timetable
 from judging.errors import NotFound
 from judging.files import blob_name
+from judging.ledger.restarts import SERVER_RUN
 
-# The contest's thread in the ledger covers times, teams and rulings. For other rows, `xmin` changes with every write.
-_STAMP = """
-SELECT judge_now(), c.xmin::text,
+# The contest's thread in the ledger covers times, teams and rulings. For other rows, `xmin` changes with every write,
+# until the database restarts.
+_STAMP = f"""
+SELECT judge_now(), {SERVER_RUN}, c.xmin::text,
     (SELECT encode(t.tail, 'hex') FROM judging_threadtail t WHERE t.thread = c.id),
     (SELECT o.xmin::text FROM contests_contestoptions o WHERE o.activity_id = c.id),
     (SELECT sum(g.xmin::text::bigint) FROM contests_groupprofile g WHERE g.activity_id = c.id),

@@ -9,6 +9,7 @@ from django.db.models.expressions import RawSQL
 from psycopg import DataError
 
 from db_backend.call import unlimited
+from judging.errors import StorageUnavailable
 from judging.ledger.audit.about import about
 from judging.ledger.audit.snapshot import Moment, Scope, ThreadView, restored_through, snapshot, threads
 from judging.ledger.audit.unique_ids import breaches, guards, impossible_moments
@@ -16,6 +17,7 @@ from judging.ledger.records import Record
 from judging.ledger.replay import Divergence, State, compare, replay
 from judging.ledger.replay.compare_tables import column_by_table
 from judging.ledger.replay.export_file import Anchor, Moored
+from judging.ledger.restarts import server_run
 from judging.models import Audit, AuditResult, AuditScope
 from judging.transactions import one_transaction
 
@@ -181,6 +183,10 @@ def _remember(outcome: Outcome) -> None:
     """Keep what came of it, for the dashboard and for the publication of results."""
     moment = outcome.moment
     with one_transaction():
+        # Once this transaction has committed, no recovery can give out the snapshot's numbers again. So the result outlasts
+        # later restarts, but not one since the snapshot, which a pooler would hide.
+        if server_run() != moment.run:
+            raise StorageUnavailable("The database restarted during the audit. Run it again.")
         Audit.objects.create(
             at=moment.at,
             server=moment.server,

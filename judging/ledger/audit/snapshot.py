@@ -19,6 +19,7 @@ from db_backend.call import unlimited
 from judging.ledger.audit.snapshot_queries import Rows, record, streams, tables
 from judging.ledger.records import Record
 from judging.ledger.replay import Tables
+from judging.ledger.restarts import SERVER_RUN
 from judging.models import Audit, AuditScope
 from judging.rules.ids import id_of_bytes
 
@@ -67,11 +68,12 @@ class Scope:
 
 @dataclass(frozen=True, slots=True)
 class Moment:
-    """The moment of a snapshot: its time, the database server, and the transactions that it sees."""
+    """The moment of a snapshot: its time, the database server, the transactions that it sees, and the server's run."""
 
     at: datetime
     server: str
     snapshot: str
+    run: str = ""
 
 
 class ThreadView(NamedTuple):
@@ -117,7 +119,7 @@ def snapshot() -> Iterator[Moment]:
     with unlimited(), transaction.atomic(durable=True), connection.cursor() as cursor:
         cursor.execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ, READ ONLY")
         cursor.execute("SET LOCAL statement_timeout = 0; SET LOCAL idle_in_transaction_session_timeout = 0")
-        cursor.execute("SELECT judge_now(), judge_server(), pg_current_snapshot()::text")
+        cursor.execute(f"SELECT judge_now(), judge_server(), pg_current_snapshot()::text, {SERVER_RUN}")
         yield Moment(*cursor.fetchone())
 
 
