@@ -7,11 +7,14 @@ from itertools import islice
 from threading import Lock
 from uuid import UUID, uuid4
 
+import structlog
+
 from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.changes import Changes, Position, changes_since, sees_committed_state
 from contests.scoreboard.clocks import team_clocks
 from contests.scoreboard.ranking import Ranking, View, entry_of
+from contests.scoreboard.spot_check import Sample, SpotChecks, entry_values, setup_values, team_values
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
 from contests.standings.compute import PASS_FAIL, Rules
 
@@ -21,6 +24,8 @@ FEW_CLOCKS = 50
 MOST_VIEWS = MOST_CONTESTS = 64
 MOST_ROWS = 80_000
 """A process keeps about so many rows. Whoever reads every group of every past contest must not fill its memory."""
+
+log = structlog.get_logger()
 
 
 @dataclass(slots=True)
@@ -47,6 +52,7 @@ class LiveContest:
         self._teams: dict[str, StoredTeam] = {}
         self._unread: set[str] = set()
         self._views: dict[View, _Kept] = {}
+        self._spot_checks = SpotChecks()
         self._maxima: dict[tuple[str, float], dict[str, datetime]] = defaultdict(dict)
         """For a problem and a maximum score: the submissions that have it, and when they were sent."""
 
@@ -57,6 +63,17 @@ class LiveContest:
 
     def refresh(self) -> None:
         """Catch up with the database. After an error the next call goes on, and loses no change."""
+        # The sample is read first. Whatever changes meanwhile is then among the changes, and is not taken for a fault.
+        sample = self._spot_checks.take(self._activity, known=self._teams, lanes=self._lanes, rules=self.rules)
+        changes = self._catch_up()
+        if sample and (differing := self._differences(sample, changes)):
+            log.error("scoreboard_repaired", contest=self._activity.slug, differing=differing)
+            # The cause is unknown, so nothing else in memory can be trusted either.
+            self._position = None
+            self._views.clear()
+            self._catch_up()
+
+    def _catch_up(self) -> Changes:
         position, changes = changes_since(self._position, self._activity.id, self._lanes)
         if changes != Changes():
             self.facts = uuid4().hex
@@ -71,6 +88,30 @@ class LiveContest:
             for team in batch:
                 self._replace(team, found.get(team))
             self._unread.difference_update(batch)
+        return changes
+
+    def _differences(self, sample: Sample, changes: Changes) -> list[str]:
+        """Return the ids of the sample's teams that are different in memory, or `setup`."""
+        if changes.everything or changes.setup:
+            return []
+        if sample.setup and not changes.clocks and sample.setup != setup_values(self.start, self.rules, self.tasks):
+            return ["setup"]
+        unchanged = sample.teams.keys() - changes.teams
+        return sorted(team for team in unchanged if self._differs(team, sample.teams[team]))
+
+    def _differs(self, team: str, fresh: StoredTeam | None) -> bool:
+        """Compare what was read of a team, and its row in each ranking with one that is computed now."""
+        if team_values(fresh) != team_values(self._teams.get(team)):
+            return True
+        for view, kept in self._views.items():
+            if team in kept.stale:
+                continue
+            computed = None
+            if fresh and view.shows(fresh):
+                computed = entry_of(fresh, view, self.rules, start=self.start, earlier=kept.earlier)
+            if entry_values(computed) != entry_values(kept.ranking.entries.get(team)):
+                return True
+        return False
 
     def _read_setup(self, *, everything: bool) -> None:
         # The caller's copy of the contest may be older than the position.
