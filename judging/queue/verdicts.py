@@ -35,6 +35,9 @@ def verdict_of(document: bytes, *, adapter: str, limits: Limits) -> Verdict:
         output = msgspec.json.decode(document, type=Output)
     except (msgspec.MsgspecError, ValueError) as error:
         raise Unreadable("the document cannot be read") from error
+    if not output.results:
+        # With `allow_failure`, a runner leaves out an iteration that it could not finish, and still says `completed`.
+        raise Unreadable("the run never finished: its time ran out, or its machine did not start")
     return ADAPTERS[adapter](output.results, limits)
 
 
@@ -49,8 +52,6 @@ def by_json(results: list[Iteration], limits: Limits) -> Verdict:
 
 def by_exit_code(results: list[Iteration], limits: Limits) -> Verdict:
     """Accepted when every iteration ended with zero."""
-    if not results:
-        raise Unreadable("there was no iteration")
     clean = all(iteration.exit_code == 0 for iteration in results)
     return Verdict(verdict=ACCEPTED if clean else RUNTIME_ERROR)
 

@@ -70,8 +70,12 @@ def test_the_first_verdict_counts_even_when_it_breaks_the_rules_of_a_report(bad)
 def test_exit_codes_decide_when_they_are_asked():
     assert judged(Iteration(0), Iteration(0), adapter="exit-code") == Verdict("Accepted")
     assert judged(Iteration(0), Iteration(3), adapter="exit-code") == Verdict("Runtime error")
-    with pytest.raises(Unreadable, match="no iteration"):
-        judged(adapter="exit-code")
+
+
+@pytest.mark.parametrize("adapter", ["json", "exit-code"])
+def test_a_run_without_results_never_finished(adapter):
+    with pytest.raises(Unreadable, match="never finished: its time ran out, or its machine did not start"):
+        judged(adapter=adapter)
 
 
 def test_a_document_that_is_none_is_said():
