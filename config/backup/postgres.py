@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager, suppress
+from itertools import chain
 from pathlib import Path
 from typing import IO, Any, cast
 
@@ -22,6 +23,9 @@ from runners import conda_forge
 
 Session = psycopg.Connection[Any]
 
+# Since these minor releases, pg_dump begins with the command \restrict. Earlier releases of psql do not know it.
+_KNOWS_RESTRICT = {15: 14, 16: 10, 17: 6}
+_HEAD_BYTES = 1024
 _NO_TIME_LIMITS = b"SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0;"
 _LOCAL_TO_A_SERVER = ("--no-owner", "--no-privileges", "--no-comments", "--no-tablespaces", "--no-publications", "--no-security-labels")
 # The target has its schema, with the default privileges. Servers before 17 do not know the setting.
@@ -61,7 +65,7 @@ def dump(database: Session) -> Iterator[bytes]:
     [snapshot], sequences = column(database, "SELECT pg_export_snapshot()"), database.execute(_SEQUENCES).fetchall()
     options = [f"--snapshot={snapshot}", f"--schema={schema_of(database)}", "--encoding=UTF8", *_LOCAL_TO_A_SERVER]
     options += [f"--exclude-table-data={name}" for name, _, _ in sequences]
-    with _running(database, "pg_dump", options, stdout=subprocess.PIPE) as process:
+    with _running(_program("pg_dump", database), options, stdout=subprocess.PIPE) as process:
         yield from (line for line in cast("IO[bytes]", process.stdout) if not _LEFT_OUT.fullmatch(line))
     for name, value, readable in sequences:
         if not readable:
@@ -72,17 +76,30 @@ def dump(database: Session) -> Iterator[bytes]:
 
 def load(database: Session, script: Iterable[bytes]) -> None:
     """Replace all tables and functions by those of a dump, completely or not at all. Raises CommandError."""
+    rest = iter(script)
+    head = _head_of(rest)
+    program = _program("psql", database, restricted=b"\n\\restrict " in head)
     drops = "\n".join(column(database, _DROPS)).encode()
     options = ["--no-psqlrc", "--quiet", "--set=ON_ERROR_STOP=1"]
     with (
-        _running(database, "psql", options, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process,
+        _running(program, options, stdin=subprocess.PIPE, stdout=subprocess.DEVNULL) as process,
         suppress(BrokenPipeError),  # psql has ended, and says why
         cast("IO[bytes]", process.stdin) as pipe,
     ):
         # Not --single-transaction: that commits half a dump when this process is killed.
         pipe.write(b"%b SET client_min_messages = error; BEGIN;\n%b\n" % (_NO_TIME_LIMITS, drops))
-        pipe.writelines(script)
+        pipe.writelines(chain([head], rest))
         pipe.write(b"\nANALYZE; COMMIT;\n")
+
+
+def _head_of(script: Iterator[bytes]) -> bytes:
+    """Take at least the opening comment and the first commands from a dump."""
+    head = b""
+    for piece in script:
+        head += piece
+        if len(head) >= _HEAD_BYTES:
+            break
+    return head
 
 
 def _address() -> dict[str, Any]:
@@ -94,26 +111,37 @@ def _address() -> dict[str, Any]:
 
 
 @contextmanager
-def _running(database: Session, name: str, options: list[str], **pipes: Any) -> Iterator[subprocess.Popen[bytes]]:
+def _running(program: Path, options: list[str], **pipes: Any) -> Iterator[subprocess.Popen[bytes]]:
     """Run a client program. Its password is in the environment, since every user can read a command line."""
     address = _address()
     env = os.environ | ({"PGPASSWORD": address.pop("password")} if "password" in address else {})
-    program = _program(name, database.info.server_version // 10_000)
     command = [str(program), *options, "--no-password", f"--dbname={make_conninfo(**address)}"]
     with tempfile.TemporaryFile() as errors:
         with subprocess.Popen(command, env=env, stderr=errors, **pipes) as process:
             yield process
         if process.returncode:
             errors.seek(0)
-            raise CommandError(f"{name} failed, and the database was not changed: {errors.read(2000).decode(errors='replace').strip()}")
+            words = errors.read(2000).decode(errors="replace").strip()
+            raise CommandError(f"{program.name} failed, and the database was not changed: {words}")
 
 
-def _program(name: str, major: int) -> Path:
-    """Return a client that is at least as new as the server, downloaded if the machine has none."""
+def _program(name: str, database: Session, *, restricted: bool = False) -> Path:
+    """Return a client of at least the server's major version, downloaded if the machine has none.
+
+    `restricted` asks for one that knows `\\restrict`.
+    """
+    major = database.info.server_version // 10_000
+    least_minor = _KNOWS_RESTRICT if restricted else {}
     for folder in (os.environ.get("ASSIZE_PG_BIN"), f"/usr/lib/postgresql/{major}/bin", f"/usr/pgsql-{major}/bin", None):
-        if (found := shutil.which(name, path=folder)) and _major_of(found) >= major:
-            return Path(found)
-    remedy = f"This needs {name} {major} or newer. Install it (Debian: postgresql-client-{major}), or set ASSIZE_PG_BIN to its folder."
+        if found := shutil.which(name, path=folder):
+            its_major, its_minor = _version_of(found)
+            if its_major >= major and its_minor >= least_minor.get(its_major, 0):
+                return Path(found)
+    needed = f"{major}.{least_minor[major]}" if major in least_minor else major
+    remedy = (
+        f"This needs {name} {needed} or newer. Install the latest release (Debian: postgresql-client-{major}),"
+        " or set ASSIZE_PG_BIN to its folder."
+    )
     if major not in DOWNLOADS:
         raise CommandError(remedy)
     try:
@@ -122,9 +150,9 @@ def _program(name: str, major: int) -> Path:
         raise CommandError(f"{error}\n{remedy}") from error
 
 
-def _major_of(program: str) -> int:
+def _version_of(program: str) -> tuple[int, int]:
     with suppress(OSError):
         answer = subprocess.run([program, "--version"], capture_output=True, text=True, check=False).stdout
-        if version := re.search(r"\(PostgreSQL\) (\d+)", answer):
-            return int(version[1])
-    return 0
+        if version := re.search(r"\(PostgreSQL\) (\d+)(?:\.(\d+))?", answer):
+            return int(version[1]), int(version[2] or 0)
+    return 0, 0
