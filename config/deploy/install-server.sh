@@ -50,10 +50,19 @@ ASSIZE_DATA='/var/lib/assize'
 EOF
 )
 
+# A file that the operator has changed stays. The digest is that of release 0.3.0, whose jobs report failures only by mail.
+install_jobs() {
+  if [ ! -e "$1" ] || sha256sum "$1" | grep -q '^af565e5a71d28c5f531389a96fe34c65f4520ab7626e3f8b2d444c4d04808a37 '; then
+    install -m 0644 "$deploy/assize.cron" "$1"
+  elif ! grep -q logger "$1"; then
+    echo "$1 has your changes and was kept. To get failed jobs into the journal, compare it with $deploy/assize.cron" >&2
+  fi
+}
+
 start_site() {
   assize migrate
   assize collectstatic --noinput
-  [ -e /etc/cron.d/assize ] || install -m 0644 "$deploy/assize.cron" /etc/cron.d/assize
+  install_jobs /etc/cron.d/assize
   install -m 0644 "$deploy/assize.service" /etc/systemd/system/
   systemctl daemon-reload
   systemctl enable assize

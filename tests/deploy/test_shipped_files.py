@@ -42,7 +42,7 @@ def test_systemd_understands_the_unit(unit, tmp_path):
 
 
 def test_cron_runs_the_same_jobs_as_start():
-    assert re.findall(r"(?m)^(?:[\d*/]+ +){5}assize +assize (.+?) >", (DEPLOY / "assize.cron").read_text()) == list(JOBS)
+    assert re.findall(r"(?m)^(?:[\d*/]+ +){5}assize +said=\$\(assize (.+?) 2>", (DEPLOY / "assize.cron").read_text()) == list(JOBS)
 
 
 @pytest.mark.parametrize(
