@@ -21,6 +21,7 @@ from judging.queue.run_verifications import verify
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
+from judging.text import many
 from judging.transactions import one_read, one_transaction
 from runners.models import Runner, RunnerState
 
@@ -83,12 +84,19 @@ class Swept:
             log.info("lease_expired", job=str(one.before.id), runner=str(one.before.runner), left=str(one.left))
 
     def __str__(self) -> str:
-        return (
-            f"{self.returned} returned, {self.given_up} given up, {self.lapsed} lapsed, "
-            f"{self.orphaned} taken from revoked runners, {self.processed} outcomes processed, "
-            f"{self.repaired} lanes put to rest, {self.rejudged} attempts of rejudgings, "
-            f"{self.verified} of verifications, {self.paused} runners paused, {self.bad} bad"
-        )
+        """Return the counts that are not 0, for a terminal. Lanes that were marked idle change nothing for anybody."""
+        counts = [
+            (self.lapsed, "lease", "expired"),
+            (self.returned, "job", "returned to the queue"),
+            (self.given_up, "job", "given up"),
+            (self.orphaned, "job", "taken from removed runners"),
+            (self.processed, "result", "of the channel read"),
+            (self.rejudged, "attempt", "of rejudgings opened or ended"),
+            (self.verified, "jury solution", "queued"),
+            (self.paused, "failing runner", "paused"),
+            (self.bad, "row", "could not be swept"),
+        ]
+        return ", ".join(f"{many(count, thing)} {event}" for count, thing, event in counts if count)
 
     @property
     def summary(self) -> str:

@@ -14,8 +14,6 @@ from judging.models import AuditResult, Job, StoredFile
 from judging.queue.lock import lock_free_jobs
 from tests import factories
 
-LINE = re.compile(r"(\d+) returned, (\d+) given up, (\d+) lapsed, .*, (\d+) bad, (\d+) uploads collected\n")
-
 
 @pytest.fixture(autouse=True)
 def storage(settings, tmp_path):
@@ -24,17 +22,14 @@ def storage(settings, tmp_path):
     settings.STORAGES = {**settings.STORAGES, "default": kept}
 
 
-def reap() -> tuple[int, ...]:
-    """Run it; the numbers of its line: returned, given up, lapsed, bad, collected."""
+def reap() -> str:
     said = StringIO()
     call_command("reap", stdout=said)
-    line = LINE.fullmatch(said.getvalue())
-    assert line, said.getvalue()
-    return tuple(int(number) for number in line.groups())
+    return said.getvalue()
 
 
 def test_an_idle_sweep_says_so(transactional_db):
-    assert reap() == (0, 0, 0, 0, 0)
+    assert reap() == "Nothing to do\n"
 
 
 def test_lapsed_leases_are_counted_by_what_became_of_them(clock):
@@ -46,7 +41,7 @@ def test_lapsed_leases_are_counted_by_what_became_of_them(clock):
         queue.progress(job.row.id, token=job.row.token, runner=box.id)
     clock.forward(seconds=601)
 
-    assert reap() == (1, 1, 2, 0, 0)
+    assert reap() == "2 leases expired, 1 job returned to the queue, 1 job given up\n"
     assert set(Job.objects.values_list("state", flat=True)) == {"queued", "failed"}
 
 
@@ -54,7 +49,7 @@ def test_uploads_that_nobody_attached_go(clock):
     files.store(iter([b"a log"]), name="log", uploaded_by=factories.box().id, most_bytes=10)
     clock.forward(hours=25)
 
-    assert reap() == (0, 0, 0, 0, 1)
+    assert reap() == "1 unused upload removed\n"
     assert not StoredFile.objects.exists()
 
 
@@ -76,7 +71,7 @@ def test_a_bad_row_fails_the_run_after_the_others_were_swept(clock, monkeypatch)
     with pytest.raises(CommandError, match="1 rows could not be swept"):
         call_command("reap", stdout=said)
 
-    assert said.getvalue().startswith("1 returned, 0 given up, 1 lapsed")
+    assert said.getvalue() == "1 lease expired, 1 job returned to the queue, 1 row could not be swept\n"
     assert Job.objects.get(id=good.job).state == "queued"
     assert Job.objects.get(id=bad.job).state == "running"
 
@@ -90,7 +85,7 @@ def test_more_than_are_held_at_once_are_all_swept(clock, monkeypatch):
         factories.claimed(box)
     clock.forward(seconds=601)
 
-    assert reap() == (7, 0, 7, 0, 0)
+    assert reap() == "7 leases expired, 7 jobs returned to the queue\n"
     assert audit().result == AuditResult.EQUAL
 
 
@@ -126,5 +121,5 @@ def test_many_at_once_handle_each_row_once(clock):
     for thread in threads:
         thread.join()
 
-    assert [sum(numbers) for numbers in zip(*lines, strict=True)][:4] == [6, 0, 6, 0]
+    assert sum(map(int, re.findall(r"(\d+) jobs? returned", "".join(lines)))) == 6
     assert set(Job.objects.values_list("state", "refunds")) == {("queued", 1)}

@@ -9,6 +9,7 @@ from django.db import DatabaseError, InterfaceError
 from judging import queue
 from judging.errors import Refusal
 from judging.files import collect_unattached
+from judging.text import many
 
 # An upload that was left is due a day after it came. Older ones were collected before, or are `prune`'s.
 COLLECTED_WITHIN = timedelta(days=7)
@@ -28,6 +29,7 @@ class Command(BaseCommand):
             collected = collect_unattached(looking_back=COLLECTED_WITHIN)
         except (Refusal, DatabaseError, InterfaceError) as error:
             raise CommandError(f"The queue could not be swept: {error}") from error
-        self.stdout.write(f"{swept}, {collected} uploads collected")
+        removed = f"{many(collected, 'unused upload')} removed" if collected else ""
+        self.stdout.write(", ".join(filter(None, [str(swept), removed])) or "Nothing to do")
         if swept.bad:
             raise CommandError(f"{swept.bad} rows could not be swept; the log says why.")
