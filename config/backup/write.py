@@ -3,7 +3,7 @@
 from collections.abc import Iterable
 from contextlib import suppress
 from pathlib import Path
-from zipfile import ZipFile
+from zipfile import ZIP_DEFLATED, ZipFile
 
 import msgspec
 from django.core.files.storage import default_storage
@@ -11,8 +11,9 @@ from django.core.management import CommandError
 from psycopg import IsolationLevel
 
 from config.backup import postgres, stored
-from config.backup.archive import DATABASE, FILES, FORMAT, MANIFEST, Manifest, add, chunks, created
+from config.backup.archive import DATABASE, FILES, FORMAT, MANIFEST, Manifest, add, chunks
 from judging.health.schema import applied_migrations, known_migrations
+from judging.management.output_file import output_file
 
 ATTEMPTS = 10
 
@@ -25,7 +26,11 @@ def write_backup(file: Path) -> tuple[Manifest, list[str]]:
     """
     copied: dict[str, str] = {}
     missed_before: set[str] = set()
-    with postgres.session() as database, created(file) as archive:
+    with (
+        postgres.session() as database,
+        output_file(file, mode=0o600) as stream,
+        ZipFile(stream, "w", ZIP_DEFLATED, compresslevel=1) as archive,
+    ):
         database.isolation_level = IsolationLevel.REPEATABLE_READ
         for _ in range(ATTEMPTS):
             with database.transaction():

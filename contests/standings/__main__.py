@@ -9,6 +9,7 @@ from contests.standings.check import Difference, check, check_subtasks, check_ve
 from contests.standings.proved import read_ledger
 from contests.standings.published import VERSION, Document
 from judging.ledger.replay import Divergence
+from judging.ledger.replay.exit_codes import exit_after
 from judging.ledger.replay.export_file import Unreadable
 
 EQUAL, DIFFERENT, FAILED = range(3)
@@ -55,4 +56,4 @@ def _check(document: Document, ledger: Path, reports: Path | None) -> str:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

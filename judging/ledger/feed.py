@@ -4,7 +4,8 @@ Ids are drawn in one order and committed in another: a reader that remembers the
 was still under way. Here records come in the order of their transactions, and only those of transactions older than
 every one still running, so that nothing can appear behind a reader.
 
-A restart of the database or a restored backup ends the epoch that every cursor names. Readers then start again and learn which records are gone.
+A restart of the database or a restored backup ends the epoch that every cursor names. Readers then start again
+and learn which records are gone.
 """
 
 import json

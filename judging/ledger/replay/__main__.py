@@ -10,12 +10,10 @@ from uuid import UUID
 
 from judging.ledger.records import Record
 from judging.ledger.replay.compare_tables import settled
+from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, FAILED, UNKNOWN, exit_after
 from judging.ledger.replay.export_file import LEDGER, Anchor, Moored, Unreadable, read_anchors, read_record, read_sealed
 from judging.ledger.replay.replay import Reading
 from judging.ledger.replay.state import Divergence, State
-
-EQUAL, DIVERGED, FAILED, UNKNOWN = range(4)
-"""The exit codes, the same as those of `manage.py audit`."""
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -68,4 +66,4 @@ def _replay(stream: TextIO, moored: Moored) -> int:
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    exit_after(main)

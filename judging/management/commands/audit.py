@@ -1,35 +1,40 @@
 """`manage.py audit`: one command proves every verdict, or names the first place where it cannot."""
 
 import gc
+import io
 import json
 import os
-import sys
 import time
+import traceback
 from argparse import ArgumentParser
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import Any, NoReturn, TextIO
+from typing import Any, TextIO
 from uuid import UUID
 
 from django.conf import settings
-from django.core.management.base import BaseCommand
+from django.core.management.base import BaseCommand, CommandError
 from django.db import Error, connection
 from psycopg.errors import UndefinedColumn, UndefinedFunction, UndefinedTable
 from rich.console import Console
 from rich.progress import BarColumn, MofNCompleteColumn, Progress, TextColumn, TimeRemainingColumn
 
+from judging.errors import Refusal
 from judging.ledger.audit import Moment, Outcome, Scope, audit, newest_mark
 from judging.ledger.audit.explain import Unknown, history_of
 from judging.ledger.audit.run import Seeing
 from judging.ledger.audit.snapshot import count_records
 from judging.ledger.records import Record
+from judging.ledger.replay.exit_codes import FAILED, exit_with, failure_document
 from judging.ledger.replay.export_file import LEDGER, Anchor, SealedFile, Unreadable, read_anchors, record_line, write_anchors
+from judging.management.output_file import output_file
 from judging.models import AuditResult, AuditScope
 from judging.text import instant
 
-COULD_NOT_RUN = 2
+EXPECTED = (CommandError, Error, OSError, Refusal, Unknown, Unreadable, UnicodeDecodeError)
+"""Failures whose message says enough. Others are shown with their traceback."""
 
 
 class Command(BaseCommand):
@@ -49,15 +54,22 @@ class Command(BaseCommand):
         parser.add_argument("--write-anchor", type=Path, metavar="FILE", help="write anchors, when all is equal")
         parser.add_argument("--export", type=Path, metavar="FILE", help="write the records, for python -m judging.ledger.replay")
 
+    def execute(self, *args: Any, **options: Any) -> None:
+        """Exit with 2 after any failure. Django and Python would exit with 1, which means a divergence."""
+        try:
+            super().execute(*args, **options)
+        except Exception as error:
+            with suppress(OSError):  # the output itself may be what failed
+                self._tell_failure(error, as_json=options["json"])
+            exit_with(FAILED)
+
     def handle(self, **options: Any) -> None:
         """Run one audit, or tell one history; the process ends with its exit code."""
-        try:
-            with connection.wrap_database_errors:  # the snapshot reads through psycopg's own cursors
-                code = self._explain(options["explain"]) if options["explain"] else self._audit(options)
-        except (Error, OSError, Unreadable, Unknown) as error:
-            self._give_up(error, as_json=options["json"])
+        with connection.wrap_database_errors:  # the snapshot reads through psycopg's own cursors
+            code = self._explain(options["explain"]) if options["explain"] else self._audit(options)
         if code:
-            sys.exit(code)
+            exit_with(code)
+        self.stdout.flush()
 
     def scope(self, options: Mapping[str, Any]) -> Scope:
         """Return what to look at. Raises Unknown when the options exclude each other."""
@@ -73,15 +85,26 @@ class Command(BaseCommand):
 
     def _audit(self, options: Mapping[str, Any]) -> int:
         began = time.monotonic()
+        _refuse_overwriting(options)
         scope, anchors = self.scope(options), _anchors(options["anchor"])
         with ExitStack() as stack:
             stack.enter_context(_uncollected())
             progress = stack.enter_context(_bar(scope, shown=not options["json"]))
             export = stack.enter_context(_export(options["export"]))
             outcome = audit(scope, anchors=anchors, progress=progress, watch=export)
-        self._tell(outcome, time.monotonic() - began, as_json=options["json"])
-        if options["write_anchor"]:
-            self._write_anchor(options["write_anchor"], outcome, quiet=options["json"])
+        seconds, anchored = time.monotonic() - began, ""
+        # Anchors of a ledger that diverges would give its damage a good name.
+        if options["write_anchor"] and not outcome.diverged:
+            anchored = _write_anchor(options["write_anchor"], outcome)
+        try:
+            self._tell(outcome, seconds, as_json=options["json"])
+            if anchored and not options["json"]:
+                self.stdout.write(anchored)
+            elif options["write_anchor"] and outcome.diverged:
+                self.stderr.write("no anchor was written: the ledger diverges")
+        except OSError:
+            if not outcome.diverged:  # a divergence matters more than a log that cannot be written
+                raise
         return int(outcome.result)
 
     def _tell(self, outcome: Outcome, seconds: float, *, as_json: bool) -> None:
@@ -96,29 +119,37 @@ class Command(BaseCommand):
         words = outcome.words if not outcome.diverged else f"{outcome.diverged} divergences in {outcome.threads} threads"
         self.stdout.write(paint(f"{outcome.result.label}: {words}{anchored} ({seconds:.1f} s, {rate:,.0f} records/s)"))
 
-    def _write_anchor(self, file: Path, outcome: Outcome, *, quiet: bool) -> None:
-        """Anchors of a ledger that diverges would give its damage a good name."""
-        if outcome.diverged:
-            self.stderr.write("no anchor was written: the ledger diverges")
-            return
-        with _replacing(file) as stream:
-            digest = write_anchors(stream, sorted(outcome.tails.items()), at=outcome.moment.at)
-        if not quiet:
-            self.stdout.write(f"anchor {digest} over {len(outcome.tails)} threads in {file}: keep it outside this database")
-
     def _explain(self, asked: UUID) -> int:
         for line in history_of(asked):
             self.stdout.write(line)
         return 0
 
-    def _give_up(self, error: Exception, *, as_json: bool) -> NoReturn:
-        outdated = isinstance(error.__cause__, UndefinedColumn | UndefinedFunction | UndefinedTable)
-        words = f"the database lacks tables or columns of this version; run `{settings.COMMAND} migrate`" if outdated else str(error)
+    def _tell_failure(self, error: Exception, *, as_json: bool) -> None:
+        if isinstance(error.__cause__, UndefinedColumn | UndefinedFunction | UndefinedTable):
+            words = f"the database lacks tables or columns of this version; run `{settings.COMMAND} migrate`"
+        elif isinstance(error, EXPECTED):
+            words = str(error)
+        else:
+            words = "".join(traceback.format_exception(error))
         if as_json:
-            self.stdout.write(json.dumps({"result": "could not run", "exit": COULD_NOT_RUN, "words": words}))
+            self.stdout.write(json.dumps(failure_document(words)))
         else:
             self.stderr.write(f"could not run: {words}")
-        sys.exit(COULD_NOT_RUN)
+
+
+def _refuse_overwriting(options: Mapping[str, Any]) -> None:
+    """Raise Unknown if the export would take the place of an anchor, or the other way round."""
+    export = options["export"]
+    for anchor in filter(None, (options["anchor"], options["write_anchor"])):
+        if export and os.path.realpath(export) == os.path.realpath(anchor):
+            raise Unknown(f"The export and the anchor cannot both be in {anchor}.")
+
+
+def _write_anchor(file: Path, outcome: Outcome) -> str:
+    """Write the anchors, and return the line that says so."""
+    with _text_file(file) as stream:
+        digest = write_anchors(stream, sorted(outcome.tails.items()), at=outcome.moment.at)
+    return f"anchor {digest} over {len(outcome.tails)} threads in {file}: keep it outside this database"
 
 
 @contextmanager
@@ -168,15 +199,11 @@ def _bar(scope: Scope, *, shown: bool) -> Iterator[Callable[[int], object]]:
 
 
 @contextmanager
-def _replacing(file: Path) -> Iterator[TextIO]:
-    """Write a file beside the one of this name and put it in its place when it is whole."""
-    draft = file.with_name(f"{file.name}.{os.getpid()}.part")
-    try:
-        with draft.open("w", encoding="utf-8", newline="\n") as stream:
-            yield stream
-        draft.replace(file)
-    finally:
-        draft.unlink(missing_ok=True)
+def _text_file(file: Path) -> Iterator[TextIO]:
+    with output_file(file) as binary:
+        text = io.TextIOWrapper(binary, encoding="utf-8", newline="\n", write_through=True)
+        yield text
+        text.detach()
 
 
 @contextmanager
@@ -185,7 +212,7 @@ def _export(file: Path | None) -> Iterator[Callable[[Moment], Seeing]]:
     if file is None:
         yield lambda _: len
         return
-    with _replacing(file) as stream:
+    with _text_file(file) as stream:
         opened: list[SealedFile] = []
 
         def watch(moment: Moment) -> Seeing:
