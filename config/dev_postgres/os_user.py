@@ -14,6 +14,8 @@ class Impossible(Exception):
 
     def __init__(self, reason: str) -> None:
         super().__init__(f"{reason}\nOr use a PostgreSQL of your own: set DATABASE_URL.")
+        self.reason = reason
+        """The message for a caller that cannot use another database."""
 
 
 class Switch(TypedDict, total=False):

@@ -55,6 +55,8 @@ def start(place: Place, *, durable: bool) -> None:
         # The orphans of a killed server still hold its shared memory; they end by themselves.
         time.sleep(pause)
     tail = (place.folder / "log").read_text(errors="replace").splitlines()[-12:]
+    if not tail:
+        raise Impossible(f"The embedded PostgreSQL did not start, and wrote nothing into {place.folder / 'log'}.")
     raise Impossible("The embedded PostgreSQL did not start. Its last words:\n" + "\n".join(tail))
 
 

@@ -14,10 +14,11 @@ from django.utils import timezone
 from django.utils.timesince import timesince
 
 from config.backup import stored
+from config.disk import NEARLY_FULL_BYTES
 from judging.files.blobs import blob_name, local_path
 from judging.models import StoredFile
 
-LOW_BYTES, FULL_BYTES = 2 * 1024**3, 200 * 1024**2
+LOW_BYTES = 2 * 1024**3
 BACKUP_LATE = timedelta(days=2)
 SAMPLE = 50
 
@@ -26,12 +27,16 @@ def check_disk() -> Iterator[checks.CheckMessage]:
     folders = [local_path(""), settings.DATA_DIR / "postgres", settings.DATA_DIR]
     for folder in {folder.stat().st_dev: folder for folder in folders if folder and folder.exists()}.values():
         if (free := shutil.disk_usage(folder).free) < LOW_BYTES:
-            level = checks.ERROR if free < FULL_BYTES else checks.WARNING
+            level = checks.ERROR if free < NEARLY_FULL_BYTES else checks.WARNING
             remedy = f"Make room there. `{settings.COMMAND} prune` removes unused uploads."
             yield checks.CheckMessage(level, f"Only {filesizeformat(free)} are free in {folder}.", remedy, id="assize.disk")
 
 
 def check_storage() -> Iterator[checks.CheckMessage]:
+    if local_path("") and not settings.DATA_DIR.is_dir():
+        # The test below would make it.
+        yield checks.Error(f"There is no folder {settings.DATA_DIR}.", "Correct ASSIZE_DATA, or mount the folder.", id="assize.storage")
+        return
     name = f"doctor-{uuid4()}"
     try:
         stored.put(name, ContentFile(b"?"))

@@ -43,7 +43,7 @@ class LocalRunner(Part):
         self._decided = False
         if ended.exit_code == EXIT_REVOKED:
             refusal = f"An operator removed its runner.\nRemedy: delete {self._state / 'key'}"
-        elif ended.exit_code == EXIT_REFUSED:
+        elif ended.exit_code == EXIT_REFUSED and ended.last_words():
             refusal = ended.last_words().rpartition("assize-agent: ")[2]
         else:
             super().report(ended)

@@ -7,6 +7,7 @@ from datetime import timedelta
 from pathlib import Path
 
 from contests.demo.processes import Child
+from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, UNKNOWN
 
 Say = Callable[[str], None]
 
@@ -19,6 +20,8 @@ JOBS = {
     "prune": timedelta(days=1),
     "audit": timedelta(weeks=1),
 }
+RETRY = timedelta(minutes=5)
+"""A job that could not run is tried again after this time, or when it is due anyway."""
 
 
 class Part:
@@ -57,12 +60,15 @@ class Part:
 
 
 class PeriodicJobs:
-    """Runs cron's jobs, one at a time. A job's log tells when it last ended, so a machine that was off catches up."""
+    """Runs cron's jobs, one at a time. A job's log tells when it last ran through, so a machine that was off catches up."""
 
     def __init__(self, logs: Path, say: Say) -> None:
         self._logs = logs
         self._say = say
         self._child: Child | None = None
+        self._retry_at: dict[str, float] = {}
+        self._failures: dict[str, str] = {}
+        """What was last said about each job that keeps failing."""
 
     def check(self) -> None:
         if self._child is None:
@@ -70,23 +76,54 @@ class PeriodicJobs:
                 self._start(job)
         elif self._child.exit_code is not None:
             ended, self._child = self._child, None
-            ended.log.touch()
-            if ended.exit_code:
-                self._say(f"`{ended.name}` ended with {ended.exit_code}:\n{ended.last_words()}")
-            ended.log.replace(self._log(ended.name))
+            # Set first, because a full disk can fail the next steps too.
+            self._retry_at[ended.name] = time.monotonic() + min(JOBS[ended.name], RETRY).total_seconds()
+            if _ran_through(ended):
+                self._note_run(ended)
+            else:
+                self._note_failure(ended)
 
     def stop(self) -> None:
         if self._child is not None:
             self._child.stop()
+            self._child = None
 
     def _start(self, job: str) -> None:
         log = self._logs / "current-job.log"
         log.unlink(missing_ok=True)
         self._child = Child(job, [*ASSIZE, *job.split()], log=log, env={})
 
+    def _note_run(self, ended: Child) -> None:
+        job = ended.name
+        if self._failures.pop(job, None):
+            self._say(f"`{job}` works again.")
+        if ended.exit_code:
+            self._say(ended.with_last_words(f"`{job}` ended with {ended.exit_code}"))
+        ended.log.touch()
+        ended.log.replace(self._log(job))
+        self._log(job).with_suffix(".failed").unlink(missing_ok=True)
+
+    def _note_failure(self, ended: Child) -> None:
+        job = ended.name
+        words = ended.with_last_words(f"`{job}` ended with {ended.exit_code}")
+        cause = words.splitlines()[-1]  # earlier lines can have the time in them
+        if self._failures.get(job) != cause:
+            self._say(words)
+        self._failures[job] = cause
+        ended.log.replace(self._log(job).with_suffix(".failed"))
+
     def _is_due(self, job: str) -> bool:
+        if time.monotonic() < self._retry_at.get(job, 0):
+            return False
         log = self._log(job)
         return not log.exists() or abs(time.time() - log.stat().st_mtime) >= JOBS[job].total_seconds()
 
     def _log(self, job: str) -> Path:
         return self._logs / f"{job.replace(' --', '-')}.log"
+
+
+def _ran_through(ended: Child) -> bool:
+    """An audit that found something has done its work, and another would find the same."""
+    if ended.name.startswith("audit"):
+        return ended.exit_code in (EQUAL, DIVERGED, UNKNOWN)
+    return ended.exit_code == 0

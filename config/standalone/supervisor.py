@@ -13,6 +13,7 @@ from django.db import connections
 
 from config import dev_postgres
 from config.admin_site import first_administrator
+from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
@@ -30,7 +31,7 @@ PLAIN_HTTP = (
     "This is plain HTTP: whoever can listen on this network can read passwords and programs, and take over a login.\n"
     "Use a network that you trust and passwords that open nothing else, and do the jury's work on this machine."
 )
-PASSING = (dev_postgres.Impossible, DatabaseError, Refusal, Unavailable, OSError)
+PASSING = (DatabaseError, Refusal, Unavailable, OSError)
 """Trouble of one part, such as a full disk, that must not end the others."""
 
 
@@ -40,6 +41,7 @@ class Supervisor:
         self._logs = data / "logs"
         self._listener = listener
         self._say = say
+        self._disk = DiskWatch(data, say)
         self._parts: list[Part | PeriodicJobs] = []
         self._trouble: set[str] = set()
 
@@ -62,6 +64,7 @@ class Supervisor:
                 part.stop()
 
     def _start(self, *, with_runner: bool) -> None:
+        self._disk.check()
         self._make_private_folders()
         self._wait_for_port()
         self._migrate()
@@ -104,7 +107,7 @@ class Supervisor:
         while child.exit_code is None:
             time.sleep(POLL_SECONDS)
         if child.exit_code:
-            raise Died(f"The database could not be prepared:\n{child.last_words()}")
+            raise Died(child.with_last_words("The database could not be prepared"))
 
     def _shut_out_demo(self) -> None:
         """Earlier releases let the demo add its accounts and runners to real data."""
@@ -129,7 +132,7 @@ class Supervisor:
         while not answers(self._listener.local_url):
             site.child.must_live()
             if time.monotonic() > deadline:
-                raise Died(f"The site does not answer:\n{site.child.last_words()}")
+                raise Died(site.child.with_last_words("The site does not answer"))
             time.sleep(POLL_SECONDS)
 
     def _obtain_pandoc(self) -> None:
@@ -148,14 +151,24 @@ class Supervisor:
 
     def _check(self) -> None:
         """Look after every part. Trouble that lasts is said once."""
-        checks: list[Callable[[], None]] = [self._check_database, *(part.check for part in self._parts)]
+        checks: list[Callable[[], None]] = [self._check_database]
+        for part in self._parts:
+            # On a full disk the periodic jobs could only fail. They stay due until there is room.
+            must_wait = self._disk.is_full and isinstance(part, PeriodicJobs)
+            checks.append(part.stop if must_wait else part.check)
         trouble = set()
         for check in checks:
             try:
                 check()
+            except dev_postgres.Impossible as error:
+                trouble.add(error.reason)
             except PASSING as error:
                 trouble.add(str(error))
         connections.close_all()
+        with suppress(OSError):  # a disk that is gone shows in the trouble of the parts
+            self._disk.check()
+        if self._disk.is_full:
+            return  # that is the cause, and it has been said
         for words in trouble - self._trouble:
             self._say(words)
         self._trouble = trouble

@@ -52,7 +52,7 @@ class Child:
     def must_live(self) -> None:
         """Raise Died when it ended."""
         if self.exit_code is not None:
-            raise Died(f"{self.name} ended with {self.exit_code}. Its last words, from {self.log}:\n{self.last_words()}")
+            raise Died(self.with_last_words(f"{self.name} ended with {self.exit_code} (its log is {self.log})"))
 
     def kill(self) -> None:
         """SIGKILL, as a power cut would: no chance to say anything to anybody."""
@@ -77,6 +77,11 @@ class Child:
 
     def last_words(self) -> str:
         return "\n".join(self.log.read_text(errors="replace").splitlines()[-TAIL_LINES:])
+
+    def with_last_words(self, sentence: str) -> str:
+        """Return the sentence and the end of the log. On a full disk the log is empty."""
+        words = self.last_words().strip()
+        return f"{sentence}:\n{words}" if words else f"{sentence}."
 
 
 def _end_with_parent() -> None:
