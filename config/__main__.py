@@ -1,32 +1,80 @@
 """The `assize` command. `manage.py` and `python -m config` lead here too."""
 
+import json
+import multiprocessing
 import os
 import sys
+import traceback
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from typing import NoReturn
 
 if sys.platform != "linux":
     sys.exit("Assize runs on Linux only: use WSL 2 on Windows, and a Linux virtual machine on macOS or another system.")
 
 from django.core.exceptions import ImproperlyConfigured
-from django.core.management import execute_from_command_line
+from django.core.management import CommandError
 from django.db import OperationalError, ProgrammingError
 
 from config import launch
+from config.command_line import CommandLine
+from judging.ledger.replay import exit_codes
 
 
 def main() -> None:
     """Settle what Django cannot, then hand over to it."""
-    launch.prepare(sys.argv[1:])
+    argv = sys.argv[1:]
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
+    with _explained(argv):
+        launch.prepare(argv, check_arguments=lambda: _check_arguments(argv))
+        CommandLine([launch.COMMAND, *argv]).execute()
+
+
+def _check_arguments(argv: list[str]) -> None:
+    """Exit if the command line is wrong. A child looks, because Django reads its settings once and the database is not yet known."""
+
+    def look() -> None:
+        with _explained(argv):
+            launch.leave_folder_alone()
+            CommandLine([launch.COMMAND, *argv]).check_arguments()
+
+    child = multiprocessing.get_context("fork").Process(target=look)
+    child.start()
+    child.join()
+    if child.exitcode:
+        sys.exit(child.exitcode)
+
+
+@contextmanager
+def _explained(argv: list[str]) -> Iterator[None]:
+    """End with a sentence for each failure that has one."""
     try:
-        execute_from_command_line([launch.COMMAND, *sys.argv[1:]])
-    except ImproperlyConfigured as error:
-        sys.exit(str(error))
-    except OperationalError as error:
-        sys.exit(launch.unreachable(error))
-    except ProgrammingError as error:
-        if launch.without_tables(error):
-            sys.exit(launch.NO_TABLES)
+        yield
+    except SystemExit as end:
+        if isinstance(end.code, str):
+            _fail(argv, end.code)
         raise
+    except (ImproperlyConfigured, CommandError) as error:
+        if "--traceback" in argv:
+            _fail(argv, traceback.format_exc())
+        _fail(argv, str(error))
+    except OperationalError as error:
+        _fail(argv, launch.unreachable(error))
+    except Exception as error:
+        is_unmigrated = isinstance(error, ProgrammingError) and launch.without_tables(error)
+        _fail(argv, launch.NO_TABLES if is_unmigrated else traceback.format_exc().rstrip())
+
+
+def _fail(argv: list[str], words: str) -> NoReturn:
+    if argv[:1] != ["audit"]:
+        sys.exit(words)
+    # The audit's exit code 1 means that the ledger diverges.
+    with suppress(OSError):
+        if "--json" in argv:
+            sys.stdout.write(json.dumps(exit_codes.failure_document(words)) + "\n")
+        else:
+            sys.stderr.write(f"could not run: {words}\n")
+    exit_codes.exit_with(exit_codes.FAILED)
 
 
 if __name__ == "__main__":

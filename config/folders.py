@@ -4,8 +4,10 @@ A data folder says in its file `kind` whether it is the demo's. One without that
 if it holds nothing else.
 """
 
+import atexit
 import re
 import shutil
+import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -41,6 +43,25 @@ def kind_of(folder: Path) -> str | None:
 
 def has_database(folder: Path) -> bool:
     return (folder / "postgres").is_dir() or (folder / "postgres").is_symlink()
+
+
+def has_site(folder: Path) -> bool:
+    """Return whether the folder has a cluster of the embedded PostgreSQL. A first start that failed leaves `postgres` without one."""
+    home = folder / "postgres"
+    try:
+        return any(re.fullmatch("pg[0-9]+", path.name) for path in home.iterdir())
+    except (FileNotFoundError, NotADirectoryError):
+        return home.is_symlink() and not home.exists()  # its disk is missing, which starting the database explains
+
+
+def temporary() -> Path:
+    """Make a data folder that is deleted when this process ends."""
+    folder = Path(tempfile.mkdtemp(prefix="assize-", dir="/var/tmp"))
+    folder.chmod(0o755)  # root's PostgreSQL runs as another user
+    # These run in the opposite order, and after the database was released.
+    atexit.register(shutil.rmtree, folder, ignore_errors=True)
+    atexit.register(dev_postgres.destroy, folder / "postgres")
+    return folder
 
 
 def is_demo(folder: Path) -> bool:

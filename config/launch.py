@@ -4,12 +4,17 @@ Standard library only, so that `manage.py` and tests can use it early.
 """
 
 import argparse
+import errno
 import os
+import secrets
+import shutil
 import sys
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
+from itertools import takewhile
 from pathlib import Path
 
-from config import dev_postgres, folders
+from config import dev_postgres, disk, folders
+from config.dev_postgres import paths, server
 from config.folders import NotForThis
 
 PROJECT = Path(__file__).resolve().parent.parent
@@ -18,12 +23,19 @@ COMMAND = "manage.py" if IN_CHECKOUT else "assize"
 """This program's name in messages."""
 
 # Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
-WITHOUT_DATABASE = {"help", "version", "check", "collectstatic", "findstatic", "spectacular", "diffsettings", "bench"}
-# Commands that begin a real installation, and so never fall back to the demo's folder.
+WITHOUT_DATABASE = {
+    *("help", "version", "check", "diffsettings", "sendtestemail", "collectstatic", "findstatic", "bench"),
+    *("spectacular", "generateschema", "makemessages", "compilemessages", "startapp", "startproject"),
+}
+# Commands for developers that need a database server, but no site. Without a site they get one that is deleted afterwards.
+WITH_ANY_DATABASE = {"benchmarks", "makemigrations", "optimizemigration", "squashmigrations", "sqlmigrate"}
+# Commands besides `start` and `demo` that can begin an installation, and so never fall back to the demo's folder.
 INSTALLING = {"migrate", "restore"}
-# Commands besides `start` and `demo` that take `--data DIR`.
-WITH_DATA_OPTION = {"backup", "restore", "doctor"}
 HELP = {"--help", "-h", "--version"}
+_REMEDIES: dict[int | None, str] = {
+    errno.ENOSPC: "Make room there.",
+    errno.EACCES: "Run this as the folder's owner, or name another folder with --data DIR or ASSIZE_DATA.",
+}
 
 
 def data_folder() -> Path:
@@ -39,27 +51,83 @@ def _usual_folder() -> Path:
     return Path(os.environ.get("XDG_DATA_HOME") or Path.home() / ".local" / "share") / "assize"
 
 
-def prepare(argv: Sequence[str]) -> None:
-    """Get this process's environment ready for a management command; ends the program when that is impossible."""
+def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda: None) -> None:
+    """Get this process's environment ready for a management command; ends the program when that is impossible.
+
+    `check_arguments` must end the program if the command line is wrong. It is called before anything is created or deleted.
+    """
     command = argv[0] if argv else "help"
     if command == "test" or (command == "bench" and not IN_CHECKOUT):
         sys.exit(f"`{command}` needs Assize's source. Clone it, and there run: python3 manage.py {command}")
-    if command in WITHOUT_DATABASE or HELP & set(argv):
-        return
+    asked = _early_options(argv[1:])
+    if asked.data == "":
+        sys.exit("--data needs the name of a folder.")
+    if asked.data:
+        os.environ["ASSIZE_DATA"] = str(Path(asked.data).absolute())
     try:
-        if command == "demo":
-            _prepare_demo(argv[1:])
-        elif command == "start":
-            _prepare_start(argv[1:])
-        elif command in WITH_DATA_OPTION and (folder := _early_options(argv[1:]).data):
-            _use_folder(command, Path(folder).absolute())
-        else:
-            _fall_back_to_demo(command)
+        if command in WITHOUT_DATABASE or command in HELP or asked.help:
+            leave_folder_alone()
+            return
+        _choose_folder(command, asked, check_arguments)
         start_database()
-    except (dev_postgres.Impossible, NotForThis) as reason:
+        if command == "dbshell":
+            _offer_psql()
+    except NotForThis as reason:
         sys.exit(str(reason))
+    except dev_postgres.Impossible as error:
+        # Another database is no remedy for `start` and `demo`, which refuse one, nor for a command that looks for its site.
+        sys.exit(disk.why_full(data_folder()) or (str(error) if command in INSTALLING else error.reason))
     except OSError as error:
-        sys.exit(f"Cannot use {error.filename or data_folder()} ({error.strerror}). Set ASSIZE_DATA to another folder.")
+        remedy = _REMEDIES.get(error.errno, "Name another folder with --data DIR or ASSIZE_DATA.")
+        sys.exit(f"Cannot use {error.filename or data_folder()} ({error.strerror}). {remedy}")
+
+
+def leave_folder_alone() -> None:
+    """Let the settings load without making a data folder for their secret key. For a process that serves nothing."""
+    is_production = os.environ.get("DATABASE_URL") and os.environ.get("ASSIZE_EMBEDDED") != "1"
+    if not is_production and not os.environ.get("ASSIZE_SECRET_KEY"):
+        os.environ["ASSIZE_SECRET_KEY"] = secrets.token_urlsafe(50)
+
+
+def _choose_folder(command: str, asked: argparse.Namespace, check_arguments: Callable[[], None]) -> None:
+    """Point ASSIZE_DATA at the command's folder. Raises NotForThis if that has no site, unless the command begins one."""
+    if command == "demo":
+        _prepare_demo(check_arguments, reset=asked.reset)
+    elif command == "start":
+        _prepare_start(check_arguments)
+    elif os.environ.get("DATABASE_URL"):
+        if asked.data and command not in INSTALLING and not data_folder().is_dir():
+            raise NotForThis(f"There is no folder {data_folder()}. Give --data the folder that has the site's files.")
+    elif not folders.has_site(data_folder()):
+        _without_site(command, asked, check_arguments)
+
+
+def _without_site(command: str, asked: argparse.Namespace, check_arguments: Callable[[], None]) -> None:
+    """Begin an installation, or use the demo's data as long as there is no other, or refuse."""
+    demo = _beside_data_folder()
+    has_demo = not os.environ.get("ASSIZE_DATA") and folders.has_site(demo)
+    if command in INSTALLING and not asked.only_look:
+        check_arguments()
+        if has_demo:
+            sys.stderr.write(f"From now on commands use a new database in {data_folder()}. For the data so far, set ASSIZE_DATA={demo}.\n")
+    elif has_demo:
+        os.environ["ASSIZE_DATA"] = str(demo)
+        sys.stderr.write(f"Using the demo's data in {data_folder()}.\n")
+    elif command in WITH_ANY_DATABASE:
+        os.environ["ASSIZE_DATA"] = str(folders.temporary())
+    else:
+        check_arguments()  # a mistyped command is the better explanation
+        raise NotForThis(
+            f"No Assize site here: {data_folder()} holds no database.\n"
+            f"Name the site's folder with --data DIR or ASSIZE_DATA, or its database with DATABASE_URL. `{COMMAND} start` makes a new site."
+        )
+
+
+def _offer_psql() -> None:
+    """Let `dbshell` find psql where PostgreSQL was downloaded, and so is not on the PATH."""
+    if os.environ.get("ASSIZE_EMBEDDED") == "1" and not shutil.which("psql"):
+        programs = server.programs_for(paths.reach(data_folder() / "postgres"))
+        os.environ["PATH"] = os.pathsep.join([*os.get_exec_path(), str(programs.folder)])
 
 
 def start_database() -> None:
@@ -69,8 +137,8 @@ def start_database() -> None:
 
 
 NO_TABLES = (
-    f"This database has no tables of Assize, or those of another version: run `{COMMAND} migrate`, or set ASSIZE_DATA to the folder that"
-    " was given as --data."
+    f"This database has no tables of Assize, or those of another version. Name the site's folder with --data DIR or ASSIZE_DATA,"
+    f" or run `{COMMAND} migrate`."
 )
 _MISSING = {"42P01", "42703", "42883"}
 """undefined_table, undefined_column, undefined_function."""
@@ -78,21 +146,27 @@ _MISSING = {"42P01", "42703", "42883"}
 
 def unreachable(error: Exception) -> str:
     """Return what a command says when its database does not answer, or not in time."""
-    where = "The private database" if os.environ.get("ASSIZE_EMBEDDED") == "1" else "The database that DATABASE_URL names"
-    return f"{where} could not be asked: {str(error).strip()}"
+    if os.environ.get("ASSIZE_EMBEDDED") == "1":
+        return f"The private database could not be asked: {disk.why_full(data_folder()) or str(error).strip()}"
+    return f"The database that DATABASE_URL names could not be asked: {str(error).strip()}"
 
 
-def without_tables(error: Exception) -> bool:
+def without_tables(error: BaseException) -> bool:
     """Return True if an error means that the database was never migrated."""
     return getattr(error.__cause__, "sqlstate", None) in _MISSING
 
 
 def _early_options(arguments: Sequence[str]) -> argparse.Namespace:
-    """Read the options that come too late for Django: `--data DIR` and the demo's `--reset`."""
-    parser = argparse.ArgumentParser(add_help=False)
-    parser.add_argument("--data")
+    """Read the options that come too late for Django. The command's own parser reads them again, with the others."""
+    parser = argparse.ArgumentParser(prog=COMMAND, usage="%(prog)s COMMAND [--data DIR] ...", add_help=False)
+    parser.add_argument("--data", nargs="?", const="")
     parser.add_argument("--reset", action="store_true")
-    return parser.parse_known_args(arguments)[0]
+    asked = parser.parse_known_args(arguments)[0]
+    # Compared whole: as options, they would claim abbreviations such as `--p` for `--port`.
+    words = set(takewhile(lambda word: word != "--", arguments))
+    asked.help = bool(words & HELP)
+    asked.only_look = bool(words & {"--plan", "--check"})
+    return asked
 
 
 def add_data_option(parser: argparse.ArgumentParser) -> None:
@@ -100,17 +174,11 @@ def add_data_option(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--data", metavar="DIR", help="the data folder, as given to `start` (ASSIZE_DATA)")
 
 
-def _use_folder(command: str, folder: Path) -> None:
-    """A mistyped folder must not get an empty database."""
-    if command not in INSTALLING and not os.environ.get("DATABASE_URL") and not folders.has_database(folder):
-        raise NotForThis(f"{folder} holds no database. Give --data the folder that `start` uses.")
-    os.environ["ASSIZE_DATA"] = str(folder)
-
-
-def _prepare_start(arguments: Sequence[str]) -> None:
+def _prepare_start(check_arguments: Callable[[], None]) -> None:
     if os.environ.get("DATABASE_URL"):
         raise NotForThis(f"`start` runs a database of its own. Unset DATABASE_URL, or use `{COMMAND} serve` with the one that it names.")
-    os.environ["ASSIZE_DATA"] = str(Path(_early_options(arguments).data or data_folder()).absolute())
+    check_arguments()
+    os.environ["ASSIZE_DATA"] = str(data_folder())
     folders.take_for_real(data_folder())
     if table := os.environ.get("ASSIZE_LANGUAGES"):
         os.environ["ASSIZE_LANGUAGES"] = str(Path(table).absolute())  # the parts run in another folder
@@ -118,17 +186,17 @@ def _prepare_start(arguments: Sequence[str]) -> None:
         os.environ.pop(name, None)
 
 
-def _prepare_demo(arguments: Sequence[str]) -> None:
-    asked = _early_options(arguments)
+def _prepare_demo(check_arguments: Callable[[], None], *, reset: bool) -> None:
     if os.environ.get("DATABASE_URL") and os.environ.get("ASSIZE_EMBEDDED") != "1":
         raise NotForThis(
             "The demo runs on a database of its own: it makes accounts whose passwords are published, and an installation would"
             " have them from then on. DATABASE_URL names another; leave it out: put `env -u DATABASE_URL` before the command."
         )
-    folder = Path(asked.data or os.environ.get("ASSIZE_DATA") or _usual_demo_folder()).absolute()
+    check_arguments()
+    folder = Path(os.environ.get("ASSIZE_DATA") or _usual_demo_folder()).absolute()
     folders.take_for_demo(folder)
     os.environ.update(ASSIZE_DEMO="1", ASSIZE_DATA=str(folder))
-    if asked.reset:
+    if reset:
         folders.reset_demo(folder)
 
 
@@ -140,16 +208,3 @@ def _usual_demo_folder() -> Path:
     """Return a folder beside the real one, unless the demo of an earlier release has that one to itself."""
     beside = _beside_data_folder()
     return data_folder() if not beside.exists() and folders.is_demo(data_folder()) else beside
-
-
-def _fall_back_to_demo(command: str) -> None:
-    """Let commands such as `audit` find the demo's data, as long as there is no other."""
-    if os.environ.get("ASSIZE_DATA") or os.environ.get("DATABASE_URL") or folders.has_database(data_folder()):
-        return
-    if not folders.has_database(demo := _beside_data_folder()):
-        return
-    if command in INSTALLING:
-        sys.stderr.write(f"From now on commands use a new database in {data_folder()}. For the data so far, set ASSIZE_DATA={demo}.\n")
-    else:
-        os.environ["ASSIZE_DATA"] = str(demo)
-        sys.stderr.write(f"Using the demo's data in {data_folder()}.\n")

@@ -336,6 +336,8 @@ STORAGES: dict[str, Any] = {
 }
 # Bodies that arrive wait here until they are whole. The system's own folder for such files is often in memory.
 FILE_UPLOAD_TEMP_DIR = DATA_DIR
+if not PRODUCTION and not DATA_DIR.is_dir():
+    SILENCED_SYSTEM_CHECKS += ["files.E001"]  # `check` needs no site, and makes no folder
 WHITENOISE_USE_FINDERS = not PRODUCTION
 WHITENOISE_AUTOREFRESH = not PRODUCTION
 

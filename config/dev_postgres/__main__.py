@@ -42,6 +42,8 @@ def stop(home: Path) -> None:
 
 def psql(home: Path) -> None:
     """Open a prompt on it; it runs as long as the prompt is open."""
+    if not home.exists():
+        raise Impossible(f"There is no database in {home}.")
     ensure(home)
     place = reach(home)
     program = server.programs_for(place).folder / "psql"

@@ -33,7 +33,7 @@ def usual(tmp_path, monkeypatch):
     """The usual data folder of a checkout in which no database is started."""
     monkeypatch.setattr(os, "environ", {})
     monkeypatch.setattr(launch, "PROJECT", tmp_path)
-    monkeypatch.setattr(launch, "start_database", lambda: (launch.data_folder() / "postgres").mkdir(parents=True, exist_ok=True))
+    monkeypatch.setattr(launch, "start_database", lambda: (launch.data_folder() / "postgres/pg16").mkdir(parents=True, exist_ok=True))
     return tmp_path / ".data"
 
 

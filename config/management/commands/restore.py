@@ -24,6 +24,11 @@ class Command(BaseCommand):
         parser.add_argument("--replace", action="store_true", help="delete every table that the database has now")
         add_data_option(parser)
 
+    def check_arguments(self, *, file: Path, **_: Any) -> None:
+        """Raise CommandError, before a data folder is made for a file that cannot be read."""
+        with explained("The restore did not begin"):
+            file.open("rb").close()
+
     def handle(self, *, file: Path, replace: bool, **_: Any) -> None:
         """An audit that is not equal ends the process with its own exit code."""
         with explained("The restore did not finish"):

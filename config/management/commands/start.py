@@ -32,16 +32,20 @@ class Command(BaseCommand):
             help="open the site to the network, over plain HTTP: on all addresses of this machine, or on this one",
         )
         parser.add_argument("--port", type=int, default=8000, help="the site's port (8000)")
-        parser.add_argument("--data", metavar="DIR", help="where everything is kept; other commands find it by ASSIZE_DATA")
+        parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA); give other commands the same")
         parser.add_argument("--no-runner", action="store_true", help="leave the judging to other machines")
 
-    def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **_: Any) -> None:
+    def check_arguments(self, *, port: int, no_runner: bool, **_: Any) -> None:
+        """Raise CommandError. This also runs before the data folder is made."""
         if port not in range(1, 65536):
             raise CommandError(f"There is no port {port}: they are 1 to 65535.")
         if not no_runner and settings.DATA_DIR.resolve().is_relative_to("/usr"):
             raise CommandError(
                 f"Teams' programs can read /usr, and so the tests and keys in {settings.DATA_DIR}. Move it, and name it with --data DIR."
             )
+
+    def handle(self, *, lan: IPv4Address, port: int, no_runner: bool, **_: Any) -> None:
+        self.check_arguments(port=port, no_runner=no_runner)
         with (settings.DATA_DIR / "start.lock").open("ab") as lock:
             try:
                 fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
@@ -51,6 +55,8 @@ class Command(BaseCommand):
                 Supervisor(settings.DATA_DIR, Listener(str(lan), port), self._say).run(with_runner=not no_runner)
             except Died as error:
                 raise CommandError(str(error)) from error
+            except OSError as error:
+                raise CommandError(f"Assize could not start: {error}") from error
             except Unavailable as error:
                 raise CommandError(f"{error.reason}. Remedy: {error.remedy}") from error
 

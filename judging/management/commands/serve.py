@@ -11,6 +11,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.db import connection
 from gunicorn.app.wsgiapp import WSGIApplication  # type: ignore[import-untyped]
 
+from judging.files.blobs import local_path
 from judging.health.schema import why_migrate
 
 
@@ -28,16 +29,23 @@ class Command(BaseCommand):
 
     def handle(self, *, port: int | None, bind: str | None, workers: int | None, **_: Any) -> None:
         """Become gunicorn's master process, which holds the embedded database for as long as it lives."""
-        _require_migrated()
+        _require_site()
         given = {"bind": bind or (f"127.0.0.1:{port}" if port else None), "workers": workers}
         Site({name: value for name, value in given.items() if value is not None}).run()
 
 
-def _require_migrated() -> None:
+def _require_site() -> None:
     """Ask outside the pool, which must not be forked. If the database is down, the site starts and waits for it."""
     with suppress(psycopg.Error), psycopg.connect(**connection.get_connection_params()) as database:
         if reason := why_migrate(database.cursor()):
             raise CommandError(f"{reason} Run `{settings.COMMAND} migrate` as the database's owner, then start again.")
+        if _lacks_folder() and database.execute("SELECT 1 FROM judging_storedfile LIMIT 1").fetchone():
+            raise CommandError(f"There is no folder {settings.DATA_DIR}, but this site has files. Correct ASSIZE_DATA, or mount it.")
+
+
+def _lacks_folder() -> bool:
+    """Return True if the first upload would make a new data folder."""
+    return local_path("") is not None and not settings.DATA_DIR.is_dir()
 
 
 class Site(WSGIApplication):

@@ -1,0 +1,52 @@
+"""Django's command line, with what all of Assize's commands share: `--data`, and a plain message for missing tables."""
+
+from argparse import ArgumentParser
+from typing import Any
+
+import django
+from django.core.management import BaseCommand, CommandError, CommandParser, ManagementUtility
+
+from config import launch
+
+
+class CommandLine(ManagementUtility):
+    """Adds `Shared` to every command, including those of Django and of libraries."""
+
+    def fetch_command(self, subcommand: str) -> BaseCommand:
+        own = type(super().fetch_command(subcommand))
+        command: BaseCommand = type(own.__name__, (Shared, own), {})()
+        return command
+
+    def check_arguments(self) -> None:
+        """Exit with the usual message if the command or its arguments are wrong. Runs nothing, and needs no database.
+
+        A command can define `check_arguments(**options)` for what a parser cannot see. That raises CommandError.
+        """
+        django.setup()
+        name, *arguments = self.argv[1:]
+        command = self.fetch_command(name)
+        parser = command.create_parser(self.prog_name, name)
+        parser.called_from_command_line = True
+        options = parser.parse_args(arguments)
+        if hasattr(command, "check_arguments"):
+            command.check_arguments(**vars(options))
+
+
+class Shared(BaseCommand):
+    def create_parser(self, prog_name: str, subcommand: str, **kwargs: Any) -> CommandParser:
+        parser = super().create_parser(prog_name, subcommand, **kwargs)
+        if not _has_data_option(parser):
+            launch.add_data_option(parser)
+        return parser
+
+    def execute(self, *args: Any, **options: Any) -> Any:
+        try:
+            return super().execute(*args, **options)
+        except CommandError as error:
+            if error.__cause__ and launch.without_tables(error.__cause__):
+                raise CommandError(launch.NO_TABLES) from error
+            raise
+
+
+def _has_data_option(parser: ArgumentParser) -> bool:
+    return "data" in {action.dest for action in parser._actions}
