@@ -1,21 +1,18 @@
 """The backup's format: a ZIP file with `database.sql`, the stored files below `files/`, and `manifest.json` with their digests."""
 
 import hashlib
-import os
 import re
 import sys
-import tempfile
 from collections.abc import Iterable, Iterator
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager
 from datetime import datetime
 from pathlib import Path
 from typing import IO
-from zipfile import ZIP_DEFLATED, ZipFile, ZipInfo
+from zipfile import ZipFile, ZipInfo
 
 import msgspec
 from django.core.management import CommandError
 
-from judging.files.blobs import sync_folder
 from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 FORMAT = 1
@@ -59,23 +56,6 @@ def add(archive: ZipFile, name: str, content: Iterable[bytes]) -> str:
             member.write(chunk)
             digest.update(chunk)
     return digest.hexdigest()
-
-
-@contextmanager
-def created(file: Path) -> Iterator[ZipFile]:
-    """Yield a new archive that only this user can read. It gets its name when it is whole and on the disk."""
-    descriptor, draft = tempfile.mkstemp(dir=file.parent, prefix=f"{file.name}.", suffix=".part")
-    try:
-        with os.fdopen(descriptor, "wb") as stream:
-            with ZipFile(stream, "w", ZIP_DEFLATED, compresslevel=1) as archive:
-                yield archive
-            stream.flush()
-            os.fsync(descriptor)
-        Path(draft).rename(file)
-        with suppress(PermissionError):  # a folder for backups may be write-only
-            sync_folder(file.parent)
-    finally:
-        Path(draft).unlink(missing_ok=True)
 
 
 class Backup:
