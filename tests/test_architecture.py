@@ -1,6 +1,7 @@
 """The house's rules that a machine can check."""
 
 import ast
+import functools
 import re
 import subprocess
 import sys
@@ -60,10 +61,16 @@ def package_of(path: Path, *, project: Path = PROJECT) -> str:
     return max((name for name in MAY_IMPORT if place.startswith(f"{name}/")), key=len)
 
 
+@functools.cache
+def nodes(path: Path) -> list[ast.AST]:
+    """Return the statements of a file, inner ones included. All checks share one reading."""
+    return [node for node in ast.walk(ast.parse(path.read_text())) if isinstance(node, ast.stmt)]
+
+
 def imports(path: Path, *, project: Path = PROJECT) -> Iterator[str]:
     """The full names of all modules a file imports, wherever in it."""
     package = path.relative_to(project).parts[:-1]
-    for node in ast.walk(ast.parse(path.read_text())):
+    for node in nodes(path):
         if isinstance(node, ast.Import):
             yield from (name.name for name in node.names)
         elif isinstance(node, ast.ImportFrom):
@@ -96,7 +103,7 @@ def files_imported(path: Path) -> set[str]:
 
 def functions(path: Path) -> Iterator[ast.FunctionDef | ast.AsyncFunctionDef]:
     """Every function in a file, inner ones included."""
-    for node in ast.walk(ast.parse(path.read_text())):
+    for node in nodes(path):
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             yield node
 
@@ -105,7 +112,7 @@ def names(path: Path) -> Iterator[str]:
     """The words of a file's path and of the classes and functions in it, in lower case."""
     for part in path.relative_to(PROJECT).with_suffix("").parts:
         yield from part.split("_")
-    for node in ast.walk(ast.parse(path.read_text())):
+    for node in nodes(path):
         if isinstance(node, ast.ClassDef):
             split = "".join(f" {letter}" if letter.isupper() else letter for letter in node.name)
             yield split.split()[-1].lower() if split.split() else ""
@@ -116,13 +123,20 @@ def names(path: Path) -> Iterator[str]:
 MODULES = {module_of(path) for path in SOURCES}
 
 
+@pytest.fixture(scope="module", autouse=True)
+def _forget_the_sources():
+    yield
+    nodes.cache_clear()
+
+
 def test_the_sources_are_found():
     assert {package_of(path) for path in SOURCES} >= OURS
 
 
-@pytest.mark.parametrize("path", SOURCES, ids=lambda path: path.relative_to(PROJECT).as_posix())
-def test_imports_follow_the_arrows(path):
-    assert forbidden_imports(path) == []
+def test_imports_follow_the_arrows():
+    against = [f"{path.relative_to(PROJECT)} imports {name}" for path in SOURCES for name in forbidden_imports(path)]
+
+    assert not against, "\n".join(against)
 
 
 def test_no_files_import_each_other_in_a_circle():
@@ -200,7 +214,6 @@ def test_names_say_what_things_do():
     assert [(str(path.relative_to(PROJECT)), word) for path in SOURCES for word in names(path) if word in NAMELESS] == []
 
 
-@pytest.mark.slow
 def test_nothing_happens_by_signal():
     met = [
         (str(path.relative_to(PROJECT)), name)

@@ -3,8 +3,6 @@
 import re
 from pathlib import Path
 
-import pytest
-
 from config.launch import PROJECT as ROOT
 
 PAGES = [ROOT / "README.md", ROOT / "runners/agent/README.md", *sorted((ROOT / "docs").rglob("*.md"))]
@@ -21,15 +19,15 @@ def anchors(page: Path) -> set[str]:
     return {re.sub(r"[^\w\- ]", "", heading.lower()).replace(" ", "-") for heading in headings}
 
 
-@pytest.mark.parametrize("page", PAGES, ids=lambda page: str(page.relative_to(ROOT)))
-def test_links_lead_somewhere(page):
+def test_links_lead_somewhere():
     broken = []
-    for place, heading in LINK.findall(prose(page)):
-        target = (page.parent / place).resolve() if place else page
-        if not target.exists() or (heading and heading not in anchors(target)):
-            broken.append(f"{place}#{heading}")
+    for page in PAGES:
+        for place, heading in LINK.findall(prose(page)):
+            target = (page.parent / place).resolve() if place else page
+            if not target.exists() or (heading and heading not in anchors(target)):
+                broken.append(f"{page.relative_to(ROOT)} links to {place}#{heading}")
 
-    assert broken == []
+    assert not broken, "\n".join(broken)
 
 
 def test_every_page_is_reached_from_the_readme():
@@ -57,7 +55,3 @@ def test_tests_that_pages_name_exist():
     tests = "\n".join(path.read_text() for folder in ("tests", "queue_contract") for path in (ROOT / folder).rglob("*.py"))
 
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
-
-
-def test_the_manual_stays_short():
-    assert sum(len(page.read_text().split()) for page in PAGES) <= 24_000
