@@ -12,10 +12,11 @@ from schemathesis.checks import not_a_server_error
 from schemathesis.specs.openapi.checks import response_schema_conformance
 
 from config.wsgi import application
+from tests.support.conformance import ids_of_their_own
 from tests.support.contests import account, send
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, ids_of_their_own]
 OURS = re.compile(r"^/api/v1/(identity|activities|submissions|runners|maintenance)")
 CHECKS = [not_a_server_error, response_schema_conformance]
 

@@ -8,9 +8,10 @@ from schemathesis.checks import not_a_server_error
 from schemathesis.specs.openapi.checks import response_schema_conformance, status_code_conformance
 
 from config.wsgi import application
+from tests.support.conformance import ids_of_their_own
 
 pytest_plugins = ["schemathesis.pytest.plugin"]
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, ids_of_their_own]
 CHECKS = [not_a_server_error, response_schema_conformance, status_code_conformance]
 
 described = schemathesis.openapi.from_dict(SchemaGenerator().get_schema(request=None, public=True))
