@@ -1,6 +1,5 @@
 """Set up every test run: a PostgreSQL, Django on it, and a reason for each test that cannot run here."""
 
-import fcntl
 import functools
 import logging
 import os
@@ -16,50 +15,25 @@ from django.db import OperationalError, connection, transaction
 from django.test import TransactionTestCase
 from psycopg.errors import DeadlockDetected
 
-from config import dev_postgres, launch
 from db_backend.base import lives
 from db_backend.call import Call, begin
-from tests.support import needs
+from tests.support import needs, own_site
 from tests.support.once import Once
 from tests.support.progress import Progress
-from tests.support.template_database import drop_remains, template
-
-DATABASE_SLOTS = 32
-
-
-def _take_database_slot() -> int:
-    """The lowest number no other run on this machine's data folder has; its lock ends with this process.
-
-    Runs side by side get databases of their own, and one that was killed leaves no name behind that is never used again.
-    """
-    folder = launch.data_folder() / "test-slots"
-    folder.mkdir(parents=True, exist_ok=True)
-    for slot in range(1, DATABASE_SLOTS + 1):
-        lock = os.open(folder / str(slot), os.O_CREAT | os.O_RDWR)
-        try:
-            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            os.close(lock)
-            continue
-        return slot
-    raise pytest.UsageError(f"{DATABASE_SLOTS} test runs are under way in {folder}.")
+from tests.support.template_database import template
 
 
 def _set_up() -> None:
     """Settle the environment, then load the settings: nothing may have read them before."""
     if django.conf.settings.configured:
-        raise pytest.UsageError("Django's settings were loaded too early. Unset DJANGO_SETTINGS_MODULE and leave out --ds.")
+        raise pytest.UsageError("Django's settings were loaded too early. Leave out --ds.")
+    run = own_site.enter()
+    own_site.start_database(run)
     os.environ |= {
         "ASSIZE_TESTING": "1",
         "DJANGO_SETTINGS_MODULE": "config.settings",
-        "ASSIZE_TEST_DATABASE": f"test_assize_{_take_database_slot()}",
+        "ASSIZE_TEST_DATABASE": run.database,
     }
-    if not os.environ.get("DATABASE_URL"):
-        try:
-            # Apart from the demo's: this one may lose what it has.
-            dev_postgres.export(launch.data_folder() / "postgres-test", durable=False)
-        except dev_postgres.Impossible as reason:
-            raise pytest.UsageError(str(reason)) from reason
     django.setup()
     # Hashing for real makes every test with a login slow and proves nothing about ours.
     from contests.accounts.passwords import PasswordHasher
@@ -117,12 +91,13 @@ def _is_quick(config: pytest.Config) -> bool:
 
 
 @pytest.fixture(scope="session")
-def django_db_modify_db_settings(request, django_db_modify_db_settings_parallel_suffix, django_db_blocker):
-    """Copy the test database from a migrated one, unless the caller keeps it between runs."""
-    if not request.config.getoption("reuse_db"):
-        with django_db_blocker.unblock():
-            drop_remains()
-            connection.settings_dict["TEST"]["TEMPLATE"] = template()
+def django_db_modify_db_settings(request, worker_id, django_db_modify_db_settings_parallel_suffix, django_db_blocker):
+    """Copy the test database from a migrated one, unless the caller keeps it between runs on a server of their own."""
+    if request.config.getoption("reuse_db"):
+        connection.settings_dict["TEST"]["NAME"] = f"test_assize_kept_{worker_id}"
+        return
+    with django_db_blocker.unblock():
+        connection.settings_dict["TEST"]["TEMPLATE"] = template()
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

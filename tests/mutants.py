@@ -29,9 +29,9 @@ from pathlib import Path
 PROJECT = Path(__file__).resolve().parent.parent
 sys.path.insert(0, str(PROJECT))
 
-from config import dev_postgres, launch  # noqa: E402 - found by the line above
-from tests.mutant_suite import FEWER, SECONDS, SUITE, Suite  # noqa: E402
+from tests.mutant_suite import FEWER, SECONDS, SUITE, Suite  # noqa: E402 - found by the line above
 from tests.mutant_texts import KILLERS, Mutant, content_of, copied_tree, mutants  # noqa: E402
+from tests.support import own_site  # noqa: E402
 
 SURVIVES = "survives"
 
@@ -154,18 +154,19 @@ def main() -> int:
     """Run and tell; 0 when every mutant was noticed."""
     asked = options()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the copy is removed and the suite ended
-    folder = launch.data_folder() / "mutants"  # no other run's databases lie there
-    folder.mkdir(parents=True, exist_ok=True)
-    os.environ["ASSIZE_DATA"] = str(folder)
-    memory = Memory(folder / "found.json", anew=not (asked.resume or asked.known or asked.words))
+    folder = PROJECT / ".artefacts"
+    folder.mkdir(exist_ok=True)
+    memory = Memory(folder / "mutants.json", anew=not (asked.resume or asked.known or asked.words))
     planted = mutants(asked.words)
     known = {mutant: verdict for mutant in planted if (asked.resume or asked.known) and (verdict := memory.verdict(mutant))}
     left = [mutant for mutant in planted if mutant not in known]
     if asked.known:
         known |= {mutant: Verdict(mutant, "", "no run has come to it yet, or none noticed it", 0) for mutant in left}
         left = []
-    if left and not os.environ.get("DATABASE_URL"):
-        dev_postgres.export(folder / "postgres-test", durable=False)
+    if left:
+        # One server for all runs of the suite, so that they can keep their database.
+        own_site.start_database(own_site.enter())
+        os.environ.setdefault(own_site.SERVER, os.environ["DATABASE_URL"])
     known |= {verdict.mutant: verdict for verdict in (all_judged(left, memory) if left else [])}
     verdicts = [known[mutant] for mutant in planted]
     print(f"\n{table(verdicts)}")  # noqa: T201

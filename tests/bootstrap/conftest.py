@@ -17,7 +17,7 @@ NOBODY = 65534
 @pytest.fixture
 def folder() -> Iterator[Path]:
     """A folder anyone can reach: pytest's own tmp_path is closed to all but its owner."""
-    made = Path(tempfile.mkdtemp(prefix="assize-test-", dir="/tmp"))
+    made = Path(tempfile.mkdtemp(prefix="assize-test-"))
     made.chmod(0o755)
     yield made
     shutil.rmtree(made, ignore_errors=True)

@@ -60,7 +60,7 @@ class Site:
 
 @pytest.fixture
 def site() -> Iterator[Site]:
-    folder = Path(tempfile.mkdtemp(prefix="assize-standby-", dir="/var/tmp"))
+    folder = Path(tempfile.mkdtemp(prefix="assize-standby-"))
     folder.chmod(0o755)
     with prepared(folder) as (primary, standby, bearer):
         address, data = f"postgresql://assize@{primary.address},{standby.address}/assize", folder / "data"

@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+import tempfile
 from pathlib import Path
 
 import pytest
@@ -44,7 +45,7 @@ def anybody(tmp_path):
 def readable():
     """A copy of the agent that everybody may read, with a Python that everybody may run."""
     python = shutil.which("python3", path="/usr/bin")
-    place = Path("/tmp") / f"assize-agent-test-{os.getpid()}"
+    place = Path(tempfile.gettempdir()) / f"assize-agent-test-{os.getpid()}"
     shutil.copytree(ROOT / "runners" / "agent", place / "runners" / "agent", ignore=shutil.ignore_patterns("__pycache__"))
     (place / "runners" / "__init__.py").touch()
     libraries = Path(yaml.__file__).parents[1]

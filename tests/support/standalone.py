@@ -19,8 +19,9 @@ HOST = "127.0.0.2"
 
 
 class Standalone:
-    def __init__(self, folder):
-        self.data = folder / "data"
+    def __init__(self, folder, *, project=PROJECT, data=None):
+        self.data = data or folder / "data"
+        self._manage = project / "manage.py"
         self._log = folder / "output"
         self.process = None
         with socket.create_server((HOST, 0)) as free:
@@ -30,14 +31,14 @@ class Standalone:
         self.env = {name: value for name, value in os.environ.items() if not of_the_tests.match(name)} | {"ASSIZE_DATA": str(self.data)}
 
     def start(self, *options):
-        command = [sys.executable, PROJECT / "manage.py", "start", "--lan", HOST, "--port", str(self.port), *options]
+        command = [sys.executable, self._manage, "start", "--lan", HOST, "--port", str(self.port), *options]
         with self._log.open("w") as output:
             self.process = subprocess.Popen(command, cwd=self._log.parent, env=self.env, stdout=output, stderr=output)
         self.wait_for("Running until")
 
     def run(self, *arguments):
         """Run another command on the same data."""
-        command = [sys.executable, PROJECT / "manage.py", *arguments]
+        command = [sys.executable, self._manage, *arguments]
         return subprocess.run(command, env=self.env, capture_output=True, text=True, timeout=120, check=False)
 
     @property
@@ -74,7 +75,7 @@ class Standalone:
 
 @contextlib.contextmanager
 def standalone():
-    with tempfile.TemporaryDirectory(prefix="assize-test-", dir="/tmp") as folder:
+    with tempfile.TemporaryDirectory(prefix="assize-test-") as folder:
         Path(folder).chmod(0o755)  # root's PostgreSQL runs as another user
         made = Standalone(Path(folder))
         try:
