@@ -1,6 +1,7 @@
 """Set up every test run: a PostgreSQL, Django on it, and a reason for each test that cannot run here."""
 
 import functools
+import gc
 import logging
 import os
 from datetime import datetime, timedelta
@@ -71,6 +72,17 @@ def pytest_configure(config: pytest.Config) -> None:
     hypothesis.settings.load_profile("here")
 
 
+@pytest.hookimpl(wrapper=True)
+def pytest_collection():
+    """Spare the garbage collector the modules and tests, which live to the end. It would search them again and again."""
+    gc.disable()
+    try:
+        return (yield)
+    finally:
+        gc.freeze()
+        gc.enable()
+
+
 def pytest_terminal_summary(terminalreporter, exitstatus, config):
     if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and _is_quick(config):
         terminalreporter.write_line("No quick test matches. Add --all to run the long ones too.")
@@ -87,7 +99,7 @@ def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool 
 
 
 def _is_quick(config: pytest.Config) -> bool:
-    return config.option.markexpr == "not slow"
+    return config.option.markexpr.startswith("not slow")
 
 
 @pytest.fixture(scope="session")
@@ -98,6 +110,12 @@ def django_db_modify_db_settings(request, worker_id, django_db_modify_db_setting
         return
     with django_db_blocker.unblock():
         connection.settings_dict["TEST"]["TEMPLATE"] = template()
+
+
+@pytest.fixture(scope="session")
+def django_db_keepdb():
+    """Leave the database to the end of the run, which removes it without waiting for connections that a thread left open."""
+    return True
 
 
 def pytest_runtest_setup(item: pytest.Item) -> None:

@@ -80,6 +80,7 @@ def test_no_address_changes_anything_or_fails_unless_it_is_posted_to(client, sce
     assert (changed, failed) == ({}, [])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["head", "options", "put", "patch", "delete"])
 def test_no_act_is_done_by_another_method(client, scene, method):
     said = {"reason": "because", "mode": "ordinary", "compared": "on", "priority": "0"}

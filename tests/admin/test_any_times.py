@@ -16,6 +16,7 @@ from tests.factories import ParticipantFactory
 from tests.support.dialogs import filled
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
 MINUTE, TICK = timedelta(minutes=1), timedelta(microseconds=1)
 CLOCK_CHANGES = [
     ("Europe/Rome", "2037-10-25T01:00Z"),

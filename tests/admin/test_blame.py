@@ -9,7 +9,7 @@ from judging.health.blame import Tally, blame, lately
 from tests import factories
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 A, B, C = (UUID(int=n) for n in (1, 2, 3))
 SUM, SORT = UUID(int=11), UUID(int=12)

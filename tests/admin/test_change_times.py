@@ -11,6 +11,7 @@ from tests.factories import ActivityFactory
 from tests.support.dialogs import filled
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
 HOUR = timedelta(hours=1)
 
 

@@ -19,7 +19,7 @@ from tests import factories
 from tests.factories import ActivityFactory, UserFactory
 from tests.support.reading import attributes, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)
 CONTEST = {
     "id": "nordic",
@@ -129,6 +129,7 @@ def test_a_problem_that_is_refused_at_the_end_leaves_the_contest_as_it_was(clien
     assert not Participant.objects.exists()
 
 
+@pytest.mark.slow
 def test_a_team_without_an_account_is_found_again_with_all_its_groups(client, contest):
     for _ in range(2):
         shown = choose(client, contest, zipped(accounts=None))
@@ -176,6 +177,7 @@ def test_a_start_that_is_over_leaves_the_contest_s_own(client, contest):
     assert (contest.opens_at, contest.closes_at) == (before, before + timedelta(hours=5))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("changed", "refusal"),
     [
@@ -206,6 +208,7 @@ def test_what_is_wrong_is_said_and_nothing_is_saved(client, contest, changed, re
     assert StoredFile.objects.exists() is (refusal == ""), "what is refused may hold passwords, and is not kept"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "changed",
     [
@@ -280,6 +283,7 @@ def imported(client, contest, files):
     return words(shown)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "files",
     [SUM, SUM | {".timelimit": "1"}, {"package.zip": archive_of(SUM)}, SUM | {"attachments/a.zip": archive_of({"tool.py": "1"})}],
@@ -350,6 +354,7 @@ def test_a_folder_of_pc2_with_tsv_files_is_imported(client, contest):
     assert Assignment.objects.get().slug == "K"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("has_times", [False, True])
 def test_a_contest_of_cms_is_imported(client, contest, has_times):
     end = START + timedelta(hours=2) if has_times else contest.closes_at

@@ -237,6 +237,7 @@ def test_renaming_to_a_name_in_use_merges_the_two(contest):
     assert Runner.objects.get(id=box.id).tags == ["hall-b"]
 
 
+@pytest.mark.slow
 def test_a_pool_is_not_renamed_to_nothing(client):
     pool = PoolFactory(name="hall-a")
 

@@ -23,7 +23,7 @@ from tests.support.ledger import damage
 from tests.support.reading import elements, links, words
 from tests.support.site import with_statements
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 DESK = "/admin/contest/finals/"
 NOON = datetime(2026, 11, 30, 12, tzinfo=UTC)
 

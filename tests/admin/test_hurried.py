@@ -21,7 +21,7 @@ from tests import factories
 from tests.factories import ActivityFactory
 from tests.support.reading import links, told, words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 JOBS = "/admin/judging/job/"
 LISTED = "/admin/judging/submission/rejudge-listed/"
 AGAIN = {"reason": "the tests were wrong", "mode": "ordinary", "repeats": "1"}

@@ -14,7 +14,7 @@ from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.reading import links, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
 
 

@@ -127,6 +127,7 @@ def test_changing_the_priority(client):
     assert Job.objects.get(id=job).priority == 0
 
 
+@pytest.mark.slow
 def test_only_acts_that_fit_the_state_are_offered(client, judged):
     waiting = factories.submission().job
 
@@ -138,6 +139,7 @@ def test_only_acts_that_fit_the_state_are_offered(client, judged):
     assert f"{judged[1].row.id}/cancel/" not in offered[judged[1].row.id]
 
 
+@pytest.mark.slow
 def test_many_jobs_are_cancelled_by_one_form_and_those_that_refuse_say_so(client, judged):
     waiting, finished = factories.submission().job, judged[1].row.id
     chosen = {"action": "cancel_many", "_selected_action": [waiting, finished]}
@@ -168,6 +170,7 @@ def test_every_act_is_noted_among_the_operators_deeds(client, admin):
     assert "the jury said so" in entry.change_message
 
 
+@pytest.mark.slow
 def test_a_job_is_found_by_its_id_and_by_how_it_begins(client):
     job = factories.submission().job
     factories.submission()
@@ -184,6 +187,7 @@ def test_a_job_is_found_by_its_submission(client):
     assert str(receipt.job)[-12:] in words(client.get(JOBS, {"q": str(receipt.submission)}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("term", ["zzz", "%", "' OR 1=1 --", "0" * 200, "abc"])
 def test_a_search_for_no_id_finds_nothing(client, term):
     factories.submission()
@@ -191,6 +195,7 @@ def test_a_search_for_no_id_finds_nothing(client, term):
     assert "Nothing fits" in words(client.get(JOBS, {"q": term}))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("query", ["state__exact=running", "state__exact=queued&state__exact=running", "priority__exact=1"])
 def test_jobs_are_filtered(client, held, query):
     assert "attempt 1" in words(client.get(f"{JOBS}?{query}"))
@@ -206,6 +211,7 @@ def test_jobs_are_filtered_by_whoever_had_them(client, judged):
     assert str(other)[-12:] not in page
 
 
+@pytest.mark.slow
 def test_a_waiting_job_says_why(client):
     job = factories.submission(factories.work(problem_type="quantum@9")).job
 
@@ -239,6 +245,7 @@ def test_the_story_tells_who_held_it_until_when_and_why_it_came_back(client, clo
     assert "the server" in page
 
 
+@pytest.mark.slow
 def test_the_history_of_a_forgotten_runner_is_still_told(client, judged):
     box, claimed = judged
     queue.revoke(box.id, by="user:1", reason="sold")
@@ -268,6 +275,7 @@ def fail_at(box, reason, *, times=1):
         queue.report(claimed.row.id, report, token=claimed.row.token, runner=box.id)
 
 
+@pytest.mark.slow
 def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
     job = factories.submission(factories.work(cap=4)).job
     boxes = [factories.box(name="one"), factories.box(name="two")]

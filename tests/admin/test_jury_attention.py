@@ -15,6 +15,7 @@ from tests import factories
 from tests.factories import ParticipantFactory
 from tests.support.reading import elements, words
 
+pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 
 

@@ -23,6 +23,7 @@ from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import judged_with
 
+pytestmark = pytest.mark.slow
 LIST = "/admin/contest/cup/submissions/"
 
 

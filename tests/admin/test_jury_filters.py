@@ -1,5 +1,7 @@
 """The jury narrows down questions and submissions."""
 
+import pytest
+
 from contests import clarifications
 from contests.access import Role
 from contests.models import Clarification, Participant
@@ -7,6 +9,7 @@ from judging.models import Delivery, RejudgingItem
 from tests import factories
 from tests.support.reading import links, texts, words
 
+pytestmark = pytest.mark.slow
 QUESTIONS, SUBMISSIONS = "/admin/contest/cup/clarifications/", "/admin/contest/cup/submissions/"
 
 

@@ -15,7 +15,7 @@ from tests import factories
 from tests.factories import LaneFactory
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 def zipped(**files):

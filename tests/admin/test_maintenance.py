@@ -10,7 +10,7 @@ from runners.models import Runner
 from tests import factories
 from tests.support.reading import links, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PAGE = "/admin/judging/installation/"
 
 
@@ -46,6 +46,7 @@ def test_the_reason_is_shown_and_noted_with_who_gave_it(client, admin):
     assert "moving the rack" in LogEntry.objects.get(user=admin).change_message
 
 
+@pytest.mark.slow
 def test_only_switches_that_change_something_are_offered(client):
     page = links(client.get(PAGE))
 

@@ -232,6 +232,7 @@ def test_nobody_else_writes_through_a_form(scene, client, role):
     assert wrong == {}
 
 
+@pytest.mark.slow
 def test_acts_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(scene, client, role):
     before, wrong = state_of_things(), {}
     for label, acts in ACTS.items():
@@ -264,6 +265,7 @@ def test_acts_on_many_ask_those_who_are_in_the_table_and_do_nothing_without_a_re
     assert state_of_things() == before
 
 
+@pytest.mark.slow
 def test_acts_on_everything_listed_are_for_those_who_are_in_the_table(scene, client, role):
     found = {name: client.get(reverse(f"admin:{name}")).status_code for name in ON_ALL}
     posted = {name: client.post(reverse(f"admin:{name}"), {}).status_code for name in ON_ALL if name != "judging_submission_sources"}

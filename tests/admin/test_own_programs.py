@@ -9,6 +9,7 @@ from tests.support.dropping import drop, problem
 from tests.support.reading import attributes, texts, words
 from tests.support.statements import image
 
+pytestmark = pytest.mark.slow
 PAGE = "/admin/contest/cup/problems/"
 OAK = problem("Oak") | {"problem.pdf": image("PDF")}
 CHECKED = OAK | {"problem.yaml": "name: Oak\nvalidation: custom\n", ".timelimit": "2", "output_validators/v/v.cpp": "broken"}

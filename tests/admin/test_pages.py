@@ -122,6 +122,7 @@ def test_a_list_asks_no_more_of_many_rows_than_of_few(client, label):
     assert len(many) <= 12
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("label", ["judging.Job", "judging.Submission", "judging.Delivery", "judging.LedgerRecord"])
 def test_a_list_of_a_large_table_is_never_counted(client, label):
     _, address = PAGES[label]
@@ -133,6 +134,7 @@ def test_a_list_of_a_large_table_is_never_counted(client, label):
     assert counted == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("address", ["/admin/health/", "/admin/live/", "/admin/live/tempo/"])
 def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, address):
     work_in_every_state(1)
@@ -143,6 +145,7 @@ def test_the_dashboard_asks_no_more_of_a_long_queue_than_of_a_short_one(client, 
     assert few <= 18
 
 
+@pytest.mark.slow
 def test_a_job_s_page_asks_no_more_of_a_long_history_than_of_a_short_one(client):
     box = factories.box()
     receipt = factories.submission(factories.work(cap=20))

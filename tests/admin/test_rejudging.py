@@ -81,6 +81,7 @@ def test_a_filter_that_finds_others_by_now_asks_again(client, box):
     assert not Rejudging.objects.exists()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("query", ["verdict=nothing", "unknown=1", "state=%00", "lane__problem__id__exact=zzz"])
 def test_a_filter_that_finds_nothing_or_is_not_understood_begins_nothing(client, box, query):
     judged(box, "Accepted")
@@ -119,6 +120,7 @@ def test_one_submission_is_rejudged_in_the_class_that_was_chosen(client, box):
     assert Job.objects.get(attempt=2).priority == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "bad", [{"reason": ""}, {"repeats": "0"}, {"repeats": "1000"}, {"mode": "now"}, {"priority": "0"}, {"priority": "x"}]
 )
@@ -146,6 +148,7 @@ def test_progress_matrix_and_scores_are_shown(client, box):
     assert str(first)[-12:] in words(page)
 
 
+@pytest.mark.slow
 def test_results_on_hold_are_applied_and_put_on_hold_again(client, box):
     [submission] = judged(box, "Wrong answer")
     begin(client, aside="on")

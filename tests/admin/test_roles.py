@@ -46,6 +46,7 @@ def test_an_administrator_sees_every_page():
     assert {client.get(address).status_code for address in every} == {200}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(("role", "reads"), [("observer", False), ("judge", True), ("contest operator", True)])
 def test_sources_are_shown_to_those_who_read_sources(role, reads):
     receipt = factories.submission(source=factories.stored_file(b"let secret = 42"))

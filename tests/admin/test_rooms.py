@@ -16,7 +16,7 @@ from tests import factories
 from tests.factories import ActivityFactory, PoolFactory, RoundFactory
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 @pytest.fixture

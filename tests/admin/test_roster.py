@@ -13,7 +13,7 @@ from contests.models import Activity, Participant
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 @pytest.fixture

@@ -198,6 +198,7 @@ def is_connected(client, box):
     return said.pop()
 
 
+@pytest.mark.slow
 def test_a_reference_runner_that_was_killed_is_not_called_connected(client, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(product="assize-agent", last_seen_at=Now())
@@ -208,6 +209,7 @@ def test_a_reference_runner_that_was_killed_is_not_called_connected(client, cloc
     assert not is_connected(client, box)
 
 
+@pytest.mark.slow
 def test_a_machine_whose_lease_ran_out_is_not_connected_until_it_speaks_again(client, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(last_seen_at=Now())
@@ -233,6 +235,7 @@ def test_a_machine_removed_for_ever_is_not_connected(client):
     assert not is_connected(client, box)
 
 
+@pytest.mark.slow
 def test_a_new_machine_is_connected_while_it_asks_whether_it_is_allowed(client, clock):
     box = factories.pending_box()
     clock.forward(seconds=300)

@@ -50,6 +50,7 @@ def test_lists_and_pages_show_ours_and_nothing_of_theirs(houses, role):
         client.cookies.pop("messages", None)  # what the next page would say of this one
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_what_all_share_is_closed(houses, role):
     client = houses[0].account(role)
@@ -231,6 +232,7 @@ def test_what_is_made_belongs_to_us_and_uses_only_ours(houses):
     assert "theirs" not in words(foreign)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("act", ["retag", "reserve", "give-back"])
 def test_machines_are_not_for_an_operator_of_one_organization(houses, act):
     ours, _ = houses
@@ -349,6 +351,7 @@ def test_a_bad_password_is_a_fault_whether_there_is_an_account_or_not(houses):
     assert known == unknown
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_the_interface_for_programs_keeps_to_ours(houses, role):
     ours, theirs = houses

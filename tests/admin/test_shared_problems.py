@@ -16,7 +16,7 @@ from tests import factories
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 
 @pytest.fixture

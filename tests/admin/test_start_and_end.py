@@ -9,7 +9,7 @@ from runners.database import database_now
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 HOUR, MINUTE = timedelta(hours=1), timedelta(minutes=1)
 
 

@@ -58,6 +58,7 @@ FORMS = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", FORMS)
 def test_every_form_gives_the_same_team(client, contest, name):
     confirm(client, choose(client, contest, {name: FORMS[name]}))

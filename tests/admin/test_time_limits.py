@@ -16,7 +16,7 @@ from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, links, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
 SOLUTIONS = {f"submissions/{name}.py": "print(3)" for name in ("accepted/fast", "accepted/fair", "time_limit_exceeded/slow")}
 

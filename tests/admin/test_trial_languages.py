@@ -12,6 +12,7 @@ from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.foreign_problems import dmoj
 
+pytestmark = pytest.mark.slow
 OAK = problem("Oak") | {".timelimit": "2"}
 SOLUTION = "submissions/accepted/sum.py"
 PLAIN = {SOLUTION: "print(3)"}

@@ -11,6 +11,7 @@ from tests.support.dialogs import filled
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, texts, words
 
+pytestmark = pytest.mark.slow
 OVERVIEW = "/admin/contest/cup/"
 
 

@@ -22,7 +22,7 @@ from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, ProblemVersionFactory
 from tests.support.reading import elements, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]\n"
 STANDARD = {
     "config.yml": CONFIG,
@@ -299,6 +299,7 @@ def test_the_verdict_of_each_test_decides_where_the_promise_is_about_tests(clien
     assert states(batch) == {"accepted/many": "broken", "time_limit_exceeded/wrong_first.py": "kept"}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("details", [b"", b"nonsense", b"[]", b'{"tests": 3}', b'{"tests": [{}]}', b"\xff" * 10])
 def test_details_that_are_nonsense_leave_the_verdict_alone_to_be_compared(client, details):
     batch = begun(client, version())

@@ -25,13 +25,8 @@ FLAGS = [
 ]
 
 
-QUICK = {
-    "test_logging_in_shows_what_needs_a_person",
-    "test_cancelling_a_job",
-    "test_a_file_says_its_problem_and_language_and_another_one_says_them_anew",
-    "test_a_wrong_code_is_refused_and_the_app_s_code_lets_in",
-}
-"""A journey of each kind. All the others are for `manage.py test --all`."""
+QUICK = {"test_logging_in_shows_what_needs_a_person"}
+"""All other journeys are for `manage.py test --all`."""
 
 
 @pytest.hookimpl(tryfirst=True)

@@ -30,6 +30,7 @@ def test_a_key_is_made_as_existing_clients_insist_and_kept_hashed(hall, runner):
     assert key.encode() not in bytes(ChannelKey.objects.get(runner=runner).digest)
 
 
+@pytest.mark.slow
 def test_a_runner_may_be_named_by_its_slug(hall, runner):
     assert hall.connect(runner, named="box-1").ask("ready", poll_timeout=1) == {"event": "no_job"}
 
@@ -163,6 +164,7 @@ def test_what_arrived_before_the_key_ended_stays(hall, runner):
     assert stored(job).state == "completed"
 
 
+@pytest.mark.slow
 def test_an_output_of_25_mebibytes_is_judged(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)
@@ -183,6 +185,7 @@ def test_a_retagged_runner_stays_connected(hall, runner):
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
+@pytest.mark.slow
 def test_an_output_that_is_too_long_fails_the_job_and_says_so(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)

@@ -64,6 +64,7 @@ def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
     assert refused(wire.ask("ready")) == set()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(hall, name):
     runner = hall.runner(name=name)

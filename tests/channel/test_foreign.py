@@ -17,6 +17,7 @@ DOCUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("event", DOCUMENTS)
 @pytest.mark.parametrize("held", [False, True], ids=["waiting", "held by another"])
 def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, event, held):

@@ -20,6 +20,8 @@ from tests import factories
 from tests.support.channel import ACCEPTED, Hall, Wire, _target, frame, handshake, is_quiet, lines_at, memory, serving, stored, workers
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 
 def raw(wire: Wire, data: bytes) -> None:
     """Bytes past the client's own manners."""

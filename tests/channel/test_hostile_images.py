@@ -24,6 +24,7 @@ from tests import factories
 from tests.channel.pushing import a_manifest, ask, json_of, push_blob, put
 from tests.factories import ProblemFactory, UserFactory
 
+pytestmark = pytest.mark.slow
 DEEP = b'{"a":' * 100_000 + b"1" + b"}" * 100_000
 UNCLOSED = b"[]" * 200 + b'\\"' * 200_000
 UNKNOWN = "sha256:" + "0" * 64

@@ -27,6 +27,7 @@ from tests.support.channel import stored
 from tests.support.patience import until
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
 needs_root = pytest.mark.skipif(os.geteuid() != 0, reason="needs root: the example changes its user")
 SUM = "read a b\necho $((a + b))\n"
 PROGRAMS = [

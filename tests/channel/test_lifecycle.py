@@ -253,6 +253,7 @@ def limited(case, *, cap=5, seconds=10):
     return case
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("message", "told"), [("running", "cancel"), ("heartbeat", "cancel"), ("completed", "ack"), ("failed", "ack"), ("canceled", "ack")]
 )

@@ -13,6 +13,7 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 BAD = [
     "no json",
     "[]",
@@ -29,6 +30,7 @@ BAD = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("frame", BAD)
 def test_idle_a_bad_message_closes(wire, frame):
     wire.send(frame)
@@ -76,6 +78,7 @@ def test_a_paused_runner_finishes_its_run_and_hears_of_no_other_until_it_is_resu
     assert wire.hear()["uuid"] == str(waiting)
 
 
+@pytest.mark.slow
 def test_binary_frames_are_ignored_in_every_mode(hall, wire):
     wire.send(b"idle")
     wire.say("ready", poll_timeout=60)
@@ -149,6 +152,7 @@ def test_idle_signs_of_life_are_ignored_while_nothing_is_held(wire):
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
+@pytest.mark.slow
 def test_a_finished_run_leaves_the_connection_idle(hall, wire):
     first = hall.running(wire)
     wire.ask("completed", job=first, results=ACCEPTED)
@@ -170,6 +174,7 @@ def test_executing_a_terminal_message_about_another_job_leaves_the_run_going(hal
     assert wire.ask("heartbeat") == {"event": "ack"}
 
 
+@pytest.mark.slow
 def test_after_a_cancel_the_connection_is_idle_and_its_canceled_is_acknowledged(hall, wire):
     job = hall.running(wire)
     queue.cancel(job, by=OPERATOR, reason="a wrong problem")
@@ -181,6 +186,7 @@ def test_after_a_cancel_the_connection_is_idle_and_its_canceled_is_acknowledged(
     hall.running(wire)
 
 
+@pytest.mark.slow
 def test_work_reaches_a_poll_at_once(hall, wire):
     wire.say("ready", poll_timeout=60)
     assert wire.is_silent()
@@ -236,6 +242,7 @@ def test_a_job_frame_says_all_that_existing_clients_insist_on(hall, runner):
     assert told["oci_token"].count(".") == 2
 
 
+@pytest.mark.slow
 def test_what_a_machine_says_of_itself_is_kept(hall, runner, wire):
     machine = {"os": "linux", "arch": "x86_64", "version": "0.6.1", "channel": "canary", "checksum": "ab" * 32}
 

@@ -25,6 +25,7 @@ from tests.support.channel import Hall, is_quiet, stored
 from tests.support.judging import zipped
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 STANDARD_IO = (factories.STANDARD_IO,)
 SUM = {
     factories.STANDARD_IO: b"import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n",

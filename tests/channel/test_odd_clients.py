@@ -37,6 +37,7 @@ from tests.support.channel import (
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 MEGABYTE = 2**20
 LONGEST = 4 * MEGABYTE
 UPGRADE = b"Host: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"

@@ -21,6 +21,7 @@ from tests.support.ledger import equal
 from tests.support.locks import until_waiting
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 LAPSED = 101
 OVER_LIMIT = 3661
 EXCEEDED = ("cancelled", "the run exceeded its limit of 3660 seconds")

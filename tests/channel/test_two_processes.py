@@ -12,6 +12,8 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, Hall, is_quiet, lines_at, serving, sockets, stored, workers
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(scope="module")
 def elsewhere(movable_clock):

@@ -2,6 +2,7 @@
 
 from datetime import timedelta
 
+import pytest
 from django.core.files.storage import default_storage
 
 from contests import clarifications, publishing
@@ -24,6 +25,7 @@ def test_a_length_is_never_rounded_up():
     assert [reltime(timedelta(seconds=length)) for length in (59.9999, -180, 90000)] == ["0:00:59.999", "-0:03:00.000", "25:00:00.000"]
 
 
+@pytest.mark.slow
 def test_a_key_from_the_page_opens_one_contest_until_it_is_revoked(cup):
     cup.activity.public = False
     cup.at("before")
@@ -60,6 +62,7 @@ def test_an_operator_cannot_make_a_key_that_reads_more_than_they_do(cup):
         assert logged_in(operator).post(KEYS, {"name": "mine", "role": "analyst"}).status_code == 403
 
 
+@pytest.mark.slow
 def test_wrong_logins_and_addresses_get_the_standards_error(cup):
     cup.at("running")
     UserFactory(username="chief", password="secret", superuser=True)
@@ -94,6 +97,7 @@ def test_the_freeze_hides_results_by_when_they_were_submitted(cup, clock):
     assert [len(tool.get("awards/gold-medal")["team_ids"]) for tool in (public, jury)] == [1, 2]
 
 
+@pytest.mark.slow
 def test_feedback_and_a_hidden_scoreboard_limit_what_was_readable_before(cup):
     cup.at("running")
     judged_with(cup, DETAILS, props='{"timeMs":57}')
@@ -127,6 +131,7 @@ def test_only_a_team_that_started_its_window_reads_problems(cup):
         assert str(cup.ravens.id) not in tool.known["teams"]
 
 
+@pytest.mark.slow
 def test_a_late_submission_appears_just_before_the_end_once_it_counts(cup):
     cup.at("results shown")
     late, jury = cup.judged(cup.ravens, "Accepted"), Tool.with_key(cup.activity)
@@ -136,6 +141,7 @@ def test_a_late_submission_appears_just_before_the_end_once_it_counts(cup):
     assert jury.get("submissions")[0]["contest_time"] == "3:59:59.999"
 
 
+@pytest.mark.slow
 def test_only_readers_of_the_scoreboard_learn_who_takes_part(cup):
     cup.at("running")
     Participant.objects.update(affiliation="Hill School", groups=["Year 9"])

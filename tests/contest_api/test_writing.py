@@ -5,6 +5,8 @@ import io
 import zipfile
 from datetime import timedelta
 
+import pytest
+
 from contests.api.icpc.formats import abstime
 from judging.models import LedgerRecord, Submission
 from runners.database import database_now
@@ -53,6 +55,7 @@ def test_the_link_that_the_submit_client_prints_leads_only_its_team_to_the_resul
     assert team.get(link + "9" * 30).status_code == 404
 
 
+@pytest.mark.slow
 def test_a_bad_submission_is_refused_and_nothing_is_kept(cup, settings):
     cup.at("running")
     team = Tool.of_team(cup.ravens)

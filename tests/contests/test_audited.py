@@ -89,6 +89,7 @@ def first_of(table: str) -> str:
     return f"ctid = (SELECT max(ctid) FROM {table})"
 
 
+@pytest.mark.slow
 @pytest.mark.timeout(600)
 def test_an_audit_names_any_column_that_results_are_computed_from(finished, student, unconstrained, subtests):
     other = send(student, finished)["id"]

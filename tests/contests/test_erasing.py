@@ -19,7 +19,7 @@ from tests import factories
 from tests.support.contests import program, send
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 BY = "user:1"
 
 

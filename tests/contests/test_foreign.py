@@ -24,7 +24,7 @@ from tests.support import houses
 from tests.support.contests import program
 from tests.support.houses import ROLES, House
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 # Each address with what may be asked there. {ours:…} is known to the caller, the others are theirs or made up.
 DOORS = {

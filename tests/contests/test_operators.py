@@ -14,7 +14,7 @@ from tests import factories
 from tests.factories import logged_in
 from tests.support.contests import API, account, operator_with, program, send
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def post(client, path, body=None):
@@ -43,6 +43,7 @@ def places(contest, student):
     return {permission: path.format(**ids) for permission, path in ACTS.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("permission", ACTS)
 def test_each_act_needs_its_own_permission_and_no_other(places, permission):
     steward = operator_with(permission)

@@ -35,6 +35,7 @@ def test_the_packages_of_a_running_contest_are_listed_and_sent(api, contest):
     assert api.get(f"runner/packages/{file.id}").body == b"PK package"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("of", ["activity", "round"])
 @pytest.mark.parametrize(
     ("times", "count"),

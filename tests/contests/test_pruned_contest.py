@@ -20,6 +20,7 @@ from tests.support.ledger import damage, diverged, equal, rewrite
 from tests.support.queue import ACCEPTED, BROKEN, report
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
 OPERATOR = {"by": "user:1", "reason": "new tests"}
 DETAILS = json.dumps({"tests": [{"no": 1, "status": "OK", "timeMs": 417, "group": "sample"}]}).encode()
 

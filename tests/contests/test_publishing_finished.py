@@ -20,7 +20,7 @@ from tests import factories
 from tests.support.contests import participant, send
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 HOUR = timedelta(hours=1)
 
 

@@ -19,6 +19,7 @@ def checked(tmp_path, output: str, *, answer: str = "2"):
     return subprocess.run(argv, capture_output=True, text=True, check=False)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("output", "word", "percentage"),
     [

@@ -84,6 +84,7 @@ def test_ctrl_c_reaches_only_who_tells_the_others(tmp_path):
     own.kill()
 
 
+@pytest.mark.slow
 def test_a_demo_that_is_killed_takes_its_programs_along(tmp_path):
     code = f"""
 import os, pathlib, sys, time
@@ -138,6 +139,7 @@ class Operator:
         self.approved.append(runner)
 
 
+@pytest.mark.slow
 def test_runners_known_from_an_earlier_demo_that_refuse_the_machine_start_again_unprotected(tmp_path, monkeypatch):
     said = []
     programs = Programs(port=1, folder=tmp_path, say=said.append)

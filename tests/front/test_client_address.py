@@ -20,6 +20,7 @@ def client_of(site):
     ask(0)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("proxies", "forwarded", "client"),
     [

@@ -5,6 +5,7 @@ from dataclasses import dataclass
 from functools import partial
 from uuid import uuid4
 
+import pytest
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
@@ -209,6 +210,7 @@ class Hall:
                 (self.end if waiter.read else self.read)(waiter)
 
 
+@pytest.mark.slow
 @settings(max_examples=800)
 @given(st.randoms(use_true_random=True))
 def test_whatever_the_interleaving_no_waiter_stays_parked_beside_its_work(random):

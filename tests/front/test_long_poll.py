@@ -311,6 +311,7 @@ async def test_a_failing_look_does_not_throw_out_everybody_in_turn(hall):
     await asyncio.wait(tasks)
 
 
+@pytest.mark.slow
 @in_a_hall
 async def test_a_token_said_to_be_long_expired_does_not_make_a_storm_of_looks(hall):
     hall.app.until = -3600.0

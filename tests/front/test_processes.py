@@ -19,6 +19,8 @@ from config.server.process import TURN_SECONDS, settle
 from tests.support.front import PROJECT, serving
 from tests.support.patience import SOON, until
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def let_wait():
@@ -177,6 +179,7 @@ def test_a_server_process_shares_its_interpreter_in_short_turns(site):
 
 
 def test_what_lives_as_long_as_the_process_is_not_walked_by_the_collector():
+    gc.unfreeze()  # the test run has frozen its own objects
     try:
         settle()
         assert gc.get_freeze_count() > 50_000

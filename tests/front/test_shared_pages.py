@@ -9,6 +9,7 @@ import pytest
 
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 PAGE = "/contests/cup/scoreboard"
 
 

@@ -20,6 +20,7 @@ from config.server.uvicorn_http import Connection
 from tests.support.front import MEGABYTE, PATIENCE, peak_memory, serving
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
 FILES = "/api/v1/runner/files"
 
 

@@ -13,6 +13,8 @@ from websockets.sync.client import connect
 from tests.support.front import MEGABYTE, peak_memory
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 
 def threads(site):
     (worker,) = site.workers()

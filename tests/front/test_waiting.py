@@ -147,6 +147,7 @@ def test_a_broad_change_is_obeyed_at_once(site):
     assert [told.status for told in waiting] == [403] * 3
 
 
+@pytest.mark.slow
 def test_a_token_that_expires_during_the_wait_is_refused_then(site):
     assert site.telling(site.claim, waitSeconds=60, ends_at=time.time() + 1).status == 401
 

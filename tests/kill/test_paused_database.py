@@ -13,7 +13,7 @@ from db_backend import availability, call
 from db_backend.call import NotInTime, Unanswered
 from db_backend.connection import Connection
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 LARGE = "x" * 2_000_000
 
 

@@ -31,6 +31,7 @@ def doctor():
     return " ".join(output.getvalue().split())
 
 
+@pytest.mark.slow(any_user=True)
 def test_following_the_remedies_ends_the_warnings(tmp_path):
     factories.submission()
     report(factories.claimed(factories.box()))

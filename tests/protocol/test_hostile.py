@@ -102,6 +102,7 @@ def right(held: dict) -> dict:
     }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", POSTS)
 def test_no_body_is_a_server_error(api, held, path):
     path = path.format(id=held["jobId"])
@@ -177,6 +178,7 @@ def test_no_content_type_is_a_server_error(api, content_type):
         assert heard[0] < "500", path
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "headers",
     [
@@ -221,6 +223,7 @@ json_values = st.recursive(
 any_text = st.text(st.characters(exclude_categories=())) | st.sampled_from(TEXTS)
 
 
+@pytest.mark.slow
 @settings(max_examples=100, suppress_health_check=[HealthCheck.function_scoped_fixture, HealthCheck.too_slow], derandomize=True)
 @given(
     path=st.sampled_from(POSTS),

@@ -56,6 +56,7 @@ class TestKeeping:
         with files.open_file(rows[1]) as opened:
             assert opened.read() == b"abc"
 
+    @pytest.mark.slow
     def test_fifty_equal_uploads_at_once_are_one_blob_and_fifty_references(self, storage):
         results = at_once(50, keep)
 
@@ -156,6 +157,7 @@ class TestCollecting:
 
         assert files.collect_unattached() == 1
 
+    @pytest.mark.slow
     def test_an_upload_while_its_equal_is_collected_keeps_its_content(self, storage, clock):
         for _ in range(10):
             keep()

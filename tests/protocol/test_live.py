@@ -20,6 +20,7 @@ from tests.factories import Box, UserFactory
 from tests.support.live_server import Server, Waiting
 from tests.support.patience import SOON, until
 
+pytestmark = pytest.mark.slow
 JSON = {"Content-Type": "application/json"}
 
 

@@ -18,6 +18,7 @@ from tests.support.dropping import archive, problem, under
 from tests.support.reading import attributes, texts, words
 from tests.support.site import pdf
 
+pytestmark = pytest.mark.slow
 SETUP = ("contest", "problems", "teams", "groups", "organizations", "accounts", "judgement-types")
 
 

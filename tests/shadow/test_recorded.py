@@ -51,6 +51,7 @@ def follow(second, tmp_path):
     return run
 
 
+@pytest.mark.slow
 def test_a_difference_shows_in_verdicts_ranks_and_awards_and_is_checked(follow, cup, jury):
     events = [*SETUP, sent("a"), judged("a", "NO"), sent("b", at="0:20:00"), judged("b", "AC", max_run_time=0.98)]
     events += [sent("c", "2", "0:40:00"), judged("c", "AC"), judged("c", "WA", current=False), sent("d", "9"), sent("e", at="5:00:00")]
@@ -157,6 +158,7 @@ def test_deleted_and_changed_submissions_are_followed_in_old_and_new_feeds(follo
     assert [one.files.first().file_name for one in Submission.objects.order_by("number")] == ["other.py", "main.py"]
 
 
+@pytest.mark.slow
 def test_what_cannot_be_used_is_named_and_tried_again(follow, jury):
     text = feed([*SETUP, sent("a", language_id="snake"), sent("b", "3"), sent("c", at="soon"), sent("../a"), sent("d", note="\0")])
     assert "1 of 5 submissions taken" in follow(text + "[1]\n")

@@ -139,6 +139,7 @@ def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     assert bool(told) is (role is Role.HELPER and closed == "window"), told
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("phase", ["before", "running"])
 def test_the_head_of_a_page_alone_tells_no_more_than_the_page(cup, phase):
     cup.at(phase)
@@ -176,6 +177,7 @@ def test_a_result_changes_no_page_of_who_may_not_know_it(cup, role, phase, hidde
     assert known or accepted == rejected
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("hidden", [False, True])
 @pytest.mark.parametrize("phase", PHASES)
 def test_an_operator_sees_the_scoreboard_that_the_public_sees(cup, phase, hidden):
@@ -254,6 +256,7 @@ def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_sam
         assert not [text for text in ("thirteen", "exit code 2", "1 2 4", "the jury&#x27;s answer", "secret/") if text in page]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", list(Role))
 def test_published_results_are_read_by_whom_and_when_the_rule_says(cup, role):
     client = cup.browser(role)
@@ -305,6 +308,7 @@ def learned(client, doors, sent) -> set[str]:
     return {fact for fact, text in FACTS.items() if text in pages} | ({"score"} if '"score":37.5' in documents else set())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", TEAM_FIRST)
 def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
     sent, (client, role) = half_solved(cup), browser_of(cup, role)
@@ -319,6 +323,7 @@ def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
         assert learned(client, doors, sent) == {Role.TEAM: own, Role.JURY: {"score"}}.get(role, set()), (level, phase)
 
 
+@pytest.mark.slow
 def test_points_that_count_are_always_shown_and_subtasks_by_the_level(cup):
     cup.activity.scoring = "subtasks"
     sent, client = half_solved(cup), cup.browser(Role.TEAM)

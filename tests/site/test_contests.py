@@ -19,6 +19,8 @@ from tests.factories import ActivityFactory, ParticipantFactory
 from tests.support.reading import attributes, links, words
 from tests.support.site import HOUR
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.mark.parametrize(("role", "own"), [(Role.PUBLIC, False), (Role.TEAM, True)])
 def test_a_running_contest_leads_to_its_scoreboard_and_a_team_to_its_own_page(cup, role, own):
@@ -30,6 +32,7 @@ def test_a_running_contest_leads_to_its_scoreboard_and_a_team_to_its_own_page(cu
     assert ("My contest" in words(page)) is own
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("verdict", "thaw", "named"), [("Accepted", HOUR, False), ("Accepted", NO_TIME, True), ("Wrong answer", NO_TIME, False)]
 )
@@ -51,6 +54,7 @@ def test_a_past_contest_names_its_winner_once_results_are_shown(cup, verdict, th
     assert "Won by" not in cup.browser(Role.PUBLIC).get("/").content.decode()
 
 
+@pytest.mark.slow
 def test_results_that_changed_after_they_were_published_are_not_called_final(cup):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Accepted")

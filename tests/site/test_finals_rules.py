@@ -12,6 +12,8 @@ from tests.support.contest_api import Tool
 from tests.support.reading import texts, words
 from tests.support.site import judged_with
 
+pytestmark = pytest.mark.slow
+
 
 def test_lists_show_the_contest_minute_where_time_counts(cup):
     cup.at("running")

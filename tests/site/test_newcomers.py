@@ -21,6 +21,7 @@ from contests.models import Clarification, Disqualification, PersonalTime
 from contests.site.newcomers import NAME
 from tests.support.site import PHASES, pdf
 
+pytestmark = pytest.mark.slow
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css", "/clarifications/new"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')
 

@@ -20,6 +20,7 @@ from contests.accounts import guessing, reset_mail
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
 OLD, NEW, ADDRESS = "seven green herons", "eight grey otters", "heron@school.test"
 TWICE = {"new_password1": NEW, "new_password2": NEW}
 

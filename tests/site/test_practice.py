@@ -26,6 +26,7 @@ def team(cup):
     return cup.browser(Role.TEAM)
 
 
+@pytest.mark.slow
 def test_a_team_tries_out_a_submission_before_the_start(cup, team):
     page = team.post(TRY, follow=True)
     address = page.redirect_chain[-1][0]

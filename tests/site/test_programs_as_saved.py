@@ -8,6 +8,8 @@ from judging.files.source_text import legible
 from judging.models import Submission
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def team(cup):

@@ -1,5 +1,7 @@
 """A team's open page fetches only what changes, and its submissions only when they would read differently."""
 
+import pytest
+
 from contests import clarifications
 from contests.access import Role
 from contests.models import Activity, ContestOptions, ManualVerdict
@@ -8,6 +10,8 @@ from contests.standings.compute import Scoring
 from judging import queue
 from judging.queue import exclude
 from tests.support.reading import attributes, elements, texts
+
+pytestmark = pytest.mark.slow
 
 
 def refreshed(client, page):

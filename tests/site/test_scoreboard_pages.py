@@ -12,6 +12,7 @@ from tests.factories import ParticipantFactory
 from tests.support.ledger import damage
 from tests.support.reading import elements, links, texts, words
 
+pytestmark = pytest.mark.slow
 BOARD, JURY = "/contests/cup/scoreboard", "/admin/contest/cup/scoreboard/"
 
 

@@ -77,6 +77,7 @@ def test_a_pass_fail_problem_is_worth_the_points_of_its_dialog(cup, scoring):
 ICPC_RULES = ["solved more problems", "then the earlier last solved problem"]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("chosen", "said", "not_said"),
     [

@@ -23,6 +23,7 @@ from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
 
+pytestmark = pytest.mark.slow
 __all__ = ["drop", "pandoc"]
 
 FOR_VALIDATOR = {"output_validator/v.py": "exit(42)\n", "data/sample/1.in": "adaptive 412\n", "data/sample/1.ans": "adaptive\n"}

@@ -15,6 +15,7 @@ from tests.support.reading import attributes, elements, texts, words
 from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
 
+pytestmark = pytest.mark.slow
 __all__ = ["drop", "pandoc"]
 
 KATTIS = r"""\problemname{Ferry}

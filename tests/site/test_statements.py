@@ -42,6 +42,7 @@ def test_texts_come_on_one_page_with_limits_and_samples_and_a_pdf_as_a_link(cup,
     assert "The jury hands this problem out on paper." in words(page)
 
 
+@pytest.mark.slow
 def test_pdfs_come_as_one_with_a_bookmark_for_each_problem(cup, add):
     cup.new_version({"statement.pdf": pdf("A")})
     add({"statement.pdf": pdf("B"), "statement.en.md": b"As text, too"}, title="Überfahrt (Ж) \\")
@@ -54,6 +55,7 @@ def test_pdfs_come_as_one_with_a_bookmark_for_each_problem(cup, add):
     assert len(whole.pages) == 2
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"", b"%PDF-1.7 and nothing", pdf("locked", password="secret"), pdf("torn")[:-200]])
 def test_a_pdf_that_cannot_be_read_says_so_on_its_page_and_the_others_come(cup, add, content):
     cup.new_version({"statement.pdf": content})

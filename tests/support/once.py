@@ -1,4 +1,4 @@
-"""Let CI's second run leave out the quick tests that passed in its first."""
+"""Let CI's second run leave out the tests that passed in its first."""
 
 from pathlib import Path
 
