@@ -11,6 +11,7 @@ import functools
 import os
 import re
 import secrets
+import shutil
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path
@@ -161,8 +162,15 @@ def _remove_ended_runs():
         with contextlib.suppress(OSError, dev_postgres.Impossible):
             _drop_databases(Run(folder))
             dev_postgres.destroy(folder / "postgres")
-            remove_tree(folder)
+            _remove(folder)
         os.close(lock)
+
+
+def _remove(folder):
+    with contextlib.suppress(RecursionError):
+        shutil.rmtree(folder, ignore_errors=True)
+    # This is half as fast, but also removes the trees that tests made to resist.
+    remove_tree(folder)
 
 
 def _drop_databases(run):
