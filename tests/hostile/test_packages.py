@@ -85,6 +85,7 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("kind", REFUSED)
+@pytest.mark.slow
 def test_a_small_package_that_would_cost_much_is_refused_with_the_cause(contest, kind):
     files, cause = REFUSED[kind]
 
