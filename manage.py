@@ -18,7 +18,14 @@ def main() -> None:
     from config import bootstrap
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
-    bootstrap.enter(PROJECT, testing=command == ["test"])
+    try:
+        bootstrap.enter(PROJECT, testing=command == ["test"])
+    except SystemExit as failure:
+        if command != ["audit"]:
+            raise
+        # The audit's exit code 1 means that the ledger diverges.
+        sys.stderr.write(f"could not run: {failure.code}\n")
+        sys.exit(2)
     if command == ["test"]:
         sys.exit(run_tests(arguments))
 

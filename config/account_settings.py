@@ -1,7 +1,6 @@
 """Read the variables for mail and OpenID Connect. Both are off unless they are set."""
 
 import os
-import re
 from importlib.util import find_spec
 from typing import Any
 from urllib.parse import urlsplit
@@ -9,8 +8,6 @@ from urllib.parse import urlsplit
 from django.core.exceptions import ImproperlyConfigured
 
 from config.environment import env
-
-SHARED_BY_TENANTS = re.compile(r"https://login\.microsoftonline\.\w+/(common|organizations)(/|$)", re.IGNORECASE)
 
 
 def mail_server() -> dict[str, Any]:
@@ -38,11 +35,6 @@ def openid_provider() -> dict[str, str]:
     scheme, host, _ = _address(given["issuer"])
     if scheme != "https" and not (scheme == "http" and host in ("localhost", "127.0.0.1")):
         raise ImproperlyConfigured("ASSIZE_OPENID_ISSUER must begin with https://.")
-    if SHARED_BY_TENANTS.match(given["issuer"]):
-        raise ImproperlyConfigured(
-            "ASSIZE_OPENID_ISSUER is shared by all of Microsoft's tenants, so no login can be verified. "
-            "Use the address of your own tenant: https://login.microsoftonline.com/TENANT_ID/v2.0"
-        )
     if not (find_spec("authlib") and find_spec("requests")):
         raise ImproperlyConfigured("OpenID Connect needs the extra `openid`. In Assize's own environment: pip install Authlib requests")
     return given | {"name": _text("OPENID_NAME") or host}

@@ -11,6 +11,7 @@ from uuid import UUID
 
 from django.conf import settings
 from django.contrib.auth.models import User
+from django.db import transaction
 from django.db.models import Prefetch, Q, QuerySet
 
 from contests.access import Role, access_to, has_ended
@@ -22,6 +23,7 @@ from judging.errors import NotFound
 from judging.models import Delivery, Job, Submission
 from judging.models.counting import Counting, CountingAttempt, on_hold
 from judging.rules.states import OPEN
+from judging.transactions import sign
 from runners.database import database_now
 
 JURY = "judging.view_submission"
@@ -212,7 +214,9 @@ def enrol(user: User, slug: str, *, everything: bool, only: UUID | None = None) 
     # Such a person chose the name, and no operator has seen it.
     if hasattr(user, "registration") and activity.participants.filter(name__iexact=name).exclude(user=user).exists():
         raise EnrolmentClosed("Somebody takes part under your name already. Join on the contest's page, where you can choose another.")
-    return Participant.objects.get_or_create(activity=activity, user=user, defaults={"name": name})
+    with transaction.atomic():
+        sign(f"user:{user.pk}")
+        return Participant.objects.get_or_create(activity=activity, user=user, defaults={"name": name})
 
 
 def _one(seen: QuerySet[Activity]) -> Activity:

@@ -12,10 +12,12 @@ from django.utils import timezone
 from django.utils.timesince import timesince
 
 from config.dev_postgres.binaries import OLDEST
+from contests.accounts.ownership import openid_accounts_with_password
 from judging.health import schema
 from judging.health.alerts import AUDIT_LATE, SWEEP_LATE
 from judging.ledger.audit import shown
 from judging.models import Installation
+from runners.agent.packages.validation import first_names
 
 Findings = Iterator[checks.CheckMessage]
 CLOCK_TOLERANCE = timedelta(seconds=2)
@@ -83,6 +85,14 @@ def check_clock() -> Findings:
     if (apart := max(before - theirs, theirs - after)) > CLOCK_TOLERANCE:
         finding = f"The clocks of this machine and the database differ by {apart.total_seconds():.0f} seconds."
         yield checks.Warning(finding, "Synchronize both: timedatectl set-ntp true", id="assize.clock")
+
+
+def check_accounts() -> Findings:
+    if logins := list(openid_accounts_with_password().values_list("username", flat=True)):
+        remedy = (
+            "Unless you gave it yourself, reset each one's password under Users, with password-based authentication disabled."
+        )
+        yield checks.Warning(f"A password opens these OpenID accounts too: {first_names(logins)}.", remedy, id="assize.openid")
 
 
 def check_reaper() -> Findings:

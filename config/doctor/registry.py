@@ -32,6 +32,7 @@ CHECKS: dict[str, Check] = {
     "database": database.check_server,
     "grants": database.check_grants,
     "migrations": database.check_migrations,
+    "accounts": database.check_accounts,
     "clock": database.check_clock,
     "disk": storage.check_disk,
     "storage": storage.check_storage,
@@ -44,6 +45,7 @@ CHECKS: dict[str, Check] = {
 REQUIRES = {
     "grants": {"database"},
     "migrations": {"grants"},
+    "accounts": {"migrations"},
     "clock": {"database"},
     "files": {"migrations", "storage"},
     "reaper": {"migrations"},

@@ -7,16 +7,18 @@ teams, joining code or shadow made it, or to which an administrator has handed i
 from collections.abc import Collection
 from uuid import UUID
 
+from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 from django.contrib.auth.models import User
-from django.db.models import Exists, OuterRef
+from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
+from django.db.models.functions import Cast, Concat
 
-from contests.models import AccountOwner, Participant, Registration
-from judging.models import Submission
+from contests.models import AccountOwner, Clarification, Participant, Printout, Registration
+from judging.models import LedgerRecord, Submission
 
 OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
-BY_OPENID = "It logs in through OpenID, and needs none here."
+BY_OPENID = "It logs in through OpenID."
 NOT_OURS = "Your organizer did not make this account: an administrator can change its password."
-USED_ELSEWHERE = "It has sent programs to a contest of another organizer: an administrator can change its password."
+USED_ELSEWHERE = "It is in use in a contest of another organizer: an administrator can change its password."
 
 
 def set_owner(accounts: Collection[User], organization: UUID | None) -> None:
@@ -51,11 +53,22 @@ def protected(accounts: Collection[User], *, only: UUID | None) -> dict[User, st
 
 
 def _used_elsewhere(accounts: Collection[User], organization: UUID) -> set[int]:
-    """Return the accounts whose password would open programs in another organization's contest.
+    """Return the accounts that have themselves done something in another organization's contest.
 
     A place there is not enough, or that organization could block new passwords by adding the login. For the same reason a shadow
     does not count: it submits in its teams' names.
     """
     teams = Participant.objects.filter(user__in=accounts, activity__shadow=None).exclude(activity__organization=organization)
     has_sent = Exists(Submission.objects.filter(author=OuterRef("id")))
-    return set(teams.filter(has_sent).values_list("user", flat=True))
+    has_asked = Exists(Clarification.objects.filter(team=OuterRef("id")).exclude(question=""))
+    has_printed = Exists(Printout.objects.filter(team=OuterRef("id")))
+    # The contest's thread of the ledger names the account if it has joined by itself, or started a window.
+    actor = Concat(Value("user:"), Cast(OuterRef("user"), CharField()))
+    has_joined = Exists(LedgerRecord.objects.filter(thread=OuterRef("activity"), actor=actor))
+    return set(teams.filter(has_sent | has_asked | has_printed | has_joined).values_list("user", flat=True))
+
+
+def openid_accounts_with_password() -> QuerySet[User]:
+    """Return the OpenID accounts that a password opens too. Up to 0.3.0 any operator of teams could give them one."""
+    by_openid = User.objects.filter(registration__subject__gt="")
+    return by_openid.exclude(password__startswith=UNUSABLE_PASSWORD_PREFIX).order_by("username")

@@ -7,8 +7,9 @@ from django.db import migrations, models
 # An import or a shadow makes an account together with its first team. That team, or its whole contest, may have been deleted since,
 # so the ledger's records of deleted rows count too. Another organization could otherwise get the account by having added it later.
 #
-# No organization made an operator, an OpenID account, or one that an administrator added under Users. A registered account was made by
-# a joining code only if it got its first team in the same request. In doubt an account has no owner, and an administrator can give it one.
+# No organization made an operator, an OpenID account, one that an administrator added under Users, or one that is older than its
+# first team. The minute allows for a server's clock that is behind the database's. A registered account gets less: a teacher can add it
+# within a minute. In doubt an account has no owner, and an administrator can give it one.
 INFER_OWNERS = """
 WITH deleted AS (
     SELECT data->>'table' AS kind, data->'was' AS was FROM judging_ledgerrecord
@@ -37,7 +38,8 @@ JOIN contests_organization o ON o.id = f.organization_id
 LEFT JOIN contests_registration r ON r.user_id = u.id
 WHERE NOT u.is_staff AND NOT u.is_superuser
     AND NOT EXISTS (SELECT FROM added_under_users a WHERE a.object_id = u.id::text)
-    AND (r.user_id IS NULL OR r.subject = '' AND f.joined_at < u.date_joined + interval '5 seconds')
+    AND coalesce(r.subject, '') = ''
+    AND f.joined_at < u.date_joined + CASE WHEN r.user_id IS NULL THEN interval '1 minute' ELSE interval '5 seconds' END
 """
 
 

@@ -5,12 +5,15 @@ import re
 from datetime import timedelta
 
 import pytest
+from django.contrib.auth.hashers import make_password
 from django.contrib.auth.models import User
 from django.core.cache import cache
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 from django.utils import timezone
 
+from config.doctor.database import check_accounts
+from contests import clarifications
 from contests.accounts import openid, registration
 from contests.models import Activity, ContestOptions
 from contests.pools.routing import assign
@@ -228,6 +231,44 @@ def test_a_new_password_does_not_open_programs_that_were_sent_to_another_organiz
 
     assert opens(answer) == set()
     assert "another organizer" in words(answer)
+
+
+def join_by_code(heron, contest):
+    ContestOptions.objects.create(activity=contest, joining_code=CODE)
+    heron.post("/join", {"code": CODE, "name": "Heron"})
+
+
+def enrol_by_api(heron, contest):
+    Activity.objects.filter(id=contest.id).update(enrolment_open=True)
+    heron.post(f"{API}/activities/y/enrolment")
+
+
+def ask_a_question(heron, contest):
+    clarifications.ask(ParticipantFactory(activity=contest, user=User.objects.get(username="heron")), "Is n even?", about=None)
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("act", [join_by_code, enrol_by_api, ask_a_question])
+def test_a_new_password_does_not_open_a_contest_that_the_account_uses_by_its_own_choice(x, y, act):
+    x.add("heron,Heron")
+    act(logged_in(User.objects.get(username="heron")), y.contest)
+    assert y.contest.participants.exists()
+
+    assert opens(x.new_password("heron")) == set()
+
+
+def test_doctor_names_an_openid_account_that_was_given_a_password(client):
+    by_openid()
+    heron = User.objects.get(username="heron")
+    assert list(check_accounts()) == []
+    User.objects.filter(id=heron.id).update(password=make_password(PASSWORD))
+
+    [warning] = check_accounts()
+    client.post(f"/admin/auth/user/{heron.id}/password/", {"usable_password": "false", "unset-password": "on"})
+
+    assert "heron" in warning.msg
+    assert list(check_accounts()) == []
 
 
 def test_no_operator_gives_an_openid_account_a_password(x, client):

@@ -5,6 +5,7 @@ import base64
 import hashlib
 import importlib.util
 import os
+import runpy
 import shutil
 import signal
 import subprocess
@@ -170,6 +171,16 @@ def test_pip_that_fails_is_quoted(clone):
     assert process.returncode != 0
     assert "No matching distribution found for tinything==9.9" in said
     assert "Traceback" not in said
+
+
+def test_an_audit_without_an_environment_does_not_exit_as_diverged(monkeypatch, capsys):
+    monkeypatch.setattr(bootstrap, "enter", lambda *_, **__: sys.exit("pip could not install the packages."))
+    monkeypatch.setattr(sys, "argv", ["manage.py", "audit"])
+
+    with pytest.raises(SystemExit, match="2"):
+        runpy.run_path(str(PROJECT / "manage.py"), run_name="__main__")
+
+    assert "could not run: pip" in capsys.readouterr().err
 
 
 def test_an_environment_that_has_everything_is_used(tmp_path):

@@ -2,6 +2,7 @@
 
 import json
 import os
+import shlex
 import shutil
 import subprocess
 import sys
@@ -82,6 +83,8 @@ def test_a_folder_named_postgres_is_not_a_site(nowhere):
         ("migrate --plna", 2, "unrecognized arguments: --plna"),
         ("restore", 2, "required: file"),
         ("restore missing.zip", 1, "missing.zip"),
+        (f"restore {shlex.quote(__file__)}", 1, "is not a backup of Assize"),
+        ("migrate folder", 1, "use --data DIR"),
         ("", 0, "Available subcommands"),
         ("--help", 0, "Available subcommands"),
         ("start --help", 0, "--data DIR"),
@@ -91,7 +94,7 @@ def test_a_folder_named_postgres_is_not_a_site(nowhere):
     ],
 )
 def test_a_mistake_or_a_question_makes_no_folder(nowhere, line, code, words):
-    done = nowhere.run(*line.split())
+    done = nowhere.run(*shlex.split(line))
 
     assert (done.returncode, words in done.stdout + done.stderr) == (code, True), done.stderr
     assert "Traceback" not in done.stderr

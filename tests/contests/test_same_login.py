@@ -15,7 +15,8 @@ from contests.accounts import guessing, openid
 from contests.importing.jury_accounts import import_jury
 from contests.models import ContestOptions
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, logged_in
-from tests.support.reading import attributes, words
+from tests.support.contests import participant, send
+from tests.support.reading import attributes, texts, words
 
 pytestmark = pytest.mark.django_db
 
@@ -225,3 +226,13 @@ def test_the_jury_s_filter_takes_another_spelling_and_tells_older_accounts_apart
         found = words(chief.get(f"/admin/contest/{contest.slug}/clarifications/", {"teams": typed}))
         assert f"Asked by {login}." in found
         assert found.count("Asked by") == 1
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_search_of_submissions_takes_another_spelling(chief, contest):
+    send(participant(contest, "strauß"), contest)
+    contest.activity.participants.update(name="Waltzers")
+    page = f"/admin/contest/{contest.activity.slug}/submissions/"
+
+    assert "Waltzers" in " ".join(texts(chief.get(page, {"q": "STRAUSS"}), "tbody"))
+    assert "Waltzers" not in " ".join(texts(chief.get(page, {"q": "STRAUS"}), "tbody"))

@@ -8,10 +8,8 @@ import jwt
 import pytest
 from cryptography.hazmat.primitives.asymmetric import ec
 from django.contrib.auth.models import User
-from django.core.exceptions import ImproperlyConfigured
 from django.test import Client
 
-from config import account_settings
 from contests.accounts import registration
 from contests.site.accounts import openid
 from tests.support.reading import words
@@ -153,15 +151,3 @@ def test_an_address_for_all_tenants_is_refused_with_what_to_do(provider, client)
     answer = client.get("/login/openid")
 
     assert "their own tenant's address" in words(answer)
-
-
-@pytest.mark.parametrize("path", ["common/v2.0", "organizations/v2.0/", "Common"])
-def test_microsoft_s_shared_addresses_are_refused_at_the_start(monkeypatch, path):
-    monkeypatch.setenv("ASSIZE_OPENID_CLIENT_ID", "assize")
-    monkeypatch.setenv("ASSIZE_OPENID_CLIENT_SECRET", "secret")
-    monkeypatch.setenv("ASSIZE_OPENID_ISSUER", f"https://login.microsoftonline.com/{path}")
-    with pytest.raises(ImproperlyConfigured, match="your own tenant"):
-        account_settings.openid_provider()
-
-    monkeypatch.setenv("ASSIZE_OPENID_ISSUER", "https://login.microsoftonline.com/0b1f3c2e-0000-4000-8000-000000000000/v2.0")
-    assert account_settings.openid_provider()

@@ -56,6 +56,7 @@ def store_accounts_of_every_origin():
     Registration.objects.create(user=UserFactory(username="openid"), issuer="https://login.example", subject="1")
     chief, added = UserFactory(username="chief", superuser=True), UserFactory(username="added")
     LogEntry.objects.create(user=chief, content_type=ContentType.objects.get_for_model(User), object_id=added.pk, action_flag=ADDITION)
+    ParticipantFactory(activity=x, user=UserFactory(username="by-a-script", date_joined=earlier - timedelta(minutes=1)))
     for account in User.objects.filter(date_joined__gte=earlier).exclude(participations__activity=x):
         ParticipantFactory(activity=x, user=account)
 

@@ -8,6 +8,7 @@ from typing import Any
 from django.core.management import call_command
 from django.core.management.base import BaseCommand
 
+from config.backup.archive import verified
 from config.backup.failures import explained, lost_files
 from config.backup.restore import restore_backup
 from config.backup.stored import note_backup
@@ -25,9 +26,9 @@ class Command(BaseCommand):
         add_data_option(parser)
 
     def check_arguments(self, *, file: Path, **_: Any) -> None:
-        """Raise CommandError, before a data folder is made for a file that cannot be read."""
-        with explained("The restore did not begin"):
-            file.open("rb").close()
+        """Raise CommandError, before a data folder is made for a file that is not a whole backup."""
+        with verified(file):
+            pass
 
     def handle(self, *, file: Path, replace: bool, **_: Any) -> None:
         """An audit that is not equal ends the process with its own exit code."""

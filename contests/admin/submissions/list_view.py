@@ -8,6 +8,7 @@ from django.db.models import Q, QuerySet
 from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
+from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
 from contests.admin.submissions.rows import rows_of
@@ -83,7 +84,7 @@ def _fits(contest: Activity, words: str) -> Q:
     number = NUMBER.fullmatch(words)
     if number and not words.isdecimal():
         return Q(number=int(number[1]))
-    teams = Participant.objects.filter(Q(name__icontains=words) | Q(user__username__iexact=words), activity=contest)
+    teams = Participant.objects.filter(Q(name__icontains=words) | Q(user__in=Namesakes([words]).of(words)), activity=contest)
     return Q(author__in=teams.values("id")) | Q(number=int(number[1]) if number else None)
 
 

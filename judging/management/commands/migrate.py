@@ -2,6 +2,8 @@
 
 from typing import Any
 
+from django.apps import apps
+from django.core.management import CommandError
 from django.core.management.commands import migrate
 from django.db import connection, transaction
 
@@ -10,6 +12,11 @@ from db_backend.call import unlimited
 
 class Command(migrate.Command):
     """All migrations and the SQL functions are one transaction, which may take as long as the tables are large."""
+
+    def check_arguments(self, *, app_label: str | None, **_: Any) -> None:
+        """Raise CommandError, before a data folder is made for a mistyped line."""
+        if app_label and app_label not in {app.label for app in apps.get_app_configs()}:
+            raise CommandError(f"No installed app with label {app_label!r}. To name a data folder, use --data DIR.")
 
     def handle(self, *args: Any, **options: Any) -> None:
         """Run everything in one transaction."""

@@ -27,6 +27,7 @@ from judging.models import Delivery, Submission
 from judging.transactions import one_transaction
 from runners.agent import VERSION
 
+MINUTE_FORMAT = "%F %R"
 _CLARIFICATIONS = "SELECT sum(xmin::text::bigint) FROM contests_clarification WHERE activity_id = %s"
 
 
@@ -90,7 +91,7 @@ def _stamps(view: View, epoch: int) -> dict[str, str]:
     feedback = (view.feedback, options_of(view.contest).simplified_verdicts)
     visible = digest(VERSION, epoch, view.contest.slug, clock, problems, view.hidden_from, view.access.scoreboard, feedback)
     shared = (visible, setup.stamp, sorted(view.access.sealed))
-    minute = f"{view.now:%F %R}"  # for what has no stamp, such as the languages of machines
+    minute = view.now.strftime(MINUTE_FORMAT)  # for what has no stamp, such as the languages of machines
     return {
         "submissions": visible,
         "setup": digest(shared),
