@@ -89,9 +89,7 @@ def check_clock() -> Findings:
 
 def check_accounts() -> Findings:
     if logins := list(openid_accounts_with_password().values_list("username", flat=True)):
-        remedy = (
-            "Unless you gave it yourself, reset each one's password under Users, with password-based authentication disabled."
-        )
+        remedy = "Unless you gave it yourself, reset each one's password under Users, with password-based authentication disabled."
         yield checks.Warning(f"A password opens these OpenID accounts too: {first_names(logins)}.", remedy, id="assize.openid")
 
 

@@ -29,6 +29,8 @@ from judging.errors import Refusal
 from runners.agent.packages.zip_reader import BadArchive, is_archive, open_archive
 
 FEED_NAMES = ("event-feed.ndjson", "event-feed.json", "event-feed")
+MAX_BAD_LINES = 1000
+MAX_EVENTS = 1_000_000
 UNREADABLE = (BadArchive, OSError, UnicodeError)
 PackagePath = Path | ZippedPath
 
@@ -92,11 +94,17 @@ def _package(root: PackagePath) -> RecordedPrimary:
 def _whole_feed(feed: PackagePath) -> list[Event]:
     """Refuse a part of a feed: it would withdraw every submission that it lacks. Raises CannotFollow."""
     events, types = [], set()
+    bad_lines = 0
     try:
         for event in chain.from_iterable(batches_of(_chunks(feed))):
             types.add(event.type)
             if event.objects or event.is_whole:
                 events.append(event)
+            bad_lines += event.type == BAD_LINE
+            if bad_lines > MAX_BAD_LINES:
+                raise CannotFollow(f"{feed.name} is not an event feed: more than {MAX_BAD_LINES:,} of its lines are not events.")
+            if len(events) > MAX_EVENTS:
+                raise CannotFollow(f"{feed.name} has more than the limit of {MAX_EVENTS:,} events, runs aside.")
     except UNREADABLE as error:
         raise CannotFollow(f"The feed cannot be read: {error}.") from error
     if types <= {BAD_LINE}:

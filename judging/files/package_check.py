@@ -16,12 +16,12 @@ import yaml
 
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part
 from runners.agent.packages.sizes import size_fault
-from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_ITEMS, TOO_DEEP, count_items
+from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_VALUES, TOO_DEEP, most_values
 from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 MOST_DOCUMENT = 1024**2
 MOST_FAULTS = 200
-BYTES_LIKE_AN_ITEM = 50
+BYTES_LIKE_A_VALUE = 25
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,7 +84,7 @@ def _names(entries: list[zipfile.ZipInfo]) -> Iterator[Fault]:
 
 def _contents(archive: Archive, files: list[zipfile.ZipInfo]) -> Iterator[Fault]:
     """Read each file to its end, which checks its CRC. Documents are read as what their names say, up to a limit for all."""
-    items = 0
+    values = 0
     for entry in files:
         if entry.flag_bits & 1:
             yield Fault(entry.filename, 0, "It is encrypted.")
@@ -99,9 +99,9 @@ def _contents(archive: Archive, files: list[zipfile.ZipInfo]) -> Iterator[Fault]
         except BadArchive as error:
             yield Fault(entry.filename, 0, f"It cannot be read: {error}.")
             continue
-        # Blank lines and comments have no items, but take their time too.
-        items += count_items(raw) + len(raw) // BYTES_LIKE_AN_ITEM
-        if items <= 2 * MAX_ITEMS:
+        # Blank lines and comments have no values, but take their time too.
+        values += most_values(raw) + len(raw) // BYTES_LIKE_A_VALUE
+        if values <= 4 * MAX_VALUES:
             yield from (replace(fault, is_syntax=True) for fault in reader(entry.filename, raw))
 
 

@@ -6,9 +6,9 @@ from dataclasses import replace
 import pytest
 
 from contests.errors import PackageRefused
-from contests.importing.documents import parse
 from contests.importing.teams import workbooks
 from contests.importing.teams.files import read_files
+from contests.importing.teams.table import parse
 from tests.support.caps import MB, capped
 from tests.support.zip_files import workbook_files, zeros, zip_file
 
@@ -61,14 +61,37 @@ def test_the_longest_list_that_is_allowed_fits_the_limits():
     assert read_files([("teams.xlsx", zip_file(files))]).text.count("\n") == 5001
 
 
-@pytest.mark.parametrize(
-    ("name", "text", "cause"),
-    [
-        ("teams.json", "[" + "[]," * 5_000_000 + "[]]", "more than the limit of 2,000,000 values"),
-        ("teams.yaml", "- [" + "a," * 500_000 + "]", "more than 100,000 keys and list items"),
-    ],
-    ids=["json", "yaml"],
-)
-def test_a_document_of_too_many_values_is_refused(name, text, cause):
-    with capped(seconds=5), pytest.raises(PackageRefused, match=cause):
-        parse(text, name)
+@pytest.mark.slow
+def test_one_long_text_in_many_cells_of_many_sheets_is_refused():
+    cells = '<row><c t="inlineStr"><is><t>' + "\N{OTTER}" * 30_000 + "</t></is></c></row>"
+    names = re.sub("<sheet [^>]*>", lambda tag: tag[0] * 20, FILES["xl/workbook.xml"])
+
+    assert "too much text together" in refusal(with_rows(cells * 66) | {"xl/workbook.xml": names})
+
+
+LISTS = {
+    "values.json": (lambda: "[" + "[]," * 2_500_000 + "[]]", "more than the limit of 2,000,000 values"),
+    "teams.json": (lambda: "[" + "{}," * 900_000 + "{}]", "At most 5000 teams"),
+    "teams.yaml": (lambda: "- [" + "a," * 500_000 + "]", "more than 200,000 keys and values"),
+    "teams.tsv": (lambda: "teams\t1\n" + "1\n" * 4_000_000, "At most 5000 teams"),
+    "quoted.tsv": (lambda: 'teams\t1\n"' + "a" * 8_000_000 + '"\n', "has no name"),
+    "teams.csv": (lambda: "ab\n" * 2_700_000, "At most 5000 teams"),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("name", LISTS)
+def test_too_long_a_list_is_refused_before_it_is_expanded(name):
+    text, cause = LISTS[name]
+    content = text().encode()
+
+    with capped(megabytes=150), pytest.raises(PackageRefused, match=cause):
+        parse(read_files([(name, content)]).text)
+
+
+@pytest.mark.slow
+def test_the_longest_list_in_yaml_is_read():
+    key = "0b1f3c2e-0000-4000-8000-00000000"
+    text = "".join(f"- id: {key}{n:04}\n  name: Team {n}\n  organization_id: {key}{n:04}\n  group_ids: [{key}0000]\n" for n in range(5000))
+
+    assert read_files([("teams.yaml", text.encode())]).text.count("\n") == 5001

@@ -26,6 +26,7 @@ from runners.agent.packages.generations import generation_needed
 from tests.factories import ActivityFactory, ProblemFactory
 from tests.support.caps import MB, capped
 from tests.support.dropping import archive, problem, under
+from tests.support.foreign_problems import domjudge, polygon
 from tests.support.reading import elements
 from tests.support.zip_files import entry, zeros, zip_file
 
@@ -42,13 +43,20 @@ def contest():
 
 def dropped(contest, files):
     content = io.BytesIO(zip_file(files))
-    with capped(seconds=10):
+    with capped():
         [outcome] = drop(contest, content, name="oak.zip")
     return outcome
 
 
 def with_settings(text):
     return OAK | {"problem.yaml": OAK["problem.yaml"] + text}
+
+
+def changed_polygon(changes):
+    files = polygon()
+    for old, new in changes.items():
+        files["problem.xml"] = files["problem.xml"].replace(old, new)
+    return files
 
 
 def in_many_files(text):
@@ -66,20 +74,36 @@ REFUSED = {
         lambda: OAK | {"data/secret/2.in": replace(zeros(100).stating(bytes(4)), mode=0o120777)},
         "data/secret/2.in is a link that leads to nothing",
     ),
-    "base 60": (lambda: with_settings("a: 1" + ":1" * 500_000), "more than 100,000 keys and list items"),
-    "a shorter base 60": (lambda: with_settings("a: 1" + ":1" * 90_000), "a number has more than 3,000 digits"),
+    "base 60": (lambda: with_settings("a: 1" + ":1" * 500_000), "a number has more than 3,000 digits"),
     "a tagged base 60": (lambda: with_settings("a: !!int ' 1" + ":1" * 90_000 + "'"), "a number has more than 3,000 digits"),
-    "a long list": (lambda: with_settings("a: [" + "1," * 500_000 + "]"), "more than 100,000 keys and list items"),
-    "many lists": (lambda: in_many_files("args: [" + "1," * 15_000 + "]"), "more than 100,000 keys and list items"),
+    "a long list": (lambda: with_settings("a: [" + "1," * 500_000 + "]"), "more than 100,000 keys and values"),
+    "many lists": (lambda: in_many_files("args: [" + "1," * 15_000 + "]"), "more than 100,000 keys and values"),
     "many comments": (lambda: in_many_files("#\n" * 400_000), "more than 4 MB of settings"),
     "a huge file of settings": (lambda: OAK | {"submissions/submissions.yaml": zeros(150, "deflate")}, "more than 4 MB of settings"),
     "constants": (
         lambda: with_settings(f"constants: {{a: {'x' * 900_000}}}") | {"submissions/accepted/a.py": "{{a}}" * 100_000},
         "its constants would add more than 4 MB",
     ),
+    "many flags": (lambda: with_settings("validator_flags: " + "case_sensitive " * 4000), "more than 1,000 arguments"),
+    "a long flag": (lambda: with_settings("validator_flags: " + "a" * 900_000), "more than 100,000 characters"),
+    "a number beyond floats": (lambda: problem("Oak", f"limits: {{time_limit: {'9' * 400}}}"), "must be a number"),
+    "a folder for settings": (lambda: domjudge() | {"data/sample/testdata.yaml/x": ""}, "must be a file, not a folder"),
+    "endless tests": (
+        lambda: changed_polygon({">3<": ">999999999999<", "tests/%02d.a": "%d/../tests/01.a", "tests/%02d": "%d/../tests/01"}),
+        "more than the limit of 10,000 tests",
+    ),
+    "aliased tests": (
+        lambda: {"init.yml": "test_cases:\n- &g {points: 1, batched: [&t {in: a}" + ",*t" * 300 + "]}\n" + "- *g\n" * 300, "a": "1"},
+        "more than the limit of 10,000 tests",
+    ),
+    "default attributes": (
+        lambda: changed_polygon({"<problem ": f'<!DOCTYPE p [<!ATTLIST a b CDATA "{"x" * MB}">]><p ', "<names>": "<a/>" * 5000}),
+        "defines entities or attributes",
+    ),
+    "two names": (lambda: {"inner.zip": zip_file(OAK).replace(b"data/secret/1.in", b"data/secret/2.in", 1)}, "two different names"),
     "a thousand statements": (
         lambda: OAK | {f"statement/problem.en-{number}.md": "Add." for number in range(1000)},
-        "more than the limit of 150 languages",
+        "too many languages: the limit is 150",
     ),
 }
 
@@ -109,6 +133,13 @@ TITLED = {
     "blanks in the name": (lambda: UNNAMED | {"domjudge-problem.ini": f"name = 'Elm; ash{' ' * 200_000}'\n"}, "Elm; ash"),
     "open braces": (lambda: UNNAMED | {"problem_statement/notes.tex": "\\problemname{" * 100_000}, "Oak"),
     "a huge LaTeX file": (lambda: UNNAMED | {"problem_statement/notes.tex": zeros(150, "deflate")}, "Oak"),
+    "a glob of many stars": (
+        lambda: OAK | {f"submissions/accepted/{'a' * 60}.py": "", "submissions/submissions.yaml": f"'accepted/{'*a' * 14}b': {{}}"},
+        "Oak",
+    ),
+    "a number for a glob": (lambda: OAK | {"submissions/accepted/a.py": "", "submissions/submissions.yaml": "accepted: {1: {}}"}, "Oak"),
+    "a list for a validator's name": (lambda: OAK | {"data/testdata.yaml": "input_validator_flags: {name: []}"}, "Oak"),
+    "rulers in comments": (lambda: in_many_files(f"# {'-' * 2000}\ndescription: small\n"), "Oak"),
     "unknown keys": (lambda: OAK | {"data/testdata.yaml": "".join(f"key{number}: 1\n" for number in range(3000))}, "Oak"),
 }
 
@@ -123,11 +154,11 @@ def test_an_odd_package_is_added_quickly(contest, kind):
 
 def test_the_runner_that_a_package_needs_is_found_quickly():
     checker = {"config.yml": "checker: {source: checker/c.cpp, language: cpp}\n", "checker/c.cpp": "return 1 " * 50_000}
-    domjudge = OAK | {"domjudge-problem.ini": "special_" * 100_000}
+    with_ini = OAK | {"domjudge-problem.ini": "special_" * 100_000}
 
     with capped():
         assert generation_needed(io.BytesIO(zip_file(checker)), "standard-io@1", {}) == 2
-        assert generation_needed(io.BytesIO(zip_file(domjudge)), "icpc@1", {}) <= 3
+        assert generation_needed(io.BytesIO(zip_file(with_ini)), "icpc@1", {}) == 1
 
 
 @SLOW
@@ -145,6 +176,24 @@ def test_links_cannot_make_folders_deeper_than_the_limit():
     content = io.BytesIO(archive(OAK | {f"one/{deep}x": "", f"two/{deep}link": Path("../" * 31 + "one")}))
 
     assert "more than 40 folders inside each other" in look_over(content, "icpc@1").faults[0]
+
+
+def test_problems_that_link_to_the_same_files_count_them_each(contest, monkeypatch):
+    monkeypatch.setenv("ASSIZE_MAX_PACKAGE_MB", "2")
+    files = {"shared/1.in": bytes(MB), "shared/1.ans": "1"}
+    for number in range(10):
+        files |= {f"task{number}/problem.yaml": OAK["problem.yaml"], f"task{number}/data/secret": Path("../../shared")}
+
+    outcomes = list(drop(contest, io.BytesIO(archive(files))))
+
+    assert outcomes[2].state == State.ADDED
+    assert "more than the limit of 8 MB" in outcomes[9].reason
+
+
+def test_a_formula_without_an_end_is_read_in_little_memory(contest):
+    files = polygon(more='<statements><statement language="english" path="s/p.tex"/></statements>')
+
+    assert "a statement may have 256 KB" in dropped(contest, files | {"s/p.tex": "$" + "a" * 4_000_000}).reason
 
 
 def test_the_library_reads_a_false_size_in_little_memory():

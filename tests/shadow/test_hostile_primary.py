@@ -59,3 +59,10 @@ def test_a_recorded_feed_of_false_size_is_refused(second, tmp_path):
 
     with capped(), pytest.raises(CommandError, match="holds more than the 4 bytes"):
         call_command("shadow", "second", str(tmp_path / "final.zip"))
+
+
+def test_a_recorded_feed_of_millions_of_bad_lines_is_refused(second, tmp_path):
+    (tmp_path / "final.zip").write_bytes(zip_file({"event-feed.ndjson": f"{'x' * 20}\n" * 1_000_000}))
+
+    with capped(), pytest.raises(CommandError, match="more than 1,000 of its lines are not events"):
+        call_command("shadow", "second", str(tmp_path / "final.zip"))

@@ -84,6 +84,7 @@ def _groups(top: Settings, source: Source, archive: Source) -> Iterator[Group]:
     for at, entry in enumerate([*sequence(top.get("pretest_test_cases")), *entries], start=1):
         case = _inherited(entry, top, source)
         members = [_inherited(one, case, source) for one in sequence(case["batched"])] if "batched" in case else [case]
+        source.count_tests(len(members))
         if any("batched" in one for one in members):
             raise Unconvertible("A batch is inside another batch.")
         tests = [Test(_data(one.get("in"), source, archive), _data(one.get("out"), source, archive)) for one in members]

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import yaml
 
-from contests.importing.formats.source import Source, is_visible
+from contests.importing.formats.source import Source, Unconvertible, is_visible
 
 SETTINGS = "testdata.yaml"
 SCORE_TAG = re.compile(rb"@EXPECTED_SCORE@:[ \t]*[0-9]")
@@ -52,6 +52,8 @@ def rewrite(source: Source, target: Path) -> None:
 
 
 def _write(path: Path, settings: dict[str, object]) -> None:
+    if path.is_dir():
+        raise Unconvertible(f"{path.parent.name}/{path.name} must be a file, not a folder.")
     path.unlink(missing_ok=True)  # the copy may be read-only
     path.write_text(yaml.safe_dump(settings, sort_keys=False))
 

@@ -64,8 +64,8 @@ def read(source: Source) -> Problem:
 
 def _parse(source: Source) -> Element:
     text = source.text(source.file("problem.xml"), "cp1251")
-    if "<!ENTITY" in text:
-        raise Unconvertible("problem.xml defines entities, which Polygon never does.")
+    if "<!ENTITY" in text or "<!ATTLIST" in text:
+        raise Unconvertible("problem.xml defines entities or attributes, which Polygon never does.")
     try:
         return fromstring(text.strip())
     except ParseError as error:
@@ -90,6 +90,7 @@ def _files(elements: list[Element], source: Source) -> dict[str, Path]:
 def _tests(testset: Element, source: Source) -> Iterator[tuple[Element, Test]]:
     count = int(number(testset.findtext("test-count", "0"), "test-count"))
     elements = testset.findall("tests/test")
+    source.count_tests(max(count, len(elements)))
     examples = _examples(source)
     for at in range(1, max(count, len(elements)) + 1):
         element = elements[at - 1] if at <= len(elements) else Element("test")

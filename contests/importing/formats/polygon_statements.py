@@ -26,7 +26,7 @@ ARGUMENT = r"\s*\{(?:[^{}]|\{[^{}]*\}){0,500}\}"
 OPENING = re.compile(rf"\\begin\{{problem\}}({ARGUMENT})(?:{ARGUMENT}){{3,4}}")
 DROPPED = re.compile(r"\\begin\{(example\w*)\}.*?(?:\\end\{\1\}|\Z)|\\Examples?\b|\\end\{problem\}.*", re.DOTALL)
 TOKEN = re.compile(
-    r"\\begin\{(?P<code>verbatim|lstlisting)\}.*?(?:\\end\{(?P=code)\}|\Z)|%[^\n]*|(?P<math>\$\$?)(?:\\.|[^$\\])*(?P=math)?"
+    r"\\begin\{(?P<code>verbatim|lstlisting)\}.*?(?:\\end\{(?P=code)\}|\Z)|%[^\n]*|(?P<math>\$\$?)(?:\\.|[^$\\]++)*+(?P=math)?"
     r"|\\(?P<command>[A-Za-z]+)(?P<brace>\{)?|\\.|<<(?!\s)|(?<!\s)>>",
     re.DOTALL,
 )

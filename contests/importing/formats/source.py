@@ -11,9 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
+from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.packages.yaml_documents import parse_yaml
 
 MAX_TEXT_MB = 4
+MAX_TESTS = MAX_ENTRIES // 2
+"""A package cannot hold more: each test is two files."""
 MAX_LISTED = 12
 UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
@@ -36,6 +39,13 @@ class Source:
 
     notes: list[str] = field(default_factory=list)
     used: set[Path] = field(default_factory=set)
+    tests: int = 0
+
+    def count_tests(self, more: int) -> None:
+        """Call this before looking for tests' files. A short description can name the same files millions of times."""
+        self.tests += more
+        if self.tests > MAX_TESTS:
+            raise Unconvertible(f"It has more than the limit of {MAX_TESTS:,} tests.")
 
     def find(self, *names: object) -> Path | None:
         """Return the first of these files that exists. Refuse a name or a link that leads out of the folder."""

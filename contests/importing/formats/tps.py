@@ -94,6 +94,7 @@ def _groups(source: Source) -> list[Group]:
 
 
 def _test(name: str, source: Source, points: float = 0) -> Test:
+    source.count_tests(1)
     given = source.file(f"tests/{name}.in", NOT_GENERATED)
     return Test(given, source.file(f"tests/{name}.out", NOT_GENERATED), points, given.stem)
 

@@ -39,6 +39,8 @@ class Found:
     """The ZIP that it came in, if that holds nothing else."""
 
     fault: str = ""
+    usage: Usage = field(default_factory=Usage, compare=False)
+    """Of the whole drop. The files that the problem takes from outside its folder are added to it."""
 
 
 @dataclass
@@ -55,7 +57,8 @@ class Search:
         seen: Counter[str] = Counter()
         for found in self._in(source, name or (source.name if isinstance(source, Path) else "problem.zip"), depth=0):
             seen[key := identity(found.name)] += 1
-            yield found if seen[key] == 1 else replace(found, name=f"{found.name}-{seen[key]}")
+            own_name = found.name if seen[key] == 1 else f"{found.name}-{seen[key]}"
+            yield replace(found, name=own_name, usage=self.usage)
 
     def _in(self, source: Source, name: str, *, depth: int) -> Iterator[Found]:
         stem = PurePosixPath(name).stem

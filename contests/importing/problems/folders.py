@@ -10,13 +10,13 @@ from itertools import islice
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.problems.unpacking import is_ignored, target_within
+from contests.importing.problems.unpacking import Usage, is_ignored, target_within
 from runners.agent.packages.archive import MAX_ENTRIES, NEEDED, name_fault
 from runners.agent.packages.sizes import MB, size_fault
 from runners.agent.packages.zip_reader import MAX_DEPTH
 
 
-def copy_without_links(folder: Path, target: Path, *, root: Path) -> list[str]:
+def copy_without_links(folder: Path, target: Path, *, root: Path, usage: Usage) -> list[str]:
     """Copy a problem, by hard links where possible, and return notes. Links are followed only below `root`. Raises PackageRefused."""
     entries = {str(name): path for name, path in islice(_walk(Path(), (folder,), root), 2 * MAX_ENTRIES)}
     files = {name: path for name, path in entries.items() if path and path.is_file()}
@@ -24,6 +24,8 @@ def copy_without_links(folder: Path, target: Path, *, root: Path) -> list[str]:
         raise PackageRefused(f"It has more than the limit of {MAX_ENTRIES:,} files.")
     if fault := size_fault((name, path.stat().st_size) for name, path in files.items()):
         raise PackageRefused(f"{fault}.")
+    # Any number of problems can link to the same files.
+    usage.add([path.stat().st_size for path in files.values() if not path.is_relative_to(folder)])
     lost = {name: f"{name} is a link that leads to nothing among the dropped files." for name, path in entries.items() if path is None}
     for name, note in lost.items():
         if NEEDED.fullmatch(name) or NEEDED.fullmatch(f"{name}/") or (name.partition("/")[0] == "data" and "." not in name):

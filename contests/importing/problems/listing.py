@@ -65,8 +65,8 @@ def _document(path: Path) -> Any:
     content = path.read_bytes()
     if path.suffix != ".xml":
         return json.loads(content) if path.suffix == ".json" else parse_yaml(content, path.name)
-    if b"<!ENTITY" in content.replace(b"\0", b""):
-        raise ValueError("it declares entities")
+    if re.search(rb"<!(ENTITY|ATTLIST)", content.replace(b"\0", b"")):
+        raise ValueError("it declares entities or attributes")
     found = ElementTree.fromstring(content).iterfind("problems/problem")
     return [{"id": one.get("url", "").rpartition("/")[2], "label": one.get("index", "").upper()} for one in found]
 

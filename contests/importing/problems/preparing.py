@@ -42,7 +42,7 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
     name = f"{found.name}.zip"
     with packages.scratch() as scratch:
         given = scratch / "given" / found.folder.name
-        notes = copy_without_links(found.folder, given, root=found.root)
+        notes = copy_without_links(found.folder, given, root=found.root, usage=found.usage)
         _check_settings(given)
         folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)

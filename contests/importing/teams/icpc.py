@@ -4,6 +4,7 @@ import csv
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
+from itertools import islice
 from pathlib import PurePath
 
 from contests.errors import PackageRefused
@@ -22,6 +23,8 @@ TSV_MEMBERS = {
 }
 TSV_START = re.compile(r'"?(teams|accounts|groups|institutions|file_version)2?"?([\t ,;])[\t "]*[0-9][\t ,;"]*', re.IGNORECASE)
 DOCUMENT_START = re.compile(r'[\[{]\s*([{"\]]|$)|---$|-$|- +\{?"?[\w-]+"?:(\s|$)|(teams|accounts|users):$')
+MAX_RECORDS = 10 * MAX_TEAMS
+"""Of one file. It can list hidden teams, the jury, or organizations that have no team here."""
 NOT_KEPT = ("members", "photo", "video", "ip", "email")
 
 
@@ -34,11 +37,13 @@ class Registration:
 
     def add(self, text: str, name: str) -> None:
         """Add a file. Raises PackageRefused."""
-        lines = _lines(text)
+        lines = list(islice(_lines(text), MAX_RECORDS + 1))
         if lines and (TSV_START.fullmatch(lines[0]) or name.lower().endswith(".tsv")):
             kind, rows = _tsv(lines, name)
         else:
             kind, rows = _document(text, name)
+        if len(rows) > MAX_RECORDS:
+            raise PackageRefused(TOO_LONG)
         self.kinds[kind] += rows
 
     def joined(self) -> list[Record]:
@@ -100,7 +105,7 @@ class Registration:
 
 def is_icpc(text: str, name: str) -> bool:
     """Return True for one of these files, False for an ordinary table."""
-    first = next(iter(_lines(text)), "")
+    first = next(_lines(text), "")
     is_bare_tsv = name.lower().endswith(".tsv") and re.match(r"\d+\t\d*\t\d+(\t[^\t]*){4}", first)
     return bool(
         name.lower().endswith((".json", ".yaml", ".yml"))
@@ -110,8 +115,9 @@ def is_icpc(text: str, name: str) -> bool:
     )
 
 
-def _lines(text: str) -> list[str]:
-    return [line for line in re.split(r"[\r\n]+", text) if line.strip() and not line.startswith("#")]
+def _lines(text: str) -> Iterator[str]:
+    lines = (found[0] for found in re.finditer(r"[^\r\n]+", text))
+    return (line for line in lines if line.strip() and not line.startswith("#"))
 
 
 def _kind(name: str) -> str:
@@ -120,6 +126,8 @@ def _kind(name: str) -> str:
 
 
 def _tsv(lines: list[str], name: str) -> tuple[str, list[Record]]:
+    if len(lines) > MAX_RECORDS:
+        raise PackageRefused(TOO_LONG)
     start = TSV_START.fullmatch(lines[0])
     if start and (start[2] in ",;" or '"' in start[0]):  # saved again by a spreadsheet
         try:
@@ -138,7 +146,7 @@ def _tsv(lines: list[str], name: str) -> tuple[str, list[Record]]:
 
 def _unquoted(cell: str) -> str:
     """The format has no quotes, but Excel adds them around a cell with a comma or a quote."""
-    is_quoted = re.fullmatch(r'"([^"]|"")*"', cell) and re.search('[",]', cell[1:-1])
+    is_quoted = re.fullmatch(r'"(?:[^"]++|"")*+"', cell) and re.search('[",]', cell[1:-1])
     return cell[1:-1].replace('""', '"') if is_quoted else cell
 
 

@@ -60,7 +60,7 @@ def as_text(rows: Iterable[Sequence[str]]) -> str:
 
 def parse(text: str) -> Table:
     """Raises PackageRefused for a table that is too large."""
-    lines = re.split(r"\r*\n|\r", re.sub("\r{3,}", "\r", text).lstrip("\ufeff").rstrip("\r\n\x1a"))
+    lines = re.split(r"\r*\n|\r", re.sub("\r{3,}", "\r", text).lstrip("\ufeff").rstrip("\r\n\x1a"), maxsplit=MAX_ROWS)
     if len(lines) > MAX_ROWS:
         raise PackageRefused(TOO_LONG)
     if stated := re.fullmatch(r'"?sep=([^\w" ])"?[,;\s]*', lines[0], re.IGNORECASE):

@@ -13,9 +13,9 @@ import warnings
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from datetime import datetime
-from itertools import islice
 
 XLSX = b"PK\x03\x04"
+MAX_TITLE = 100
 OUT_OF_MEMORY = 3
 """An exit code."""
 Sheet = tuple[str, list[list[str]]]
@@ -67,10 +67,21 @@ def _limit(kind: int, wanted: int) -> None:
 
 def _read(raw: bytes, limits: Limits) -> list[Sheet]:
     sheets = _xlsx(raw, limits) if raw.startswith(XLSX) else _xls(raw, limits)
-    found = list(islice(sheets, limits.sheets + 1))
-    if len(found) > limits.sheets:
-        raise Refused("sheets")
+    found = []
+    characters = 0
+    for title, rows in sheets:
+        found.append((title[:MAX_TITLE], rows))
+        # The server reads all of this, so the sheets share one limit.
+        characters += sum(map(_size, rows))
+        if len(found) > limits.sheets:
+            raise Refused("sheets")
+        if characters > 2 * limits.characters:
+            raise Refused("characters")
     return found
+
+
+def _size(row: list[str]) -> int:
+    return len(row) + sum(map(len, row))
 
 
 def _xlsx(raw: bytes, limits: Limits) -> Iterator[Sheet]:
@@ -94,7 +105,7 @@ def _bounded(rows: Iterable[list[str]], limits: Limits) -> list[list[str]]:
     kept: list[list[str]] = []
     size = 0
     for row in rows:
-        size += len(row) + sum(map(len, row))
+        size += _size(row)
         if any(row[limits.columns :]):
             raise Refused("columns")
         if len(kept) > limits.rows or size > limits.characters:

@@ -88,6 +88,7 @@ def _refusal(cause: str, name: str) -> PackageRefused:
         "seconds": f"Reading {name} takes more than the limit of {LIMITS.seconds} s. {AS_CSV}",
         "memory_bytes": f"Reading {name} takes more than the limit of {megabytes(LIMITS.memory_bytes)} of memory. {AS_CSV}",
         "sheets": f"{name} has more than {LIMITS.sheets} sheets. Save the sheet with the teams by itself.",
+        "characters": f"The sheets of {name} have too much text together. Save the sheet with the teams by itself.",
         "rows": TOO_LONG,
         "columns": TOO_WIDE,
         "damaged": f"{name} is not a readable Excel workbook. Save it as .xlsx or CSV, without a password.",

@@ -60,7 +60,7 @@ def oversized(root: Path) -> list[str]:
     """Return a fault for each statement that would make too heavy a page, or one fault for too many languages."""
     texts = texts_in(root)
     if len({text.language for text in texts}) > MAX_LANGUAGES:
-        return [f"It has statements in more than the limit of {MAX_LANGUAGES} languages"]
+        return [f"It has statements in too many languages: the limit is {MAX_LANGUAGES}"]
     limits = f"{MAX_TEXT_KB} KB of text, and {MAX_FILE_MB} MB with embedded pictures or as a PDF"
     return [f"{text.name}: a statement may have {limits}" for text in texts if _is_oversized(root / text.name, text.kind)]
 

@@ -1,6 +1,5 @@
 """Reading a document of unknown shape and naming everything that is wrong with it."""
 
-import math
 from collections.abc import Mapping
 from typing import Any
 
@@ -82,7 +81,7 @@ class Reading:
         return low
 
     def points(self, value: Any, where: str) -> float:
-        if isinstance(value, int | float) and not isinstance(value, bool) and math.isfinite(value) and 0 <= value <= 1e9:
+        if isinstance(value, int | float) and not isinstance(value, bool) and 0 <= value <= 1e9:
             return value
         self.fault(where, "must be a number from 0 to 1000000000")
         return 0

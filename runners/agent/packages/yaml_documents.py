@@ -2,7 +2,9 @@
 
 import copy
 import re
+import sys
 from collections import Counter
+from contextlib import suppress
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -15,8 +17,8 @@ from runners.agent.text import marked_encoding
 
 MAX_BYTES = 1 << 20
 MAX_DEPTH = 100
-MAX_ITEMS = 100_000
-"""PyYAML needs some seconds for so many."""
+MAX_VALUES = 100_000
+"""Keys count too. PyYAML needs some seconds for so many."""
 MAX_NUMBER_LENGTH = 3000
 """YAML reads 1:2:3 as a number in base 60, in a time that grows with the square of its length."""
 NUMBER = re.compile(r"[-+]?[0-9][0-9a-fA-Fx_:.]*")
@@ -29,15 +31,21 @@ UNREADABLE = (yaml.YAMLError, RecursionError, ValueError, LookupError, Arithmeti
 class _PlainLoader(yaml.SafeLoader):
     """YAML of bounded depth and size, also with its aliases written out, and without silently lost duplicate keys."""
 
+    max_values = MAX_VALUES
+
     def __init__(self, stream: str) -> None:
         super().__init__(stream)
         self._depth = 0
+        self._values = 0
         self._sizes: dict[yaml.Node, int] = {}
         self._heights: dict[yaml.Node, int] = {}
 
     def compose_node(self, parent: Any, index: Any) -> Any:
         if self._depth > MAX_DEPTH:
             raise yaml.YAMLError(TOO_DEEP)
+        self._values += 1
+        if self._values > self.max_values:
+            raise yaml.YAMLError(f"more than {self.max_values:,} keys and values")
         if _is_long_number(self.peek_event()):
             raise yaml.YAMLError(f"a number has more than {MAX_NUMBER_LENGTH:,} digits; put it in quotes")
         is_alias = self.check_event(yaml.events.AliasEvent)
@@ -63,8 +71,19 @@ class _PlainLoader(yaml.SafeLoader):
             raise yaml.YAMLError(f"larger than {megabytes(2 * MAX_BYTES)} with its aliases written out")
 
 
+def _whole_number(loader: _PlainLoader, node: yaml.ScalarNode) -> int | str:
+    """Leave a number as its text if no float can hold it. Readers then refuse it like any other text, instead of overflowing."""
+    number = loader.construct_yaml_int(node)
+    return number if abs(number) <= sys.float_info.max else node.value
+
+
+_PlainLoader.add_constructor("tag:yaml.org,2002:int", _whole_number)
+
+
 class _TextLoader(_PlainLoader):
-    """Leaves numbers, times and truth values as they are written."""
+    """Leaves numbers, times and truth values as they are written. For a contest's lists, which are longer than settings."""
+
+    max_values = 2 * MAX_VALUES
 
 
 for _tag in ("int", "float", "bool", "timestamp", "value"):
@@ -84,17 +103,26 @@ def _check_keys(node: yaml.MappingNode) -> None:
         raise yaml.YAMLError(f"the key {twice!r} occurs twice")
 
 
-def count_items(raw: bytes) -> int:
-    """Return an upper bound for the keys and list items of a document, without parsing it. Each needs one of these signs."""
-    return sum(raw.count(sign) for sign in b":-,?[{")
+def most_values(raw: bytes) -> int:
+    """Return an upper bound for a document's keys and values, without parsing it. Each pair needs one of these signs."""
+    return 1 + 2 * sum(raw.count(sign) for sign in b":-,?[{")
+
+
+def count_values(raw: bytes, *, limit: int) -> int:
+    """Return the number of a document's keys and values. Stop when it is over the limit, or where the document is not YAML."""
+    count = 0
+    with suppress(*UNREADABLE):
+        for event in yaml.parse(raw[:MAX_BYTES].decode(marked_encoding(raw), errors="replace"), Loader=yaml.SafeLoader):
+            count += isinstance(event, yaml.NodeEvent)
+            if count > limit:
+                break
+    return count
 
 
 def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
     if len(raw) > MAX_BYTES:
         raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
-    if count_items(raw) > MAX_ITEMS:
-        raise Invalid("package", [f"{name}: more than {MAX_ITEMS:,} keys and list items"])
     try:
         if as_text:
             return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader)

@@ -45,12 +45,13 @@ if sys.version_info >= (3, 14):
     _DAMAGE += (zstd.ZstdError,)
 
 _LISTED_ENTRY = b"PK\1\2"
-_LOCAL_HEADER = struct.Struct("<4s22xHH")
-"""The signature, and the lengths of the name and of the extra field. The packed bytes follow these two."""
+_LOCAL_HEADER = struct.Struct("<4s2xH18xHH")
+"""The signature, the flags, and the lengths of the name and of the extra field. The packed bytes follow these two."""
 _LZMA_HEADER = struct.Struct("<2xHBI")
-"""The length of the properties, and these: a byte for the coder's three numbers, and the dictionary's size."""
+"""The length of the next two fields; one byte that holds the parameters pb, lp and lc; the size of the dictionary."""
 _ENCRYPTED = 0x1
 _LZMA_HAS_END_MARK = 0x2
+_UTF_8 = 0x800
 
 
 class BadArchive(Exception):
@@ -138,9 +139,13 @@ class Archive:
 
     def _packed(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
         header = self._bytes_at(entry.header_offset, _LOCAL_HEADER.size)
-        signature, name_length, extra_length = _LOCAL_HEADER.unpack(header)
+        signature, flags, name_length, extra_length = _LOCAL_HEADER.unpack(header)
         if signature != b"PK\3\4":
             raise BadArchive("it is not where the ZIP says")
+        # Other programs, and older runners, would read such an entry differently or not at all.
+        name = self._bytes_at(entry.header_offset + _LOCAL_HEADER.size, name_length)
+        if name.decode("utf-8" if flags & _UTF_8 else "cp437") != entry.orig_filename:
+            raise BadArchive("the ZIP gives it two different names")
         start = entry.header_offset + _LOCAL_HEADER.size + name_length + extra_length
         end = start + entry.compress_size
         for place in range(start, end, PIECE):

@@ -16,6 +16,9 @@ SAMPLE, SECRET = "sample", "secret"
 VISIBLE = re.compile(r"[a-zA-Z0-9_][a-zA-Z0-9_.-]{0,254}")
 """2025-09: files with other names are ignored."""
 
+MAX_FLAGS = 1000
+"""Each test has its own list."""
+
 FOR_PEOPLE = {"sample/statement", "sample/download"}
 """Folders of 2023-07-draft with what is shown instead of the samples."""
 
@@ -97,9 +100,10 @@ class DataReader:
         inputs = {path.name.removesuffix(".in"): path for path in entries if path.suffix == ".in" and path.is_file()}
         folders = {path.name: path for path in entries if path.is_dir() and not path.name.endswith(".files")}
         folders = {name: path for name, path in folders.items() if str(path.relative_to(self._data)) not in FOR_PEOPLE}
-        self._check(folder, set(inputs), folders)
+        tests = set(inputs)
+        self._check(folder, tests, folders)
         for path in entries:
-            self._check_beside(path, set(inputs))
+            self._check_beside(path, tests)
         for name in sorted(inputs.keys() | folders.keys()):
             if name in folders:
                 yield from self._folder(folders[name], group, settings)
@@ -138,11 +142,17 @@ class DataReader:
             input=path,
             answer=answer if answer.is_file() else None,
             args=tuple(args.read_text(errors="replace").split()) if args.is_file() else settings.args,
-            flags=(*self._general, *settings.flags),
+            flags=self._flags(path, settings),
             input_flags=settings.input_flags,
             files=inside,
             description=description,
         )
+
+    def _flags(self, path: Path, settings: Settings) -> tuple[str, ...]:
+        if len(self._general) + len(settings.flags) > MAX_FLAGS:
+            self._reading.fault(self._name(path), f"its output validator would get more than {MAX_FLAGS:,} arguments")
+            return ()
+        return (*self._general, *settings.flags)
 
     def _check(self, folder: Path, inputs: set[str], folders: Mapping[str, Path]) -> None:
         """Note where tests and groups do not lie as 2025-09 wants it. They are judged all the same."""

@@ -11,7 +11,7 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.judging.languages import Language
 from runners.agent.packages.expected import ALL, TLE, Demand, Promised
-from runners.agent.packages.icpc.expected import ACCEPTED, by_folder, by_map, by_score, by_tags, glob
+from runners.agent.packages.icpc.expected import ACCEPTED, MAX_GLOBS, by_folder, by_map, by_score, by_tags, glob
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
@@ -58,6 +58,8 @@ def _described(root: Path) -> dict[str, Mapping[str, Any]]:
         found |= parse_yaml((root / YAML).read_bytes(), YAML) or {}
     for name in JSON:
         found |= _domjudges(root / name, name) if (root / name).is_file() else {}
+    if len(found) > MAX_GLOBS:
+        raise Invalid("package", [f"{YAML}: more than {MAX_GLOBS:,} submissions are described"])
     wrong = [f"{YAML}: {str(name)[:100]!r} must be a map" for name, item in found.items() if not isinstance(item, Mapping)]
     if wrong:
         raise Invalid("package", wrong)
@@ -137,7 +139,7 @@ def demands(package: Package, name: str, files: Mapping[str, Path], matching: Ma
     found = [default] if default and folder not in matching else []
     for pattern, said in matching.items():
         base = (default or Demand()) if pattern == folder else Demand()
-        of_tests = {glob(key): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
+        of_tests = {glob(str(key)): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
         found += [by_map(said, base), *(by_map(item, Demand(), tests) for tests, item in of_tests.items() if OF_VERDICTS & item.keys())]
         found += [score for score in (by_score(said), *(by_score(item, tests) for tests, item in of_tests.items())) if score]
     return found + tags

@@ -1,12 +1,19 @@
 """The verdicts that an example submission must get: by its folder, by `submissions.yaml`, by a tag in it. Pure."""
 
+import itertools
+import math
 import re
 from collections.abc import Mapping
+from functools import lru_cache
 from typing import Any
 
+from runners.agent.errors import Invalid
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, RTE, TLE, WA, Demand, Range
 
+MAX_GLOBS = 2000
+MAX_GLOB_LENGTH = 500
+MAX_GLOB_CHOICES = 256
 TAG = re.compile(rb"@EXPECTED_(?:RESULTS|SCORE)@:[ \t]*([^\r\n]*)", re.IGNORECASE)
 SCORE = re.compile(r"[0-9]+(?:\.[0-9]+)?", re.ASCII)
 TAG_WORDS: dict[str, frozenset[Verdict]] = {
@@ -105,15 +112,22 @@ def _classes(value: Any, default: frozenset[str]) -> frozenset[str]:
     return frozenset(str(item) for item in listed) if isinstance(listed, list) else default
 
 
-def glob(pattern: str, *, below: bool = True) -> re.Pattern[str]:
-    """The format's globs: `*` within a name, `{a,b}` for either, and a match of a folder matches all below it."""
-    translated = re.sub(
-        r"\*|\{[^{}]*\}|[^*{]+|\{",
-        lambda part: {"*": "[^/]*"}.get(part[0]) or (_either(part[0]) if part[0][0] == "{" and part[0] != "{" else re.escape(part[0])),
-        pattern,
-    )
-    return re.compile(translated + (r"(?:/.*)?" if below else ""))
+@lru_cache(maxsize=MAX_GLOBS)
+def glob(pattern: str) -> re.Pattern[str]:
+    """The format's globs: `*` within a name, `{a,b}` for either, and a match of a folder matches all below it. Raises Invalid."""
+    pieces = re.split(r"(\{[^{}]*\})", pattern)
+    # The pieces at odd places are the braces.
+    choices = [piece[1:-1].split(",") if place % 2 else [piece] for place, piece in enumerate(pieces)]
+    if len(pattern) > MAX_GLOB_LENGTH or math.prod(map(len, choices)) > MAX_GLOB_CHOICES:
+        raise Invalid("package", [f"{pattern[:100]!r}: a glob can have {MAX_GLOB_LENGTH} characters and {MAX_GLOB_CHOICES} choices"])
+    either = "|".join(_with_stars("".join(chosen)) for chosen in itertools.product(*choices))
+    return re.compile(rf"(?:{either})(?:/.*)?")
 
 
-def _either(braces: str) -> str:
-    return f"(?:{'|'.join(glob(option, below=False).pattern for option in braces[1:-1].split(','))})"
+def _with_stars(pattern: str) -> str:
+    """Every star but the last takes as little as it can, and keeps that. Trying all ways would take exponential time."""
+    first, *others = map(re.escape, pattern.split("*"))
+    if not others:
+        return first
+    inner = "".join(f"(?>[^/]*?{text})" for text in others[:-1])
+    return f"{first}{inner}[^/]*{others[-1]}"

@@ -99,7 +99,7 @@ class SettingsReader:
         value = members.get(key)
         if not isinstance(value, Mapping):
             return self._words(members, key, where, ()) if key in members else above
-        named = {value.get("name"): value.get("flags")} if key.endswith("_flags") else value
+        named = {str(value.get("name")): value.get("flags")} if key.endswith("_flags") else value
         return {str(name): tuple(words(item, f"{where}: {key}", self._reading)) for name, item in named.items()}
 
 

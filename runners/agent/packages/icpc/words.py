@@ -5,9 +5,15 @@ from typing import Any
 
 from runners.agent.packages.validation import Reading
 
+MAX_LENGTH = 100_000
+"""`shlex` needs a time that grows with the square of a word's length."""
+
 
 def words(value: Any, where: str, reading: Reading) -> list[str]:
     """Of a string, its words as a shell takes them; of a list, its strings. A number in it is taken for how it is written."""
+    if isinstance(value, str) and len(value) > MAX_LENGTH:
+        reading.fault(where, f"has more than {MAX_LENGTH:,} characters")
+        return []
     if isinstance(value, str):
         return _split(value)
     listed = [] if value is None else value if isinstance(value, list) else [value]
