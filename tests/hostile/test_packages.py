@@ -139,6 +139,7 @@ TITLED = {
     ),
     "a number for a glob": (lambda: OAK | {"submissions/accepted/a.py": "", "submissions/submissions.yaml": "accepted: {1: {}}"}, "Oak"),
     "a list for a validator's name": (lambda: OAK | {"data/testdata.yaml": "input_validator_flags: {name: []}"}, "Oak"),
+    "an escaped emoji": (lambda: problem('"Oak \\ud83e\\udda6"', 'constants: {a: "\\ud800"}'), "Oak \N{OTTER}"),
     "rulers in comments": (lambda: in_many_files(f"# {'-' * 2000}\ndescription: small\n"), "Oak"),
     "unknown keys": (lambda: OAK | {"data/testdata.yaml": "".join(f"key{number}: 1\n" for number in range(3000))}, "Oak"),
 }

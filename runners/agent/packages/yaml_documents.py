@@ -77,7 +77,14 @@ def _whole_number(loader: _PlainLoader, node: yaml.ScalarNode) -> int | str:
     return number if abs(number) <= sys.float_info.max else node.value
 
 
+def _text(loader: _PlainLoader, node: yaml.ScalarNode) -> str:
+    """Join the two escapes with which JSON writes an emoji. Half of one cannot be encoded, and becomes the replacement character."""
+    text: str = loader.construct_yaml_str(node)
+    return text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
+
+
 _PlainLoader.add_constructor("tag:yaml.org,2002:int", _whole_number)
+_PlainLoader.add_constructor("tag:yaml.org,2002:str", _text)
 
 
 class _TextLoader(_PlainLoader):
