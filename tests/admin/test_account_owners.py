@@ -296,6 +296,24 @@ def test_an_administrator_hands_accounts_to_an_organizer_and_takes_them_back(x, 
     assert opens(x.new_password("heron")) == set()
 
 
+def test_an_operator_is_not_handed_to_an_organizer(x, client, admin):
+    ticked = {"action": "set_owner_many", "_selected_action": admin.pk, "confirmed": "1", "reason": "by mistake"}
+
+    answer = client.post("/admin/auth/user/", ticked | {"organization": x.contest.organization_id}, follow=True)
+
+    assert "0 accounts handed to X. Left out: 1 operator." in words(answer)
+
+
+def test_the_dialog_for_a_stranger_s_account_offers_no_password(x):
+    by_registering()
+    x.add("heron,Heron")
+
+    dialog = words(x.client.get(f"/admin/contests/participant/{x.contest.participants.get().id}/new-password/"))
+
+    assert "Your organizer did not make this account" in dialog
+    assert "Make a new password" not in dialog
+
+
 def test_a_limited_administrator_has_no_other_way_to_a_stranger_s_account():
     x = Organizer("x", role="administrator")
     by_registering()

@@ -66,6 +66,10 @@ class Dialog(forms.Form):
         """Return what the act will do, a line each, shown before it is confirmed."""
         return ()
 
+    def refusal(self) -> str:
+        """Return why the act cannot be done, if that is known before asking. The dialog then shows only this."""
+        return ""
+
 
 class Reason(Dialog):
     """Why it is done. `readers` says who reads the reason besides operators."""

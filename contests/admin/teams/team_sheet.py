@@ -32,6 +32,13 @@ def teams_of(contest: Activity, *, logins: Iterable[str] | None = None) -> Query
 class Renewing(Reason):
     """Why a team, or every team of a contest, gets a new password."""
 
+    def refusal(self) -> str:
+        if not isinstance(self.row, Participant):
+            return ""
+        only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+        reason = protected([self.row.user], only=only).get(self.row.user)
+        return why_kept(self.row.user, reason) if reason else ""
+
     def effects(self) -> Iterator[object]:
         """Yield whose password it is, which accounts keep theirs, and where else it changes."""
         is_one = isinstance(self.row, Participant)

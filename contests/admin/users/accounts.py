@@ -181,12 +181,16 @@ class AccountPages(UserAdmin, Page):
     )
     def set_owner_many(self, request: HttpRequest, rows: list[User], said: Said) -> str:
         organization = said["organization"]
+        operators = [account for account in rows if account.is_staff or account.is_superuser]
+        handed = [account for account in rows if account not in operators]
         with one_transaction():
-            ownership.set_owner(rows, organization.id if organization else None)
+            ownership.set_owner(handed, organization.id if organization else None)
         words = f"handed to {organization or 'no organizer'}."
-        for account in rows:
+        for account in handed:
             self.log_change(request, account, f"Account {words} {said['reason']}")
-        return f"{many(len(rows), 'account')} {words}"
+        if operators:
+            words += f" Left out: {many(len(operators), 'operator')}."
+        return f"{many(len(handed), 'account')} {words}"
 
 
 def _in_words(field: Any) -> Any:
