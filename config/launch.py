@@ -75,7 +75,7 @@ def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda
     except NotForThis as reason:
         sys.exit(str(reason))
     except dev_postgres.Impossible as error:
-        # Another database is no remedy for `start` and `demo`, which refuse one, nor for a command that looks for its site.
+        # Only an installing command can use another database: `start` and `demo` refuse one, and the others look for their site.
         sys.exit(disk.why_full(data_folder()) or (str(error) if command in INSTALLING else error.reason))
     except OSError as error:
         remedy = _REMEDIES.get(error.errno, "Name another folder with --data DIR or ASSIZE_DATA.")

@@ -68,7 +68,7 @@ class PeriodicJobs:
         self._child: Child | None = None
         self._retry_at: dict[str, float] = {}
         self._failures: dict[str, str] = {}
-        """What was last said about each job that keeps failing."""
+        """The last message about each job that keeps failing."""
 
     def check(self) -> None:
         if self._child is None:

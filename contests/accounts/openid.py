@@ -18,7 +18,7 @@ from judging.transactions import one_transaction
 
 NAME_CLAIMS = ("name", "given_name", "family_name", "preferred_username")
 NAMELESS_LOGIN = re.compile(r"user(-[0-9a-f]{6})?")
-"""What `_free_username` makes without a name."""
+"""The logins that `_free_username` makes without a name."""
 
 
 def account_of(claims: Mapping[str, Any]) -> User:

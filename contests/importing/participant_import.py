@@ -88,7 +88,9 @@ def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_
 def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
     """Keep a stranger who registered a team's login from getting that team's place unnoticed."""
     registered = {one.user for one in Registration.objects.filter(user__in=namesakes.accounts).select_related("user")}
-    for line in (line for line in lines if namesakes.meant_by(line.login) in registered):
+    for line in lines:
+        if namesakes.meant_by(line.login) not in registered:
+            continue
         line.note = "uses an account that somebody registered: check that it is this team's"
         if line.password:
             line.faults.append("somebody registered this login: choose another, or leave out the password if the account is this team's")

@@ -1,4 +1,4 @@
-"""Who made an account: an organization, or the person who uses it."""
+"""The origin of an account: an organization made it, or the person who uses it."""
 
 from django.conf import settings
 from django.db import models

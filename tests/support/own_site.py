@@ -146,7 +146,7 @@ def _lock(folder):
     with contextlib.suppress(BlockingIOError, FileNotFoundError):
         if os.fstat(lock).st_uid == os.geteuid():
             fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            folder.lstat()  # whoever had the lock a moment ago may have removed it
+            folder.lstat()  # the run that had the lock a moment ago may have removed it
             return lock
     os.close(lock)
     return None

@@ -61,9 +61,11 @@ def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     made = renew(teams, only=admin.site.organization(request))  # type: ignore[attr-defined]
     got = "has a new password" if len(made) == 1 else "have new passwords"
     words = f"{many(len(made), 'team')} of {contest.title} {got}."
-    if kept := [team.user.username for team in teams if team.id not in made]:
+    kept = [team.user.username for team in teams if team.id not in made]
+    if kept:
         words += f" Unchanged: {_listed(kept)}."
-    return sheet(request, contest, words, {team: made[team.id] for team in teams if team.id in made})
+    passwords = {team: made[team.id] for team in teams if team.id in made}
+    return sheet(request, contest, words, passwords)
 
 
 def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> Done:
