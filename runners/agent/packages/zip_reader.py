@@ -5,26 +5,34 @@ cuts an entry at its stated size without a word. Here an entry comes in small pi
 can therefore apply its limits to `file_size` before it reads.
 """
 
-import bz2
 import errno
 import io
 import lzma
 import os
 import struct
-import sys
 import zipfile
 import zlib
 from collections.abc import Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
+from importlib import import_module
 from itertools import chain
 from pathlib import Path
 from typing import IO, Any, Protocol
 
 from runners.agent.packages.sizes import MB, megabytes
 
-if sys.version_info >= (3, 14):
-    from compression import zstd
+
+def _if_available(module: str) -> Any:
+    try:
+        return import_module(module)
+    except ImportError:
+        return None
+
+
+# Python can be built without these, and has zstd only from 3.14 on.
+bz2 = _if_available("bz2")
+zstd = _if_available("compression.zstd")
 
 MAX_ENTRIES = 250_000
 """Files and folders, also hidden ones: a repository's history, or a Mac's copy of every name."""
@@ -41,7 +49,7 @@ _DAMAGE: tuple[type[Exception], ...] = (
     *(zipfile.BadZipFile, zlib.error, lzma.LZMAError, struct.error),
     *(EOFError, RuntimeError, OSError, ValueError, OverflowError),
 )
-if sys.version_info >= (3, 14):
+if zstd:
     _DAMAGE += (zstd.ZstdError,)
 
 _LISTED_ENTRY = b"PK\1\2"
@@ -52,6 +60,7 @@ _LZMA_HEADER = struct.Struct("<2xHBI")
 _ENCRYPTED = 0x1
 _LZMA_HAS_END_MARK = 0x2
 _UTF_8 = 0x800
+_ZIP_ZSTANDARD = 93
 
 
 class BadArchive(Exception):
@@ -128,13 +137,12 @@ class Archive:
             return packed
         if entry.compress_type == zipfile.ZIP_DEFLATED:
             return _inflated(packed)
-        if entry.compress_type == zipfile.ZIP_BZIP2:
+        if entry.compress_type == zipfile.ZIP_BZIP2 and bz2:
             return _decompressed(packed, bz2.BZ2Decompressor())
         if entry.compress_type == zipfile.ZIP_LZMA:
             return _from_lzma(packed, entry)
-        if sys.version_info >= (3, 14):
-            if entry.compress_type == zipfile.ZIP_ZSTANDARD:
-                return _decompressed(packed, zstd.ZstdDecompressor())
+        if entry.compress_type == _ZIP_ZSTANDARD and zstd:
+            return _decompressed(packed, zstd.ZstdDecompressor())
         raise BadArchive(f"it is packed with an unusual method (number {entry.compress_type}); make an ordinary ZIP (Deflate)")
 
     def _packed(self, entry: zipfile.ZipInfo) -> Iterator[bytes]:
