@@ -161,7 +161,8 @@ csharp:
   compile: mcs -optimize+ -r:System.Numerics -out:main.exe {source}
   keep: main.exe
   run: mono {program}
-  environ: {MONO_GC_PARAMS: "max-heap-size={mib}m"}
+  # The usual, concurrent collector runs out of heap while garbage is left.
+  environ: {MONO_GC_PARAMS: "max-heap-size={mib}m,major=marksweep"}
   memory: 64
   out_of_memory: OutOfMemoryException
   crash: "Unhandled Exception:\n"

@@ -79,6 +79,15 @@ def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(p
     assert [one.status for one in judgement.tests] == ["Accepted", "Memory limit exceeded"]
 
 
+@pytest.mark.slow
+@pytest.mark.box
+@pytest.mark.languages("csharp")
+def test_a_csharp_program_can_keep_most_of_its_memory_while_it_makes_garbage(package, judge):
+    root = package(roomy(256).replace("3000", "20000"), {"1a": ("205", "done")})
+
+    assert judge(root, "csharp", "A.cs", GARBAGE["csharp"]).verdict == "Accepted"
+
+
 @pytest.mark.parametrize(
     ("name", "language"),
     [("python", "python3"), ("Python3", "python3"), ("C++", "cpp"), ("c++17", "cpp17"), ("cpp17-gcc", "cpp17"), ("js", "javascript")],
