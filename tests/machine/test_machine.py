@@ -38,3 +38,16 @@ def test_database_and_model_agree_for_much_longer(clock):
     print(f"ASSIZE_MACHINE_SEED={number}")  # noqa: T201 - pytest shows it with the failure
     examples = int(os.environ.get("ASSIZE_MACHINE_EXAMPLES") or LONG.max_examples)
     run_state_machine_as_test(seed(number)(machine(clock)), settings=settings(LONG, max_examples=examples))
+
+
+@pytest.mark.slow
+@pytest.mark.xfail(raises=AssertionError, reason="a claim ends another of two lapsed leases on the channel than the model does")
+def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(clock):
+    state, claim = machine(clock)(), ("claim on channel", 0)
+    state.begin()
+    try:
+        for step, which in (claim, ("wait", 595), claim, claim, ("beat on", 1), ("wait", 0), claim):
+            state.go_on(step=step, which=which, other=0)
+            state.both_stand_the_same()
+    finally:
+        state.teardown()
