@@ -57,7 +57,7 @@ def _register(claims: Mapping[str, Any]) -> User:
 
 
 def _add_names(account: User, claims: Mapping[str, Any]) -> None:
-    """Name an account that the provider sent without names before. A login that somebody chose or types stays."""
+    """Name an account that the provider sent without names before. Keep a login that its owner chose or types."""
     if name := _full_name(claims):
         account.first_name = name
         account.save(update_fields=["first_name"])

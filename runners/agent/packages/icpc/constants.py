@@ -20,7 +20,7 @@ MAX_ADDED_BYTES = 4 * MB
 def fill_in(root: Path) -> None:
     """Write the values into the files of the package unpacked at `root`. Raises Invalid if that would add too much.
 
-    What else is wrong with the constants is left to the package's reader.
+    The package's reader reports other faults of the constants.
     """
     values = constants_in(root / "problem.yaml")
     if values:
