@@ -5,7 +5,7 @@ from django.db import models
 
 from contests.models.contests import Activity
 from contests.models.teams import Participant
-from judging.models import Submission
+from judging.models import ProblemVersion, Submission
 from runners.keys import new_id
 
 
@@ -28,7 +28,8 @@ class Disqualification(models.Model):
 class ManualVerdict(models.Model):
     """A verdict that counts in place of whatever runners report for a submission. Another verdict is a new row with a new id.
 
-    `subtasks` are the points of each subtask, if the jury gave them; `score` is then their sum.
+    `subtasks` are the points of each subtask, if the jury gave them; `score` is then their sum. They are those of `version`, or
+    without one those of the submission's version. `max_score` is what the problem was worth then.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -38,6 +39,7 @@ class ManualVerdict(models.Model):
     score = models.FloatField()
     max_score = models.FloatField()
     subtasks = ArrayField(models.FloatField(), default=list)
+    version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, related_name="+")
     reason = models.TextField()
     by = models.CharField(max_length=100)
     at = models.DateTimeField()

@@ -10,6 +10,9 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from enum import StrEnum
 
+from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
+from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
+
 ACCEPTED = "Accepted"
 FREE = frozenset({"Compilation error"})
 """Verdicts that cost no penalty and are not counted as a try."""
@@ -19,8 +22,6 @@ LAST_MOMENT = timedelta(microseconds=1)
 """A late submission that the jury lets count was sent so long before the end."""
 REJECTION = timedelta(minutes=5)
 """The penalty of a rejection under POINTS_AND_TIME."""
-PASS_FAIL = 1
-"""The maximum score that runners report for a problem without points of its own."""
 
 
 class Scoring(StrEnum):
@@ -93,14 +94,6 @@ class Team:
     groups: frozenset[str] = frozenset()
     ranked: bool = True
     penalty: timedelta = NO_TIME
-
-
-@dataclass(frozen=True, slots=True)
-class Problem:
-    """A problem; `points` count under POINTS_AND_TIME, and for a pass-fail problem wherever points decide."""
-
-    id: str
-    points: float = 0
 
 
 @dataclass(frozen=True, slots=True)

@@ -2,7 +2,6 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass
 from datetime import datetime, timedelta
 from typing import Any
 from uuid import UUID
@@ -10,10 +9,13 @@ from uuid import UUID
 from django.db.models import Q
 from django.urls import reverse
 from django.utils.html import conditional_escape
-from django.utils.safestring import SafeString
 
 from contests.access import has_ended
+from contests.admin.overview.conversions import conversion_matters
+from contests.admin.overview.matter import Line
 from contests.admin.overview.packages import failed_trials, not_rejudged
+from contests.admin.overview.points import points_matters
+from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
@@ -48,29 +50,12 @@ LONG = timedelta(minutes=10)
 """A balloon or a printout that waits for so long was forgotten."""
 
 
-@dataclass(frozen=True, slots=True)
-class Line:
-    """One line, red when a team waits because of it. A member of the jury takes it over by the name in `matter`.
-
-    `answers` means that its button opens the dialog which answers a question, instead of a page.
-    """
-
-    matter: str
-    bold: str
-    rest: str | SafeString
-    button: str
-    address: str
-    since: datetime | None = None
-    red: bool = True
-    icon: str = "error"
-    answers: bool = False
-
-
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
     stuck = [*_unjudgeable(contest), *_unfit(contest)]
     found = [*_silent(contest, now), *stuck, *_without_limit(contest, now), *_errors(contest), *_unsolved(contest, board)]
     found += [*_packages(contest), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
+    found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
         found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
     return sorted(found, key=lambda line: not line.red)

@@ -1,0 +1,39 @@
+import django.contrib.postgres.fields
+import django.db.models.deletion
+from django.db import migrations, models
+
+
+class Migration(migrations.Migration):
+    dependencies = [
+        ("judging", "0008_delivery_runs"),
+    ]
+
+    operations = [
+        migrations.CreateModel(
+            name="VersionFacts",
+            fields=[
+                (
+                    "version",
+                    models.OneToOneField(
+                        on_delete=django.db.models.deletion.CASCADE,
+                        primary_key=True,
+                        related_name="facts",
+                        serialize=False,
+                        to="judging.problemversion",
+                    ),
+                ),
+                ("time_limit_ms", models.PositiveIntegerField(null=True)),
+                ("memory_limit_bytes", models.PositiveBigIntegerField(null=True)),
+                ("tests", models.PositiveIntegerField()),
+                ("max_score", models.FloatField(null=True)),
+                ("subtasks", models.JSONField(default=list)),
+                (
+                    "features",
+                    django.contrib.postgres.fields.ArrayField(base_field=models.CharField(max_length=64), default=list, size=None),
+                ),
+            ],
+            options={
+                "default_permissions": (),
+            },
+        ),
+    ]
