@@ -14,9 +14,11 @@ from contests.models.publications import Override, Publication, PublicationWithd
 from contests.models.reservations import Reservation, ReservedRunner
 from contests.models.rulings import Disqualification, ManualVerdict, disqualification_of, manual_verdict_of
 from contests.models.shadow import Shadow, ShadowObject
+from contests.models.submissions import AFTER_THE_END, ContestSubmission, SubmissionKind
 from contests.models.teams import Participant, TeamProfile
 
 __all__ = [
+    "AFTER_THE_END",
     "HEX",
     "POOL_HELP",
     "AccountOwner",
@@ -26,6 +28,7 @@ __all__ = [
     "AssignmentProfile",
     "Clarification",
     "ContestOptions",
+    "ContestSubmission",
     "CountdownPause",
     "DeliveredBalloon",
     "Disqualification",
@@ -54,6 +57,7 @@ __all__ = [
     "Shadow",
     "ShadowObject",
     "StatementPdf",
+    "SubmissionKind",
     "TakenMatter",
     "TeamProfile",
     "VersionOrigin",

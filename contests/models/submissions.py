@@ -1,0 +1,109 @@
+"""A contest's submissions, each with the verdict that counts. Read them here: the queue's rows know no team and no jury."""
+
+from typing import Self
+
+from django.contrib.postgres.fields import ArrayField
+from django.db import models
+
+from contests.models.contests import Activity, Assignment, Round
+from contests.models.rulings import ManualVerdict
+from contests.models.teams import Participant
+from contests.standings.points import Problem
+from judging.models import Job, Lane, ProblemVersion, Result, Submission
+
+
+class SubmissionKind(models.TextChoices):
+    """Whether a submission counts, and why not. The first that fits is its kind."""
+
+    DELETED = "deleted"
+    JURY = "jury"
+    """No team sent it."""
+    COUNTING = "counting"
+    """The ranking gets it. It leaves out what lies outside times that the jury moved (contests.scoreboard.outside_time)."""
+    NOT_COUNTED = "not_counted"
+    """It came in time, and the jury left it out."""
+    PRACTICE = "practice"
+    """It came after its team's end, in a contest that allows practice."""
+    TOO_LATE = "too_late"
+    """It came after its team's end, in any other contest."""
+
+
+AFTER_THE_END = (SubmissionKind.PRACTICE, SubmissionKind.TOO_LATE)
+
+
+class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
+    """Only the columns that a query names are computed. To read many rows, name them with `values` or `only`."""
+
+    def existing(self) -> Self:
+        """Leave out the deleted ones."""
+        return self.exclude(kind=SubmissionKind.DELETED)
+
+    def counting(self) -> Self:
+        """Keep those that the ranking gets."""
+        return self.filter(kind=SubmissionKind.COUNTING)
+
+    def newest(self, count: int) -> Self:
+        """Keep the newest few. A slice would find the verdict of every row before it sorts them."""
+        ordered = self.order_by("-created_at", "-id")
+        unfiltered = ordered.all()
+        unfiltered.query.clear_where()  # type: ignore[attr-defined]
+        return unfiltered.filter(id__in=ordered.values("id")[:count])
+
+
+class ContestSubmission(models.Model):
+    """A row of the view that contests/sql/submissions.sql defines. It cannot be written.
+
+    What was sent to a problem outside every contest has a row too, without contest, part and assignment.
+    """
+
+    id = models.UUIDField(primary_key=True)
+    submission = models.OneToOneField(Submission, models.DO_NOTHING, related_name="+")
+    """The queue's row. It has the same id."""
+    number = models.BigIntegerField()
+    created_at = models.DateTimeField()
+    contest = models.ForeignKey(Activity, models.DO_NOTHING, related_name="submissions")
+    part = models.ForeignKey(Round, models.DO_NOTHING, related_name="submissions")
+    assignment = models.ForeignKey(Assignment, models.DO_NOTHING, related_name="submissions")
+    lane = models.ForeignKey(Lane, models.DO_NOTHING, related_name="+")
+    """Scoreboards know a problem by `lane_id`."""
+    team = models.ForeignKey(Participant, models.DO_NOTHING, null=True, related_name="submissions")
+    """None for the jury. A deleted submission may name a team that was erased."""
+    language = models.TextField()
+    """As its sender named it; empty if it named none."""
+    kind = models.TextField(choices=SubmissionKind.choices)
+    late = models.BooleanField()
+    """It came after its team's end. That stays so when the jury lets it count."""
+
+    # The attempt that counts among the runners', whatever the jury set by hand.
+    job = models.ForeignKey(Job, models.DO_NOTHING, null=True, related_name="+")
+    attempt = models.IntegerField(null=True)
+    state = models.TextField(null=True)
+    voided = models.BooleanField()
+
+    # The verdict that counts. It comes from `manual_verdict` or from `result`, never from both.
+    by_hand = models.BooleanField()
+    manual_verdict = models.ForeignKey(ManualVerdict, models.DO_NOTHING, null=True, related_name="+")
+    result = models.ForeignKey(Result, models.DO_NOTHING, null=True, related_name="+")
+    verdict = models.TextField(null=True)
+    """None until there is one."""
+    score = models.FloatField(null=True)
+    """As it was reported or set. `points` says what it gives now."""
+    max_score = models.FloatField(null=True)
+    version = models.ForeignKey(ProblemVersion, models.DO_NOTHING, related_name="+")
+    """The version of the problem whose subtasks these are."""
+    subtasks = ArrayField(models.FloatField())
+
+    objects = ContestSubmissionQuerySet.as_manager()
+
+    class Meta:
+        managed = False
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"s{self.number}"
+
+    def points(self, problem: Problem) -> float | None:
+        """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None without a score."""
+        if self.score is None:
+            return None
+        return problem.points_for(self.score, self.max_score, by_hand=self.by_hand)
