@@ -43,7 +43,7 @@ def scored(tmp_path, files, said=None, *, draft=False, validated=False, all_test
     assert package.points
     tally = Tally(play, package.points)
     total = [tally.of(folder) for folder in package.root_folder.items if isinstance(folder, Folder)][-1]
-    return total, {score.group.group: score.score for score in tally.groups}, played
+    return total, {subtask.name: tally.folders[subtask.folder].total for subtask in package.subtasks}, played
 
 
 def test_a_secret_folder_of_tests_shares_a_hundred_points(tmp_path):

@@ -156,7 +156,7 @@ def test_every_way_to_fail_is_graded_as_the_format_says(tmp_path, wrong):
         played.append((case.name, over))
         return Judged(case, None if over else WA if case.name in failing else AC)
 
-    turn = Round(play, by_validator=False)
+    turn = Round(play)
     grade = turn.of(root)
 
     won = (0 if failing & set(names[:2]) else 30) + (0 if failing & set(names[2:]) else 70)
@@ -183,12 +183,12 @@ def test_what_problem_yaml_said_before_there_were_folders_settings_still_counts(
 
 def test_folders_keep_the_order_of_the_tests(tmp_path):
     read = read_package(written(tmp_path, package(SUBTASKS)))
-    turn = Round(lambda case, _: Judged(case, AC), by_validator=False)
+    turn = Round(lambda case, _: Judged(case, AC))
 
     turn.of(read.root_folder)
 
     assert [one.test.number for one in turn.tests] == list(range(1, 6))
-    assert [score.group.group for score in turn.groups] == ["sample", "secret/g1", "secret/g2"]
+    assert [subtask.name for subtask in read.subtasks] == ["sample", "secret/g1", "secret/g2"]
 
 
 @pytest.mark.parametrize(

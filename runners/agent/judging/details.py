@@ -26,6 +26,8 @@ def details(judgement: Judgement) -> dict[str, Any]:
         "groups": [_group(group) for group in judgement.groups],
         "tests": _tests(judgement),
     }
+    if judgement.folder_scores:
+        document["folderScores"] = dict(judgement.folder_scores)
     return document | ({"reason": judgement.reason} if judgement.reason else {})
 
 
@@ -51,7 +53,7 @@ def _group(score: GroupScore) -> dict[str, Any]:
 
 
 def _tests(judgement: Judgement) -> list[dict[str, Any]]:
-    points = {
+    points = judgement.test_scores or {
         one.test.number: (worth, group.max_per_test)
         for group in judgement.groups
         for one, worth in zip([one for one in judgement.tests if one.test.group == group.group.group], group.per_test, strict=True)
@@ -105,13 +107,14 @@ def judgement_of(document: Any, lines: str) -> Judgement | None:
             tests=tests,
             groups=tuple(_group_of(group) for group in document.get("groups", ())),
             total=float(document.get("score", 0)),
+            folder_scores={name: float(score) for name, score in dict(document.get("folderScores", {})).items()},
         )
     except (KeyError, TypeError, ValueError):
         return None
 
 
 def _group_of(said: dict[str, Any]) -> GroupScore:
-    return GroupScore(Group(said["group"], float(said["maxScore"] or 0)), str(said["status"]), float(said["score"]), (), 0)
+    return GroupScore(Group(said["group"], float(said["maxScore"] or 0)), str(said["status"]), float(said["score"]))
 
 
 def _test_of(name: str, said: dict[str, Any], line: str) -> Judged:

@@ -78,6 +78,17 @@ class Group:
 
 
 @dataclass(frozen=True, slots=True)
+class Subtask:
+    """A part of a problem. The scores of all subtasks add up to a submission's score."""
+
+    name: str
+    points: float
+    """Infinite when nothing says."""
+
+    tests: tuple[Test, ...]
+
+
+@dataclass(frozen=True, slots=True)
 class Judged:
     """The result of one test."""
 
@@ -113,15 +124,15 @@ class Judged:
 
 @dataclass(frozen=True, slots=True)
 class GroupScore:
-    """One group's part of the score. Its points are shared equally by its tests."""
+    """One subtask's part of the score."""
 
     group: Group
     status: str
     score: float
-    per_test: tuple[float, ...]
-    """The points of each of its tests, in order."""
+    per_test: tuple[float, ...] = ()
+    """The points of each of its tests, in order. Empty where the judgement has `test_scores`."""
 
-    max_per_test: float
+    max_per_test: float = 0
 
 
 @dataclass(frozen=True, slots=True)
@@ -144,7 +155,13 @@ class Judgement:
     tests: tuple[Judged, ...] = ()
     groups: tuple[GroupScore, ...] = ()
     total: float | None = None
-    """The score, where it is something else than what the groups add up to."""
+    """The score, where it is known more exactly than by adding up the groups."""
+
+    test_scores: Mapping[int, tuple[float, float]] = field(default_factory=dict)
+    """The score and the highest score of each test by its number, where the tests of a group are not worth the same."""
+
+    folder_scores: Mapping[str, float] = field(default_factory=dict)
+    """The score of each folder of a scoring ICPC package. The jury's promises can be about folders that are not subtasks."""
 
     @property
     def score(self) -> float:

@@ -106,7 +106,9 @@ class Demand:
         """Return the scores that this is about: of the folders, but not of those below them, or the whole one."""
         if not self.tests:
             return [judgement.score]
-        found = {str(one.group.group): one.score for one in judgement.groups if self.tests.fullmatch(str(one.group.group))}
+        # An older runner reports only its groups.
+        scores = judgement.folder_scores or {str(one.group.group): one.score for one in judgement.groups}
+        found = {name: score for name, score in scores.items() if self.tests.fullmatch(name)}
         return [score for name, score in found.items() if not any(name.startswith(f"{other}/") for other in found)]
 
     def _is_in(self, score: float) -> bool:

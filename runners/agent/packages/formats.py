@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import IO, Any, Protocol
 
 from runners.agent.errors import Invalid
+from runners.agent.judging.judgement import Subtask
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
 from runners.agent.packages.icpc.constants import fill_in
@@ -30,6 +31,14 @@ class Readable(Protocol):
     @property
     def notes(self) -> tuple[str, ...]:
         """Return notes for the package's author. They do not prevent judging."""
+
+    @property
+    def subtasks(self) -> tuple[Subtask, ...]:
+        """Return the parts whose scores add up to a submission's, in the order of a report's `groupScores`."""
+
+    @property
+    def max_score(self) -> float:
+        """Return the highest score. It is infinite where nothing says."""
 
     @property
     def longest_ms(self) -> int:

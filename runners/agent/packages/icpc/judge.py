@@ -3,31 +3,28 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping, Sequence
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import PurePosixPath
 from typing import Any
 
-from runners.agent.errors import InfrastructureFailure, Interrupted, Invalid, Unjudgeable
+from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.file_names import source_name
-from runners.agent.judging.judgement import Group, GroupScore, Judged, Judgement, RunLimits, Submission
+from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
 from runners.agent.judging.languages import Language
-from runners.agent.judging.scoring import overall, score_group
 from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.answers import sent
-from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
+from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.graders import OwnGrader
-from runners.agent.packages.icpc.grading import Grade
 from runners.agent.packages.icpc.package import Package
-from runners.agent.packages.icpc.points import BadPoints, Points, Tally
 from runners.agent.packages.icpc.repeats import EachOnce
+from runners.agent.packages.icpc.results import with_results
 from runners.agent.packages.icpc.run_test import Bout
-from runners.agent.packages.icpc.scoring import Folder, Grader, OutOfRange, Play, Round, final
 from runners.agent.packages.icpc.validators import TEAM_SOURCE, Validator
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.sandbox.memfd import Blob, holding
@@ -53,7 +50,7 @@ class Judge(Trial):
             return self._answers_judged(package, over, submission)
         language = known_language(submission.language)
         limits = allowance.limits_of(language)
-        judgement = Judgement(TYPE, Verdict.ACCEPTED, 1, limits)
+        judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, limits)
         if not allowance.allows(language):
             return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=f"{language.id} is not allowed here")
         if 0 < package.limits.code_bytes < sum(blob.size for blob in (submission.source, *submission.others.values())):
@@ -80,7 +77,7 @@ class Judge(Trial):
         """Judge answers that were sent instead of a program."""
         if submission.language != LANGUAGE:
             raise Unjudgeable(f"Answers are sent in the language {LANGUAGE!r}, not {submission.language[:100]!r}.")
-        judgement = Judgement(TYPE, Verdict.ACCEPTED, 1, package.configured(over).limits)
+        judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, package.configured(over).limits)
         try:
             with sent(submission) as answers, contextlib.ExitStack() as stack:
                 bout = replace(self._bout(package, judgement.limits, stack), answers=answers)
@@ -96,55 +93,10 @@ class Judge(Trial):
         kind = EachOnce[Judge] if may_reuse and bout.program else SideBySide[Judge, Case]
         turns = kind(self, package.cases, lambda judge, case: replace(bout, trial=judge).judged(case))
         play = partial(self._play, package, stack.enter_context(turns), to_the_end=package.wants_all_tests(over))
-        if package.points:
-            done = self._tallied(judgement, package, package.points, play)
-        elif package.is_graded:
-            grader = self._made(package.grader, stack)
-            done = self._graded(judgement, package, play, OwnGrader(self, grader) if grader else None)
-        else:
-            done = self._passed(judgement, package, play)
+        grader = self._made(package.grader, stack)
+        done = with_results(judgement, package, play, OwnGrader(self, grader) if grader else None)
         self.progress(len(package.cases), len(package.cases))
         return done
-
-    def _passed(self, judgement: Judgement, package: Package, play: Play) -> Judgement:
-        """Up to the first test that fails: it decides."""
-        failed = False
-        tests: list[Judged] = []
-        for case in package.cases:
-            tests.append(play(case, failed))
-            failed = failed or tests[-1].failed
-        return replace(judgement, verdict=overall(tests), tests=tuple(tests), groups=_two_groups(tests))
-
-    def _graded(self, judgement: Judgement, package: Package, play: Play, grader: Grader | None) -> Judgement:
-        """As the folders of the legacy format say. Raises InfrastructureFailure for a score that they exclude."""
-        by_validator = package.metadata.by_validator
-        turn = Round(play, by_validator, grader)
-        try:
-            grade = turn.of(package.root_folder)
-        except OutOfRange as error:
-            raise InfrastructureFailure(str(error)) from error
-        if not package.metadata.scoring:
-            tests = [replace(one, test=replace(one.test, group=one.test.name.partition("/")[0])) for one in turn.tests]
-            return replace(judgement, verdict=grade.verdict, tests=tuple(tests), groups=_two_groups(tests), total=int(grade.accepted))
-        most = package.root_folder.bounds(by_validator=by_validator)[1]
-        verdict, score = final(grade, most, turn.tests)
-        return replace(judgement, verdict=verdict, tests=tuple(turn.tests), groups=tuple(turn.groups), max_score=most, total=score)
-
-    def _tallied(self, judgement: Judgement, package: Package, points: Points, play: Play) -> Judgement:
-        """As the folders of 2025-09 say. Raises InfrastructureFailure for points that they exclude."""
-        tally = Tally(play, points)
-        most, score = 0.0, 0.0
-        try:
-            for top in package.root_folder.items:
-                if isinstance(top, Folder):
-                    most, score = points.shares[top.name].most, tally.of(top)
-        except BadPoints as error:
-            raise InfrastructureFailure(str(error)) from error
-        required = tuple(f"{need}/" for need in points.needed)
-        deciding = [one for one in tally.tests if str(one.test.group).startswith(SECRET) or f"{one.test.name}/".startswith(required)]
-        verdict, score = final(Grade(Verdict.ACCEPTED, score), most, deciding)
-        tests = tuple(sorted(tally.tests, key=lambda one: one.test.number))
-        return replace(judgement, verdict=verdict, tests=tests, groups=tuple(tally.groups), max_score=most, total=score)
 
     def _play(self, package: Package, turns: SideBySide[Judge, Case], case: Case, over: bool, *, to_the_end: bool) -> Judged:  # noqa: FBT001
         """Judge a test. One whose result has no part in any grade (`over`) is skipped, unless all are to be judged."""
@@ -187,10 +139,3 @@ def _team_source(package: Package, submission: Submission, stack: contextlib.Exi
         return {}
     joined = Blob.of(b"".join(blob.read() for blob in (submission.source, *submission.others.values())))
     return {TEAM_SOURCE: stack.enter_context(contextlib.closing(joined))}
-
-
-def _two_groups(tests: Sequence[Judged]) -> tuple[GroupScore, ...]:
-    """Return the samples, worth nothing, and the secret tests, worth the point. Without these the samples are."""
-    present = {one.test.group for one in tests}
-    samples = Group(SAMPLE, 0 if SECRET in present else 1, examples=True)
-    return tuple(score_group(group, tests) for group in (samples, Group(SECRET, 1)) if group.group in present)

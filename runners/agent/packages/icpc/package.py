@@ -18,7 +18,8 @@ from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.points import Points, share_out
-from runners.agent.packages.icpc.scoring import Folder, folders
+from runners.agent.packages.icpc.scoring import Folder, Graders, folders
+from runners.agent.packages.icpc.subtasks import OWN_FILE, FolderSubtask, pass_fail_subtasks, read_undivided, scoring_subtasks
 from runners.agent.packages.icpc.validators import Validator, read_validators
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import at_line, parse_yaml
@@ -29,6 +30,7 @@ STATEMENT = ("statement", "problem_statement", "problem.pdf", "problem.html", "p
 KNOWN_AT_TOP = frozenset(
     {FILE, INI, "data", "submissions", "include", "attachments", "solution", "solutions", "generators", "graders", OLD_FOLDER, NEW_FOLDER}
     | {
+        OWN_FILE,
         *INPUT_FOLDERS,
         *STATEMENT,
         "input_visualizer",
@@ -70,6 +72,26 @@ class Package:
     """The package's own, where one is asked for."""
 
     static_validator: Validator | None = None
+
+    undivided: frozenset[str] = frozenset()
+    """The folders that the package declares to be one subtask each."""
+
+    @property
+    def subtasks(self) -> tuple[FolderSubtask, ...]:
+        """Return the parts whose scores add up to a submission's, in the order of a report."""
+        if not self.metadata.scoring:
+            return pass_fail_subtasks(self.cases)
+        scoring = self.points or Graders(self.metadata.by_validator)
+        return tuple(scoring_subtasks(self.root_folder, scoring, self.undivided))
+
+    @property
+    def max_score(self) -> float:
+        """Return the highest score. It is infinite where nothing says."""
+        if not self.metadata.scoring:
+            return 1
+        if self.points:
+            return self.points.shares[self.root_folder.items[-1].name].most
+        return Graders(self.metadata.by_validator).points_of(self.root_folder)
 
     @property
     def is_graded(self) -> bool:
@@ -132,12 +154,13 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     )
     grader = _only_program(root / "graders", "grading is custom", reading, needed=tree.asks_for_grader)
     static = _only_program(root / "static_validator", "sources are tested", reading, needed=any(case.is_static for case in cases))
+    undivided = read_undivided(root, tree, reading)
     _look_around(root, limits, reading)
     if not validators:
         _warn_of_unused_checker(root, reading)
     if reading.faults:
         raise Invalid("package", reading.faults)
-    return Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static)
+    return Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, undivided)
 
 
 def default_flags(case: Case) -> Flags:

@@ -5,15 +5,16 @@ Each folder below `data/secret` has a most that it is worth and a way to add up:
 """
 
 import math
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 
-from runners.agent.judging.judgement import Group, GroupScore, Judged
+from runners.agent.judging.judgement import Judged
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
+from runners.agent.packages.icpc.grading import Grade
 from runners.agent.packages.icpc.plans import MIN, PASS_FAIL, SUM, Plan
-from runners.agent.packages.icpc.scoring import Folder, Play
+from runners.agent.packages.icpc.scoring import Folder, FolderScore, Play, final
 from runners.agent.packages.validation import Reading
 
 SECRET_POINTS = 100
@@ -34,6 +35,10 @@ class Share:
     each: float
     """The most that one of its tests can get."""
 
+    def points_of(self, case: Case) -> float:
+        """Return the highest score of a test that lies directly in the folder."""
+        return self.each if case.worth is None else case.worth
+
 
 @dataclass(frozen=True, slots=True)
 class Points:
@@ -48,6 +53,22 @@ class Points:
         """The tests and folders whose result others wait for."""
         return frozenset(need for share in self.shares.values() for need in share.plan.needs)
 
+    def counted(self, folder: Folder) -> Sequence[Case | Folder]:
+        return folder.items
+
+    def adds(self, folder: Folder) -> bool:
+        if not folder.name:
+            return True  # The samples are worth nothing.
+        how = self.shares[folder.name].how
+        is_unscored = all(self.shares[one.name].most == 0 for one in folder.folders)
+        return how == SUM or (how == MIN and len(folder.items) == 1) or is_unscored
+
+    def points_of(self, folder: Folder) -> float:
+        return self.shares[folder.name].most
+
+    def points_of_own_tests(self, folder: Folder) -> float:
+        return sum(self.shares[folder.name].points_of(case) for case in folder.own_cases)
+
 
 def share_out(root: Folder, plans: Mapping[str, Plan], reading: Reading, *, is_draft: bool, is_validated: bool) -> Points:
     """Give each folder below `root` its points. `is_validated`: there is an output validator, which can give points itself."""
@@ -59,7 +80,7 @@ def share_out(root: Folder, plans: Mapping[str, Plan], reading: Reading, *, is_d
             most = plans[top.name].most
             _share(top, SECRET_POINTS if most is None else most, shares, plans, is_draft=is_draft)
     for name, share in shares.items():
-        _check(name, share, shares.keys() | {case.name for case in _cases(root)}, reading, is_validated=is_validated)
+        _check(name, share, shares.keys() | {case.name for case in root.cases}, reading, is_validated=is_validated)
     _check_order(root, shares, set(), reading)
     return Points(shares, is_draft)
 
@@ -108,11 +129,6 @@ def _is_sample(folder: Folder) -> bool:
     return folder.name.partition("/")[0] == SAMPLE
 
 
-def _cases(folder: Folder) -> Iterator[Case]:
-    for item in folder.items:
-        yield from _cases(item) if isinstance(item, Folder) else (item,)
-
-
 @dataclass
 class Tally:
     """One judging of all tests, and what became of each folder."""
@@ -120,7 +136,8 @@ class Tally:
     play: Play
     points: Points
     tests: list[Judged] = field(default_factory=list)
-    groups: list[GroupScore] = field(default_factory=list)
+    test_scores: dict[int, tuple[float, float]] = field(default_factory=dict)
+    folders: dict[str, FolderScore] = field(default_factory=dict)
     passed: dict[str, bool] = field(default_factory=dict)
     """By the names of tests and folders."""
 
@@ -133,20 +150,22 @@ class Tally:
         is_barred = is_barred or not all(self.passed.get(need, False) for need in share.plan.needs)
         over = over or is_barred
         scores: list[float] = []
-        own: list[Judged] = []
+        own_scores: list[float] = []
         passed = True
         for item in folder.items:
             ended = (over or (not passed and share.how != SUM)) and item.name not in self.points.needed
             if isinstance(item, Folder):
                 scores.append(self.of(item, over=ended, is_barred=is_barred))
             else:
-                own.append(self.play(item, ended))
-                self.passed[item.name] = own[-1].verdict is not None and not own[-1].failed
-                scores.append(self._points_of(own[-1], item, share, is_sample=_is_sample(folder)))
+                one = self.play(item, ended)
+                self.tests.append(one)
+                self.passed[item.name] = one.verdict is not None and not one.failed
+                scores.append(self._points_of(one, item, share, is_sample=_is_sample(folder)))
+                own_scores.append(0 if over else scores[-1])
             passed = passed and self.passed[item.name]
         self.passed[folder.name] = passed and not over
         total = 0 if over else self._total(folder.name, share, scores, passed=passed)
-        self._note(folder, share, own, scores, total)
+        self._note(folder, share, own_scores, total)
         return total
 
     def _total(self, name: str, share: Share, scores: Sequence[float], *, passed: bool) -> float:
@@ -159,7 +178,7 @@ class Tally:
 
     def _points_of(self, one: Judged, case: Case, share: Share, *, is_sample: bool) -> float:
         """Return the points of one test. Raises BadPoints for what the format calls a judge error."""
-        each = share.each if case.worth is None else case.worth
+        each = share.points_of(case)
         points, part = one.points, one.part
         if is_sample or one.verdict is None:
             return 0
@@ -177,16 +196,22 @@ class Tally:
             raise BadPoints(f"{case.name}: the output validator gave no score.txt, or one outside of 0 to {each:g}")
         return points
 
-    def _note(self, folder: Folder, share: Share, own: Sequence[Judged], scores: Sequence[float], total: float) -> None:
-        """Keep the results of a folder's own tests. One that holds folders only has none to show."""
-        self.tests += own
-        if not own:
-            return
-        per_test = tuple(score for item, score in zip(folder.items, scores, strict=True) if not isinstance(item, Folder))
-        if share.how == PASS_FAIL:
-            per_test = tuple(total / len(own) for _ in own)
-        status = next((one.status for one in own if one.failed), own[-1].status)
-        if status == Verdict.ACCEPTED and total < share.most < math.inf:
-            status = Verdict.PARTIAL
-        group = Group(folder.name, share.most, examples=_is_sample(folder))
-        self.groups.append(GroupScore(group, status, total, per_test, share.each))
+    def _note(self, folder: Folder, share: Share, own_scores: Sequence[float], total: float) -> None:
+        """Keep the scores of a folder and of the tests that lie directly in it."""
+        self.folders[folder.name] = FolderScore(total, sum(own_scores))
+        for case, score in zip(folder.own_cases, own_scores, strict=True):
+            # All or nothing: a test that passed has no points if another one failed.
+            is_lost = share.how == PASS_FAIL and not total
+            self.test_scores[case.number] = 0 if is_lost else score, share.points_of(case)
+
+
+def verdict_of(score: float, max_score: float, tests: Sequence[Judged], points: Points) -> Verdict:
+    """Return the whole verdict. The format gives only a score, and calls a submission accepted if it passes every test."""
+    required = tuple(f"{need}/" for need in points.needed)
+    deciding = [one for one in tests if one.test.name.startswith(SECRET) or f"{one.test.name}/".startswith(required)]
+    verdict, _ = final(Grade(Verdict.ACCEPTED, score), max_score, deciding)
+    failed = next((one.verdict for one in tests if one.failed), None)
+    if verdict is Verdict.ACCEPTED and failed:
+        # The test has no points, so the score stays. But a contest must not count the problem as solved.
+        return Verdict.PARTIAL if score > 0 else failed
+    return verdict

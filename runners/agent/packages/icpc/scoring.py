@@ -10,9 +10,9 @@ import math
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from runners.agent.judging.judgement import Group, GroupScore, Judged
-from runners.agent.judging.verdicts import SKIPPED, Verdict
-from runners.agent.packages.icpc.data import SAMPLE, Case
+from runners.agent.judging.judgement import Judged
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.grading import Grade, Grading
 
 Play = Callable[[Case, bool], Judged]
@@ -45,6 +45,20 @@ class Folder:
                 yield from item.folders
 
     @property
+    def cases(self) -> Iterator[Case]:
+        """All tests in it and below it, in judging order."""
+        for item in self.items:
+            if isinstance(item, Folder):
+                yield from item.cases
+            else:
+                yield item
+
+    @property
+    def own_cases(self) -> tuple[Case, ...]:
+        """The tests that lie directly in it."""
+        return tuple(item for item in self.items if not isinstance(item, Folder))
+
+    @property
     def is_plain(self) -> bool:
         """True if the first test that fails decides."""
         return all(folder.grading.is_plain for folder in self.folders)
@@ -61,7 +75,9 @@ class Folder:
     def graded(self, grades: Sequence[Grade]) -> Grade:
         """Raises OutOfRange."""
         if self.grading.ignores_sample and not self.name:
-            grades = grades[-1:]
+            # If the judging ended with the samples, their verdict stands, but never their points.
+            ended_early = len(grades) < len(self.items)
+            grades = [Grade(grades[-1].verdict, 0)] if ended_early else grades[-1:]
         return self.within(Grade(self.grading.verdict_of(grades), self.grading.score_of([grade.score for grade in grades])), grades)
 
     def within(self, grade: Grade, grades: Sequence[Grade]) -> Grade:
@@ -75,15 +91,50 @@ class Folder:
         """The lowest and the highest score there can be, as far as anything says. `by_validator`: validators give points."""
         if self.grading.custom:
             return self.grading.low, self.grading.high
-        found = [self._bounds_of(item, by_validator=by_validator) for item in self.counted]
+        found = [self.bounds_of(item, by_validator=by_validator) for item in self.counted]
         low, high = (self.grading.score_of([ends[place] for ends in found]) for place in (0, 1))
         return max(low, self.grading.low), min(high, self.grading.high)
 
-    def _bounds_of(self, item: Case | Folder, *, by_validator: bool) -> tuple[float, float]:
+    def bounds_of(self, item: Case | Folder, *, by_validator: bool) -> tuple[float, float]:
         if isinstance(item, Folder):
             return item.bounds(by_validator=by_validator)
         ends = self.grading.accept, self.grading.reject
         return (-math.inf, math.inf) if by_validator else (min(ends), max(ends))
+
+
+@dataclass(frozen=True, slots=True)
+class Graders:
+    """How the folders of the legacy format are scored. `by_validator`: validators give points."""
+
+    by_validator: bool
+
+    def counted(self, folder: Folder) -> Sequence[Case | Folder]:
+        return folder.counted
+
+    def adds(self, folder: Folder) -> bool:
+        if folder.grading.custom:
+            return False
+        # The least, the greatest and the average of one score, or of zeros, are the sum too.
+        return folder.grading.scores == "sum" or len(folder.counted) == 1 or self._is_unscored(folder)
+
+    def points_of(self, folder: Folder) -> float:
+        return folder.bounds(by_validator=self.by_validator)[1]
+
+    def points_of_own_tests(self, folder: Folder) -> float:
+        return sum(folder.bounds_of(case, by_validator=self.by_validator)[1] for case in folder.own_cases)
+
+    def _is_unscored(self, folder: Folder) -> bool:
+        if self.by_validator or folder.asks_for_grader:
+            return False
+        return all(one.grading.accept == one.grading.reject == 0 for one in folder.folders if one.own_cases)
+
+
+@dataclass(frozen=True, slots=True)
+class FolderScore:
+    """A folder's score in one judging, and the sum of the tests that lie directly in it."""
+
+    total: float
+    of_own_tests: float
 
 
 def folders(cases: Sequence[Case], gradings: Mapping[str, Grading], groups: set[str] | None = None) -> Folder:
@@ -108,27 +159,26 @@ def _folder(path: str, made: dict[str, Folder], gradings: Mapping[str, Grading])
 
 @dataclass
 class Round:
-    """One judging of all tests, and what became of each folder that has some."""
+    """One judging of all tests, and what became of each test and folder."""
 
     play: Play
-    by_validator: bool
     grader: Grader | None = None
     tests: list[Judged] = field(default_factory=list)
-    groups: list[GroupScore] = field(default_factory=list)
+    test_scores: dict[int, tuple[float, float]] = field(default_factory=dict)
+    folders: dict[str, FolderScore] = field(default_factory=dict)
 
     def of(self, folder: Folder, *, over: bool = False) -> Grade:
         """The folder's grade. `over`: the judging has ended before it. Raises OutOfRange."""
         grades: list[Grade] = []
-        points: list[float] = []
         ended = over
         for item in folder.items:
-            grade = self.of(item, over=ended) if isinstance(item, Folder) else self._test(item, folder, points, over=ended)
+            grade = self.of(item, over=ended) if isinstance(item, Folder) else self._test(item, folder, over=ended)
             if not ended:
                 grades.append(grade)
                 ended = folder.grading.breaks and not grade.accepted
         grade = Grade(Verdict.ACCEPTED, 0) if over else self._graded(folder, grades)
-        if points:
-            self.groups.append(self._group(folder, grade, points, over=over))
+        of_own_tests = sum(self.test_scores[case.number][0] for case in folder.own_cases)
+        self.folders[folder.name] = FolderScore(grade.score, of_own_tests)
         return grade
 
     def _graded(self, folder: Folder, grades: Sequence[Grade]) -> Grade:
@@ -136,17 +186,13 @@ class Round:
             return folder.graded(grades)
         return folder.within(self.grader(folder.grading.flags, grades), grades)
 
-    def _test(self, case: Case, folder: Folder, points: list[float], *, over: bool) -> Grade:
+    def _test(self, case: Case, folder: Folder, *, over: bool) -> Grade:
         one = self.play(case, over)
         self.tests.append(one)
         grade = folder.grading.grade_of(one)
-        points.append(0 if over or one.verdict is None else grade.score)
+        score = 0 if over or one.verdict is None else grade.score
+        self.test_scores[case.number] = score, folder.grading.accept
         return grade
-
-    def _group(self, folder: Folder, grade: Grade, points: Sequence[float], *, over: bool) -> GroupScore:
-        group = Group(folder.name, folder.bounds(by_validator=self.by_validator)[1], examples=folder.name.split("/")[0] == SAMPLE)
-        status = SKIPPED if over else str(grade.verdict)
-        return GroupScore(group, status, grade.score if grade.accepted else 0, tuple(points), folder.grading.accept)
 
 
 def final(root: Grade, most: float, tests: Sequence[Judged]) -> tuple[Verdict, float]:

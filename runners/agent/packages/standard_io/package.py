@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.judging.judgement import NO_FILE, Group, Test
+from runners.agent.judging.judgement import NO_FILE, Group, Subtask, Test
 from runners.agent.packages.standard_io.config import Config, file_of, read_config
 from runners.agent.packages.validation import PackageReading, Reading, overlay
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -32,6 +32,18 @@ class Package:
     tests: tuple[Test, ...]
     notes: tuple[str, ...]
     read: ReadConfig
+
+    @property
+    def subtasks(self) -> tuple[Subtask, ...]:
+        """Return the groups, which are the subtasks, in the order of a report."""
+        tests: dict[int | str, list[Test]] = {group.group: [] for group in self.config.groups}
+        for test in self.tests:
+            tests[test.group].append(test)
+        return tuple(Subtask(str(group.group), group.points, tuple(tests[group.group])) for group in self.config.groups)
+
+    @property
+    def max_score(self) -> float:
+        return self.config.max_score
 
     @property
     def longest_ms(self) -> int:
