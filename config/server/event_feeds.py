@@ -113,9 +113,9 @@ class EventFeeds:
             # After a restart of the database, the view must check whether the token has survived.
             if (current.number > arrived and wanted.reader in current.refused) or (head and first and head.epoch != first.epoch):
                 break
-            if head and cursor.since < head.version:
+            if head and cursor.is_behind(head):
                 if page := await self._page(feed, current, head, cursor):
-                    cursor, lines = page.cursor, page.lines(wanted.reader.team)
+                    cursor, lines = page.cursor, page.lines(wanted.reader.team, wanted.version)
             elif head and not wanted.stays_open:
                 return True
             else:

@@ -5,18 +5,20 @@ from http import HTTPStatus
 from typing import Any, TypeVar
 
 import msgspec
-from django.http import HttpResponse
+from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
+from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 
 from contests.api.authentication import refuse_other_sites
 from contests.api.icpc.authentication import login_of
 from contests.api.icpc.formats import Document
 from contests.api.icpc.readers import Reader, reader_of
+from contests.api.icpc.versions import CURRENT, Version
 from contests.api.icpc.view import View, current_view
 from judging.api.base import ApiView, body_of, document
 from judging.api.errors import refusal_of
-from judging.errors import MalformedRequest, ServerMaintenance
+from judging.errors import MalformedRequest, NotAllowed, ServerMaintenance
 from judging.models import Maintenance
 from judging.text import storable
 
@@ -30,11 +32,17 @@ class ContestApiView(ApiView):
 
     schema = None
 
+    def dispatch(self, request: HttpRequest, *args: Any, version: Version = CURRENT, **kwargs: Any) -> Any:
+        self.version = version
+        return super().dispatch(request, *args, **kwargs)
+
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
         super().initial(request, *args, **kwargs)
         # A browser repeats basic credentials by itself, as it does cookies.
         refuse_other_sites(request._request)
         self.login = login_of(request._request)
+        if self.version.is_read_only and request.method not in SAFE_METHODS:
+            raise NotAllowed(f"Version {self.version.name} is for reading only. Write to the address without a version.")
 
     def maintenance(self, request: Request) -> tuple[str, str]:
         """While the installation drains, tools still read the last verdicts, but write nothing."""
@@ -54,6 +62,10 @@ class ContestApiView(ApiView):
     @cached_property
     def view(self) -> View:
         return current_view(self.reader.contest, self.reader.audience)
+
+    def answer(self, kind: str, data: Document) -> HttpResponse:
+        """Return a document in the version that the address asks for."""
+        return document(self.version.translated(kind, data))
 
     def created(self, kind: str, data: Document) -> HttpResponse:
         response = document(data, status=HTTPStatus.CREATED)

@@ -15,12 +15,13 @@ from contests.api.icpc.documents import access, contest, ranking, submissions, t
 from contests.api.icpc.feed.following import SCOPE_KEY, Subscription
 from contests.api.icpc.feed.pages import Cursor, cursor_of, read_all
 from contests.api.icpc.feed.update import feed_of, update
-from contests.api.icpc.formats import API_INFORMATION, Document
+from contests.api.icpc.formats import Document
 from contests.api.icpc.readers import contests_of
 from contests.api.icpc.setup import ProblemEntry
 from contests.api.icpc.writing.clarifications import NewClarification, post_clarification
 from contests.api.icpc.writing.submissions import post_submission
 from contests.api.icpc.writing.times import ContestPatch, patch_contest
+from contests.models import ApiKey, KeyRole
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import rules_of
@@ -35,18 +36,21 @@ class Contests(ContestApiView):
     """The API itself and its contests."""
 
     def information(self, request: Request) -> HttpResponse:
-        return document(API_INFORMATION)
+        return document(self.version.information)
 
     def list(self, request: Request) -> HttpResponse:
         found = []
+        is_jury = isinstance(self.login, ApiKey) and self.login.role != KeyRole.PUBLIC
         for row in contests_of(self.login):
-            has_guests = row.participants.filter(ranked=False, disqualification=None).exists()
+            sees_teams = is_jury or not row.scoreboard_hidden
+            has_guests = sees_teams and row.participants.filter(ranked=False, disqualification=None).exists()
             data = contest.contest_document(row, rules_of(row, clock_start(row)), has_guests=has_guests)
+            data = self.version.translated("contest", data)
             found.append(_with_short_name(data) if isinstance(self.login, User) else data)
         return document(found)
 
     def retrieve(self, request: Request, slug: str) -> HttpResponse:
-        return document(contest.contest(self.view))
+        return self.answer("contest", contest.contest(self.view))
 
     def partial_update(self, request: Request, slug: str) -> HttpResponse:
         self.reader.require("contest_start")
@@ -54,7 +58,7 @@ class Contests(ContestApiView):
         return self.retrieve(request, slug) if is_told else nothing()
 
     def access(self, request: Request, slug: str) -> HttpResponse:
-        return document(access.access(self.view, self.reader))
+        return document(access.access(self.view, self.reader, self.version))
 
     def account(self, request: Request, slug: str) -> HttpResponse:
         return document(access.account(self.view, self.reader))
@@ -63,7 +67,7 @@ class Contests(ContestApiView):
         return document(contest.state(self.view))
 
     def scoreboard(self, request: Request, slug: str) -> HttpResponse:
-        return document(ranking.scoreboard(self.view, request.query_params.get("group_id", "")))
+        return self.answer("scoreboard", ranking.scoreboard(self.view, request.query_params.get("group_id", "")))
 
     def unknown(self, request: Request, **_: Any) -> HttpResponse:
         raise NotFound("There is nothing at this address.")
@@ -79,10 +83,10 @@ class Collections(ContestApiView):
 
     def list(self, request: Request, slug: str, kind: str) -> HttpResponse:
         filters = {name: value for name, value in request.query_params.dict().items() if name.endswith("_id")}
-        return document(queries.collection(self.view, self.reader, kind, filters))
+        return document(queries.collection(self.view, self.reader, kind, filters, version=self.version))
 
     def retrieve(self, request: Request, slug: str, kind: str, code: str) -> HttpResponse:
-        return document(queries.element(self.view, self.reader, kind, code))
+        return self.answer(kind, queries.element(self.view, self.reader, kind, code))
 
     def create(self, request: Request, slug: str, kind: str) -> HttpResponse:
         if kind == "submissions":
@@ -140,12 +144,15 @@ class Feed(ContestApiView):
 
     def retrieve(self, request: Request, slug: str) -> HttpResponseBase:
         reader, query = self.reader, request.query_params
-        if "since_id" in query:
+        # DOMjudge sends its token under both names.
+        if "since_id" in query and not query.get("since_token"):
             raise MalformedRequest("since_id belongs to an older version of the standard. Use since_token.")
         feed = feed_of(reader.contest, reader.audience)
         cursor = cursor_of(query["since_token"], feed, reader.team) if query.get("since_token") else Cursor()
         subscriptions = request.META.get("asgi.scope", {}).get(SCOPE_KEY)
         if subscriptions is None or request.method != "GET":
-            return StreamingHttpResponse(read_all(update(feed.id, reader.audience), cursor, reader.team), content_type=NDJSON)
-        subscriptions.append(Subscription(feed.id, reader, cursor, stays_open=query.get("stream", "").lower() not in ("false", "0")))
+            lines = read_all(update(feed.id, reader.audience), cursor, reader.team, self.version)
+            return StreamingHttpResponse(lines, content_type=NDJSON)
+        stays_open = query.get("stream", "").lower() not in ("false", "0")
+        subscriptions.append(Subscription(feed.id, reader, cursor, stays_open=stays_open, version=self.version))
         return HttpResponse(content_type=NDJSON, headers={"X-Accel-Buffering": "no"})

@@ -12,6 +12,7 @@ from contests.api.icpc.feed.update import feed_of, update
 from contests.api.icpc.formats import Document
 from contests.api.icpc.readers import Reader
 from contests.api.icpc.snapshot import COLLECTIONS, PERSONAL, documents_for
+from contests.api.icpc.versions import CURRENT, Version
 from contests.api.icpc.view import View, is_for
 from contests.models import FeedObject
 from judging.errors import MalformedRequest, NotFound
@@ -19,13 +20,17 @@ from judging.errors import MalformedRequest, NotFound
 TYPES = (*COLLECTIONS, *PERSONAL, *submissions.TYPES)
 
 
-def collection(view: View, reader: Reader, kind: str, filters: Mapping[str, str]) -> Sequence[Document | msgspec.Raw]:
+def collection(
+    view: View, reader: Reader, kind: str, filters: Mapping[str, str], *, version: Version = CURRENT
+) -> Sequence[Document | msgspec.Raw]:
     """Return the objects whose members equal the filters; an empty filter means null. Raises MalformedRequest."""
-    if unknown := sorted(set(filters) - set(PROPERTIES[kind].split())):
+    members = version.members(kind, PROPERTIES[kind].split())
+    if unknown := sorted(set(filters) - set(members)):
         raise MalformedRequest(f"The {kind} have no member {unknown[0][:50]}.")
     if kind in submissions.TYPES:
         return _stored(reader, kind, filters)
-    return [one for one in _built(view, reader, kind) if all(one.get(name, "") == value for name, value in filters.items())]
+    built = (version.translated(kind, one) for one in _built(view, reader, kind))
+    return [one for one in built if all(one.get(name, "") == value for name, value in filters.items())]
 
 
 def element(view: View, reader: Reader, kind: str, code: str) -> Document:

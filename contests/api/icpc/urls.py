@@ -4,11 +4,13 @@ from django.urls import include, path, re_path
 
 from contests.api.icpc.endpoints import Collections, Contests, Feed, Files
 from contests.api.icpc.queries import TYPES
+from contests.api.icpc.versions import OLDER
 
 CONTEST = r"^contests/(?P<slug>[-\w]+)"
 KIND = f"(?P<kind>{'|'.join(TYPES)})"
 CODE = r"(?P<code>[-.\w]+)"
 
+information = Contests.as_view({"get": "information"})
 contest = Contests.as_view({"get": "retrieve", "patch": "partial_update"})
 unknown = Contests.as_view(dict.fromkeys(("get", "post", "put", "patch", "delete"), "unknown"))
 routes = [
@@ -26,9 +28,12 @@ routes = [
 ]
 
 urlpatterns = [
-    re_path(r"^ccs/?$", Contests.as_view({"get": "information"})),
+    re_path(r"^ccs/?$", information),
     path("ccs/contests/<slug:slug>", contest, name="ccs_contest"),
     path("ccs/", include(routes)),
+    # Tools append to the address that they are given, so the version is in the path and not in the query.
+    re_path(rf"^ccs/{OLDER.name}/?$", information, {"version": OLDER}),
+    path(f"ccs/{OLDER.name}/", include(routes), {"version": OLDER}),
     # DOMjudge's submit client adds /api/contests to the site's address.
     *routes,
     re_path(r"^(?:ccs|contests)/", unknown),

@@ -89,6 +89,10 @@ class View:
         return self.setup.group_ids if self.access.scoreboard else {}
 
     @property
+    def has_guests(self) -> bool:
+        return self.access.scoreboard and self.setup.has_guests
+
+    @property
     def organization_ids(self) -> dict[str, str]:
         return self.setup.organization_ids if self.access.scoreboard else {}
 

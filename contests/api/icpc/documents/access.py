@@ -2,6 +2,7 @@
 
 from contests.api.icpc.formats import Document, without_nulls
 from contests.api.icpc.readers import Reader
+from contests.api.icpc.versions import CURRENT, Version
 from contests.api.icpc.view import View
 from contests.models import KeyRole
 from judging.errors import NotFound
@@ -28,11 +29,14 @@ PROPERTIES = {
 }
 
 
-def access(view: View, reader: Reader) -> Document:
+def access(view: View, reader: Reader, version: Version = CURRENT) -> Document:
     absent = {"score", "max_score"} if view.setup.is_pass_fail else {"penalty", "penalty_time"}
     absent |= {name for name, is_sent in (("max_run_time", view.feedback.tests), ("shortname", reader.team)) if not is_sent}
-    endpoints = [{"type": kind, "properties": [name for name in names.split() if name not in absent]} for kind, names in PROPERTIES.items()]
-    return {"capabilities": reader.capabilities, "endpoints": endpoints}
+    endpoints = []
+    for kind, names in PROPERTIES.items():
+        present = [name for name in names.split() if name not in absent]
+        endpoints.append({"type": kind, "properties": version.members(kind, present)})
+    return {"capabilities": () if version.is_read_only else reader.capabilities, "endpoints": endpoints}
 
 
 def account(view: View, reader: Reader) -> Document:

@@ -26,7 +26,7 @@ OTHER_LANGUAGE = "other"
 
 
 def contest(view: View) -> Document:
-    return contest_document(view.contest, view.setup.rules, has_guests=view.setup.has_guests)
+    return contest_document(view.contest, view.setup.rules, has_guests=view.has_guests)
 
 
 def contest_document(row: Activity, rules: Rules, *, has_guests: bool) -> Document:
@@ -62,6 +62,9 @@ def state(view: View) -> Document:
     moments = passed_moments(view)
     finalized = _finalized(view, moments["ended"])
     last = finalized and (moments["thawed"] if moments["frozen"] else finalized)
+    if not view.access.scoreboard:
+        # The jury can still show a hidden scoreboard, and the feed must then send it.
+        last = None
     moments |= {"finalized": finalized, "end_of_updates": max(last, finalized) if last and finalized else None}
     return {name: abstime(moment) for name, moment in moments.items()}
 

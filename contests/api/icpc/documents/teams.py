@@ -18,7 +18,7 @@ from judging.models import StoredFile
 
 def groups(view: View) -> list[Document]:
     found = [{"id": code, "name": name} for name, code in view.group_ids.items()]
-    return [*found, {"id": MAIN_GROUP_ID, "name": "Ranked teams"}] if view.setup.has_guests else found
+    return [*found, {"id": MAIN_GROUP_ID, "name": "Ranked teams"}] if view.has_guests else found
 
 
 def organizations(view: View) -> list[Document]:
@@ -76,7 +76,7 @@ def _team(view: View, team: Participant, label: str) -> Document:
         # The ICPC tools ignore the main group and would rank a guest. The schema still has this older member.
         hidden=None if team.ranked else True,
         organization_id=view.organization_ids.get(team.affiliation),
-        group_ids=[*own, MAIN_GROUP_ID] if team.ranked and setup.has_guests else own,
+        group_ids=[*own, MAIN_GROUP_ID] if team.ranked and view.has_guests else own,
     )
 
 

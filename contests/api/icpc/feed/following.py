@@ -7,6 +7,7 @@ from uuid import UUID
 from contests.api.icpc.feed.pages import Cursor
 from contests.api.icpc.feed.update import Head, step
 from contests.api.icpc.readers import Reader, still_allowed
+from contests.api.icpc.versions import CURRENT, Version
 from judging.errors import ServerMaintenance
 from judging.models import Installation, Maintenance
 
@@ -22,6 +23,7 @@ class Subscription:
     reader: Reader
     cursor: Cursor
     stays_open: bool
+    version: Version = CURRENT
 
 
 def poll(feed: UUID, readers: Collection[Reader]) -> tuple[Head | None, set[Reader]]:

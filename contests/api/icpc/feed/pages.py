@@ -14,14 +14,16 @@ from dataclasses import dataclass
 from typing import NamedTuple
 from uuid import UUID
 
+import msgspec
 from cryptography.exceptions import InvalidTag
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 from django.db.models import Q
 from django.utils.crypto import salted_hmac
 
-from contests.api.icpc.feed.store import DELETED, UNREFERENCED
+from contests.api.icpc.feed.store import DELETED, LAST, UNREFERENCED
 from contests.api.icpc.feed.update import Head
 from contests.api.icpc.formats import digest
+from contests.api.icpc.versions import CURRENT, Version
 from contests.api.icpc.view import is_for
 from contests.models import EventFeed, FeedObject
 from judging.errors import MalformedRequest
@@ -45,14 +47,34 @@ class Cursor(NamedTuple):
     until: int = 0
     position: str = ""
 
+    def is_behind(self, head: Head) -> bool:
+        """Return True if the reader has more to read.
+
+        Nothing follows `end_of_updates`. What changes later waits, and is sent only if a correction takes that state back.
+        """
+        has_all_of = self.until if self.position == LAST else self.since
+        if head.ended is not None and has_all_of >= head.ended:
+            return False
+        return self.since < head.version
+
 
 class Event(NamedTuple):
-    """A line without its token, and the cursor after it as text."""
+    """An object as JSON, and the cursor after it as text."""
 
-    text: str
+    type: str
+    id: str
+    data: str
     cursor: str
     owner: UUID | None
     is_private: bool
+
+    def line(self, tag: str, version: Version) -> str:
+        data = self.data
+        if self.type in version.translations and data != DELETED:
+            translated = version.translated(self.type, msgspec.json.decode(data))
+            data = msgspec.json.encode(translated).decode()
+        code = f'"{self.id}"' if self.id else "null"
+        return f'{{"type":"{self.type}","id":{code},"data":{data},"token":"{tag}-{self.cursor}"}}\n'
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,11 +85,11 @@ class Page:
     events: list[Event]
     cursor: Cursor
 
-    def lines(self, team: UUID | None) -> bytes:
+    def lines(self, team: UUID | None, version: Version = CURRENT) -> bytes:
         """Return what one reader gets of them."""
         tag = _tag(self.feed, team)
         shown = (one for one in self.events if is_for(team, owner=one.owner, is_private=one.is_private))
-        return "".join(f'{{{one.text},"token":"{tag}-{one.cursor}"}}\n' for one in shown).encode()
+        return "".join(one.line(tag, version) for one in shown).encode()
 
 
 def cursor_of(token: str, feed: EventFeed, team: UUID | None) -> Cursor:
@@ -107,22 +129,24 @@ def read_page(head: Head, after: Cursor) -> Page:
     since, until = after.since, after.until if after.position else head.version
     # An object that has changed again since `until` belongs to the next pass, unless others in this pass may refer to it.
     due = Q(changed__lte=until) | Q(created__gt=since, created__lte=until, position__lt=UNREFERENCED)
+    if head.ended is not None and head.ended <= until:
+        # This pass ends the feed, so no object can wait for the next one.
+        due = Q(created__lte=until)
     found = FeedObject.objects.filter(due, feed=head.feed, changed__gt=since, position__gt=after.position)
     found = found.exclude(data=DELETED, created__gt=since).exclude(data="").order_by("position")
     rows = list(found.values_list("type", "object_id", "data", "position", "changed", "owner", "is_private", named=True)[:PAGE])
     seen = max(after.seen, until, *(row.changed for row in rows))
     versions, events = _encrypted(Cursor(head.epoch, seen, since, until), head.feed), []
     for row in rows:
-        code = f'"{row.object_id}"' if row.object_id else "null"
         cursor = f"{versions}-{row.position}"
-        events.append(Event(f'"type":"{row.type}","id":{code},"data":{row.data}', cursor, row.owner, row.is_private))
+        events.append(Event(row.type, row.object_id, row.data, cursor, row.owner, row.is_private))
     reached = (since, until, rows[-1].position) if len(rows) == PAGE else (until, until, "")
     return Page(head.feed, events, Cursor(head.epoch, seen, *reached))
 
 
-def read_all(head: Head, cursor: Cursor, team: UUID | None) -> Iterator[bytes]:
+def read_all(head: Head, cursor: Cursor, team: UUID | None, version: Version = CURRENT) -> Iterator[bytes]:
     """Yield the lines up to the head."""
-    while cursor.since < head.version:
+    while cursor.is_behind(head):
         page = read_page(head, cursor)
         cursor = page.cursor
-        yield page.lines(team)
+        yield page.lines(team, version)

@@ -45,7 +45,7 @@ def _row(source: str, item: Item, code: str, data: str) -> FeedObject:
 
 
 def save(feed: EventFeed, rows: list[FeedObject]) -> None:
-    """Store the rows under the feed's version. A final state is sent again after them, so that it stays the last event."""
+    """Store the rows under the feed's version."""
     for row in rows:
         row.feed_id, row.created, row.changed = feed.id, feed.version, feed.version
     FeedObject.objects.bulk_create(
@@ -55,4 +55,12 @@ def save(feed: EventFeed, rows: list[FeedObject]) -> None:
         unique_fields=["feed", "source", "type", "object_id", "is_private"],
         update_fields=["owner", "data", "position", "changed"],
     )
-    FeedObject.objects.filter(feed=feed, position=LAST).update(changed=feed.version)
+
+
+def ended_in(feed: EventFeed) -> int | None:
+    """Return the version that set `end_of_updates`; None while that is not set."""
+    final = FeedObject.objects.filter(feed=feed, position=LAST).values_list("data", "changed").first()
+    if final is None:
+        return None
+    state, version = final
+    return version if msgspec.json.decode(state)["end_of_updates"] else None

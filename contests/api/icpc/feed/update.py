@@ -16,7 +16,7 @@ from contests.api.icpc.documents import contest
 from contests.api.icpc.documents.clarifications import clarification_items
 from contests.api.icpc.documents.submissions import BATCH, submission_items
 from contests.api.icpc.documents.teams import team_items
-from contests.api.icpc.feed.store import DELETED, Sources, differences, save
+from contests.api.icpc.feed.store import DELETED, Sources, differences, ended_in, save
 from contests.api.icpc.formats import digest
 from contests.api.icpc.snapshot import COLLECTIONS
 from contests.api.icpc.view import Audience, Item, View, current_view
@@ -33,11 +33,12 @@ _CLARIFICATIONS = "SELECT sum(xmin::text::bigint) FROM contests_clarification WH
 
 @dataclass(frozen=True, slots=True)
 class Head:
-    """The newest version of a feed that is up to date."""
+    """The newest version of a feed that is up to date, and the version in which the feed has `ended`."""
 
     feed: UUID
     epoch: int
     version: int
+    ended: int | None = None
 
 
 def feed_of(activity: UUID, audience: Audience) -> EventFeed:
@@ -69,7 +70,7 @@ def step(feed_id: UUID, audience: Audience) -> Head | None:
             _rebuild(feed, view, numbers[:BATCH], stale)
             feed.epochs[str(epoch)] = feed.version
             feed.save()
-    return None if feed.pending else Head(feed.id, epoch, feed.version)
+        return None if feed.pending else Head(feed.id, epoch, feed.version, ended_in(feed))
 
 
 def _locked(feed: UUID) -> EventFeed:
