@@ -1,10 +1,12 @@
-"""A large scoreboard in pages, and the search for a team."""
+"""The part of a scoreboard that an address asks for: a group, a page, or the teams that a search finds."""
 
 from dataclasses import dataclass
+from urllib.parse import urlencode
 
 from django.core.paginator import Page, Paginator
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest
 
+from contests.models import Activity
 from contests.scoreboard.board import Board
 from judging.text import storable
 
@@ -36,6 +38,19 @@ class BoardPage:
         """Return the page on which the reader's team stands among its neighbours, unless it is this one."""
         number = None if self.own is None else self.own // PAGE_SIZE + 1
         return number if self.search or number != self.page.number else None
+
+
+def group_of(request: HttpRequest, contest: Activity) -> str | None:
+    """Return the group that `group` asks for; None for all teams. Raises Http404 if no team is in it."""
+    group = storable(request.GET.get("group", ""))
+    if group and not contest.participants.filter(groups__contains=[group]).exists():
+        raise Http404
+    return group or None
+
+
+def query_for(group: str | None) -> str:
+    """Return the end of a link that keeps the choice of a group."""
+    return f"?{urlencode({'group': group})}" if group else ""
 
 
 def page_of(request: HttpRequest, board: Board, *, own: str | None = None) -> BoardPage:

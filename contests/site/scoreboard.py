@@ -13,10 +13,10 @@ from django.utils.translation import get_language
 from django.views.decorators.http import require_safe
 
 from contests import publishing
-from contests.models import Participant, Publication, TeamProfile
+from contests.models import Publication, TeamProfile
 from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
-from contests.site.board_pages import page_of
+from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import reached, rows_of
 from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
@@ -24,7 +24,6 @@ from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.standings.compute import MINUTE
 from judging.files import open_file
-from judging.text import storable
 
 HALL_COLUMN = 30
 HALL_WIDE = 12
@@ -35,12 +34,10 @@ HALL_WIDE = 12
 def page(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the scoreboard; htmx asks for the same address every few seconds and gets 304 while nothing has changed."""
     viewer = viewer_of(request, slug)
-    group = storable(request.GET.get("group", "")) or None
-    if group and not Participant.objects.filter(activity=viewer.contest, groups__contains=[group]).exists():
-        raise Http404
+    group = group_of(request, viewer.contest)
     board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
     paging = page_of(request, board, own=str(viewer.team.id) if viewer.team else None)
-    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group}
+    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group, "group_query": query_for(group)}
     tag = _tag(request, context, paging.page.paginator.count, paging.own_number)
     if request.headers.get("If-None-Match", "").removeprefix("W/") == tag:
         return HttpResponseNotModified()
@@ -51,14 +48,15 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
 def hall(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the scoreboard for a projector or an LED wall: two columns of thirty teams a page, or one."""
     viewer = viewer_of(request, slug)
-    board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now)
+    group = group_of(request, viewer.contest)
+    board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
     most, total = HALL_COLUMN if len(board.balloons) >= HALL_WIDE else 2 * HALL_COLUMN, len(board.rows)
     first = _first_row(request, total)
     last = min(first + most, total)
     context = _context(viewer, board, range(first, last))
     columns = [context["rows"][start : start + HALL_COLUMN] for start in range(0, last - first, HALL_COLUMN)]
     following = last if last < total else 0
-    shown = {"columns": columns, "first": first + 1, "last": last, "total": total}
+    shown = {"columns": columns, "first": first + 1, "last": last, "total": total, "group": group}
     shown |= {"following": following, "previous": max(0, first - most)}
     return _answer(render(request, "site/hall.html", context | shown), _tag(request, context, total))
 

@@ -6,7 +6,7 @@ from contests import publishing
 from contests.access import EVERYTHING, Role, access_to
 from contests.admin.shared.page import contest_page, shown
 from contests.scoreboard.board import Board, board_of
-from contests.site.board_pages import page_of
+from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import jury_rows
 from contests.site.scoreboard import is_provisional
 from contests.site.viewer import Viewer
@@ -16,9 +16,11 @@ from contests.site.viewer import Viewer
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show a page of the teams. The page fetches itself again every few seconds."""
     public = is_public(request)
-    board = board_for(viewer, public=public)
+    group = group_of(request, viewer.contest)
+    board = board_for(viewer, public=public, group=group)
     paging = page_of(request, board)
     facts = {"board": board, "paging": paging, "lines": jury_rows(viewer.contest, board, paging.positions), "public": public}
+    facts |= {"group": group, "group_query": query_for(group)}
     is_frozen = public and access_to(viewer.contest, Role.TEAM, at=viewer.now).frozen_since
     final = publishing.confirmed(viewer.contest, facts=board.facts) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
@@ -30,7 +32,7 @@ def is_public(request: HttpRequest) -> bool:
     return request.GET.get("board") == "public"
 
 
-def board_for(viewer: Viewer, *, public: bool) -> Board:
+def board_for(viewer: Viewer, *, public: bool, group: str | None = None) -> Board:
     """Return the scoreboard of the jury, or that of the teams and the public."""
     access = access_to(viewer.contest, Role.TEAM, at=viewer.now) if public else EVERYTHING
-    return board_of(viewer.contest, access, now=viewer.now)
+    return board_of(viewer.contest, access, now=viewer.now, group=group)

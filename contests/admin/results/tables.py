@@ -5,6 +5,8 @@ from collections.abc import Sequence
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
+from django.utils.http import content_disposition_header
+from django.utils.text import slugify
 
 from contests.access import EVERYTHING
 from contests.admin.shared.csv_table import csv_table
@@ -14,6 +16,7 @@ from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
 from contests.publishing.ranking import clock
 from contests.scoreboard.board import Board, assignments_of, board_of
+from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Row, Scoring
 
@@ -23,25 +26,28 @@ Column = tuple[str, list[str]]
 
 @contest_page("judging.view_submission")
 def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
-    """Send the table as the jury sees it, with the results of the freeze."""
+    """Send the table as the jury sees it, with the results of the freeze. A group has its own places."""
     if not request.user.has_perm("contests.view_participant"):
         raise PermissionDenied
-    headers = {"Content-Disposition": f'attachment; filename="{viewer.contest.slug}-results.{ending}"'}
+    group = group_of(request, viewer.contest)
+    name = slugify(f"{viewer.contest.slug}-results {group}", allow_unicode=True) if group else f"{viewer.contest.slug}-results"
+    headers = {"Content-Disposition": content_disposition_header(as_attachment=True, filename=f"{name}.{ending}")}
     if ending == "xlsx":
-        return HttpResponse(excel_table(*_table(viewer), title="Results"), content_type=XLSX, headers=headers)
-    return HttpResponse(results_csv(viewer), content_type="text/csv; charset=utf-8", headers=headers)
+        return HttpResponse(excel_table(*_table(viewer, group), title="Results"), content_type=XLSX, headers=headers)
+    return HttpResponse(results_csv(viewer, group), content_type="text/csv; charset=utf-8", headers=headers)
 
 
-def results_csv(viewer: Viewer) -> bytes:
+def results_csv(viewer: Viewer, group: str | None = None) -> bytes:
     """Return the table with a byte order mark, without which Excel does not read UTF-8."""
-    return csv_table(*_table(viewer)).encode("utf-8-sig")
+    return csv_table(*_table(viewer, group)).encode("utf-8-sig")
 
 
-def _table(viewer: Viewer) -> tuple[list[str], list[list[object]]]:
-    board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
+    board = board_of(viewer.contest, EVERYTHING, now=viewer.now, group=group)
     columns, manual = _columns(viewer.contest, board), _set_by_hand(viewer.contest)
     totals = {Scoring.ICPC: ["solved", "minutes"], Scoring.POINTS_AND_TIME: ["points", "time"]}.get(board.scoring, ["points"])
-    teams = {str(team.id): team for team in teams_of(viewer.contest).select_related("disqualification")}
+    everybody = teams_of(viewer.contest).select_related("disqualification")
+    teams = {str(team.id): team for team in everybody if group is None or group in team.groups}
     rows: list[list[object]] = [
         [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, manual[row.team.id])]
         for row in board.table.rows

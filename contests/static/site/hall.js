@@ -4,7 +4,9 @@
   const { next, previous } = document.body.dataset;
   // Nobody reloads a wall: while the server does not answer, the last page stays.
   async function go(from) {
-    const address = `?from=${from}`;
+    // The rest of the query, such as the group, stays.
+    const address = new URL(location.href);
+    address.searchParams.set("from", from);
     const answer = await fetch(address).catch(() => null);
     if (answer?.ok) location.replace(address);
     else setTimeout(go, 5000, answer?.status === 404 ? 0 : from);
