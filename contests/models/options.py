@@ -22,6 +22,8 @@ class ContestOptions(models.Model):
     gold_medals = models.PositiveSmallIntegerField(default=4)
     silver_medals = models.PositiveSmallIntegerField(default=4)
     bronze_medals = models.PositiveSmallIntegerField(default=4)
+    medal_shares = models.CharField(max_length=60, blank=True, default="", db_default="")
+    """The shares of the teams at which gold, silver and bronze end, such as "1/12, 1/4, 1/2". Empty: the numbers count."""
 
     class Meta:
         default_permissions = ()

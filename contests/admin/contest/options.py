@@ -3,11 +3,18 @@
 from typing import Any
 
 from django import forms
-from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminSelectWidget, UnfoldBooleanSwitchWidget
+from unfold.widgets import (
+    UnfoldAdminCheckboxSelectMultipleWidget,
+    UnfoldAdminSelectWidget,
+    UnfoldAdminTextInputWidget,
+    UnfoldBooleanSwitchWidget,
+)
 
 from contests.accounts.codes import new_code
+from contests.admin.results.cut_offs import cut_offs
 from contests.admin.results.publishing import medals_field
-from contests.models import ContestOptions, Feedback
+from contests.models import Activity, ContestOptions, Feedback
+from contests.publishing.medals import USUAL_SHARES, proposed_medals, read_shares
 from runners.agent.judging.language_table import languages
 
 MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
@@ -45,6 +52,14 @@ class OptionsForm(forms.Form):
     gold_medals = medals_field("Gold medals")
     silver_medals = medals_field("Silver medals")
     bronze_medals = medals_field("Bronze medals", "These numbers apply until you publish the results, where you confirm or change them.")
+    medal_shares = forms.CharField(
+        label="Or medals as shares of the teams",
+        required=False,
+        max_length=60,
+        widget=UnfoldAdminTextInputWidget,
+        help_text=f"With {USUAL_SHARES}, the best twelfth gets gold, the rest of the best quarter silver, and the rest of "
+        "the best half bronze. Percentages work too. Empty: the numbers above count.",
+    )
 
     def load_options(self, options: ContestOptions) -> None:
         """Start from the stored options. A POST from a client that does not know them leaves them as they are."""
@@ -52,13 +67,34 @@ class OptionsForm(forms.Form):
         self.initial.update({name: getattr(options, name) for name in OPTIONS})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
         if self.is_bound:
-            for name in (MEDALS if "feedback" in self.data else OPTIONS).difference(self.data):
+            for name in ({*MEDALS, "medal_shares"} if "feedback" in self.data else OPTIONS).difference(self.data):
                 self.fields[name].disabled = True
+
+    def clean_medal_shares(self) -> str:
+        """Refuse what is not three shares, and new numbers that the stored shares would leave without effect."""
+        text: str = self.cleaned_data["medal_shares"]
+        if not text:
+            return text
+        try:
+            read_shares(text)
+        except ValueError as error:
+            raise forms.ValidationError(str(error)) from None
+        if "medal_shares" in self.data and MEDALS.intersection(self.changed_data) and "medal_shares" not in self.changed_data:
+            raise forms.ValidationError("The shares count in place of the numbers that you changed. Empty this field to use those.")
+        return text
+
+    def medal_cut_offs(self) -> list[str]:
+        """Return where the stored medals end. A refused form has written on its own copy of the contest."""
+        contest = Activity.objects.get(id=self.options.activity_id)
+        return cut_offs(contest, proposed_medals(contest))
 
     def save_options(self) -> None:
         """Store the options that were changed. The practice before the start follows its contest."""
         changed: dict[str, Any] = {name: self.cleaned_data[name] for name in OPTIONS.intersection(self.changed_data)}
         changed |= {name: changed[name] or 0 for name in MEDALS.intersection(changed)}
+        if "medal_shares" not in self.data and MEDALS.intersection(self.data) and self.options.medal_shares:
+            # A client that does not know shares expects its numbers to count.
+            changed["medal_shares"] = ""
         if "joining_code" in changed:
             changed["joining_code"] = new_code() if changed["joining_code"] else ""
         if set(changed.get("languages", ())) == {language.id for language in languages()}:

@@ -11,11 +11,13 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldBooleanSwitchWidget
 
 from contests import publishing
+from contests.admin.results.cut_offs import cut_offs
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Seen
 from contests.models import Activity
 from contests.publishing import Override, Readiness
+from contests.publishing.medals import proposed_medals
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -59,7 +61,7 @@ class Publishing(Seen, Reason):
         super().__init__(*given, **about)
         for each in set(Override) - set(self.ready.unfinished):
             del self.fields[f"despite_{each}"]
-        self.medals = publishing.medals_of(self.row)
+        self.medals = proposed_medals(self.row)
         self.initial.update(asdict(self.medals))
 
     @cached_property
@@ -78,13 +80,14 @@ class Publishing(Seen, Reason):
         return self.ready.sum
 
     def effects(self) -> Iterator[object]:
-        """How much was judged, what is still open or on hold, and when the ledger was audited last."""
+        """How much was judged, what is still open or on hold, when the ledger was audited last, and where the medals end."""
         ready = self.ready
         yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
         yield f"{many(ready.open, 'judging')} not over yet." if ready.open else "Every judging is over."
         for one in publishing.held_rejudgings(self.row):
             yield html.part("results/on_hold", contest=self.row, rejudging=one)
         yield from _audited(ready)
+        yield from cut_offs(self.row, self.medals)
 
 
 def _audited(ready: Readiness) -> Iterator[object]:
