@@ -301,8 +301,32 @@ def test_sources_are_collected_by_those_who_read_them(staff):
 def test_a_name_in_an_archive_is_safe_anywhere(name):
     safe = safe_name(name)
 
-    assert re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9._+-]{0,99}", safe)
+    assert re.fullmatch(r"[A-Za-z0-9_][A-Za-z0-9._+-]{0,180}", safe)
     assert safe.split(".")[0].lower() not in {"nul", "com1", "con"}
+
+
+@pytest.mark.parametrize(
+    ("name", "safe"),
+    [
+        ("Задача.py", "Задача.py"),
+        ("解答 1.cpp", "解答_1.cpp"),
+        ("हिन्दी.c", "हिन्दी.c"),
+        ("Gro\u0308sse.py", "Grösse.py"),
+        ("\U0001f600.py", "file.py"),
+        ("a\uff0fb\u202e.py", "a_b_.py"),
+        ("COM\u00b9.py", "_COM\u00b9.py"),
+        ("s1042-A-17 The Otters of the Northern Lakes", "s1042-A-17_The_Otters_of_the_Northern_Lakes"),
+        pytest.param("解" * 200 + ".java", "解" * 53 + ".java", id="long"),
+    ],
+)
+def test_a_name_in_an_archive_keeps_its_letters_and_its_ending(name, safe):
+    assert safe_name(name) == safe
+
+
+def test_a_source_is_exported_under_its_name_in_any_script(client):
+    one = factories.submission(source=factories.stored_file(b"one"), file_name="Задача.py")
+
+    assert archive_of(client.get(reverse("admin:judging_submission_sources"))) == {f"{one.submission}/0-Задача.py": b"one"}
 
 
 def test_submissions_of_which_a_runner_had_an_attempt_are_found(client, judged):

@@ -2,13 +2,15 @@
 
 import io
 import re
+import unicodedata
 import zipfile
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import chain
+from itertools import chain, groupby
 from typing import IO
 from uuid import UUID
 
 from django.http import StreamingHttpResponse
+from django.utils.http import content_disposition_header
 
 from judging.errors import StorageUnavailable
 from judging.files import open_file
@@ -21,19 +23,34 @@ MOST_SUBMISSIONS = 20_000
 """In one archive: its list of contents is kept in memory while it is made."""
 NOT_ALL = "_NOT-ALL-OF-THEM.txt"
 CHUNK = 256 * 1024
-NAME_LENGTH = 100
+STEM_BYTES, ENDING_BYTES = 160, 20
+"""File systems allow 255 bytes for a name, and a letter can take four."""
 AT_ONCE = 200
-_UNSAFE = re.compile(r"[^A-Za-z0-9._+-]+")
 # Windows would open these names as a device, with any ending.
-_DEVICES = re.compile(r"(con|prn|aux|nul|com[0-9]|lpt[0-9])(\..*)?", re.IGNORECASE)
+_DEVICES = re.compile(r"(con|prn|aux|nul|(com|lpt)[0-9\u00b9\u00b2\u00b3])(\..*)?", re.IGNORECASE)
 
 
 def safe_name(name: str) -> str:
-    """PURE: a file's name that no system reads as a path, a hidden file, a device or an option."""
-    plain = _UNSAFE.sub("_", name).strip("._-")
+    """PURE: a file's name that no system reads as a path, a hidden file, a device or an option. Letters of every script stay."""
+    runs = groupby(unicodedata.normalize("NFC", name), _is_safe)
+    plain = "".join("".join(run) if is_safe else "_" for is_safe, run in runs)
+    plain = plain.rstrip("._-")
     stem, dot, ending = plain.rpartition(".")
-    short = f"{stem[: NAME_LENGTH - 20]}{dot}{ending[:19]}"
-    return f"_{short}" if _DEVICES.fullmatch(short) else short or "file"
+    if not (dot and ending.isalnum()):
+        stem, dot, ending = plain, "", ""
+    # Each part by itself: a name that has nothing safe before its dot keeps its ending.
+    stem = _cut(stem.lstrip("._-"), STEM_BYTES).rstrip(".") or "file"
+    short = f"{stem}{dot}{_cut(ending, ENDING_BYTES)}"
+    return f"_{short}" if _DEVICES.fullmatch(short) else short
+
+
+def _is_safe(character: str) -> bool:
+    """Return True for letters, their accents, digits and a few signs. Characters that turn the text's direction are none of these."""
+    return character in "._+-" or unicodedata.category(character)[0] in "LMN"
+
+
+def _cut(text: str, most_bytes: int) -> str:
+    return text.encode()[:most_bytes].decode(errors="ignore")
 
 
 def zipped(
@@ -52,7 +69,7 @@ def zipped(
 
 def streamed_zip(members: Iterable[Member], *, name: str) -> StreamingHttpResponse:
     response = StreamingHttpResponse(_pieces(members), content_type="application/zip")
-    response.headers["Content-Disposition"] = f'attachment; filename="{safe_name(name)}.zip"'
+    response.headers["Content-Disposition"] = content_disposition_header(as_attachment=True, filename=f"{safe_name(name)}.zip") or ""
     response.headers["Content-Security-Policy"] = "sandbox; default-src 'none'"
     response.headers["X-Content-Type-Options"] = "nosniff"
     return response
