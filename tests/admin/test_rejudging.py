@@ -9,7 +9,7 @@ from judging import queue
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
-from tests.support.reading import told, words
+from tests.support.reading import texts, told, words
 
 pytestmark = pytest.mark.django_db
 LISTED = "/admin/judging/submission/rejudge-listed/"
@@ -258,3 +258,20 @@ def test_what_given_up_jobs_were_attempts_at_is_rejudged_from_their_list(client,
 
     assert "2 submissions chosen." in asked
     assert set(Job.objects.filter(attempt=2).values_list("submission", flat=True)) == {receipt.submission for receipt in given_up}
+
+
+def test_nothing_of_a_discarded_rejudging_is_called_on_hold(client, box):
+    [submission] = judged(box, "Accepted")
+    begin(client, aside="on")
+    queue.work_off()
+    judge(box, "Wrong answer")
+    batch = Rejudging.objects.get()
+    own_page = reverse("admin:judging_submission_change", args=[submission])
+    assert "“the tests were wrong” is on hold" in words(client.get(own_page))
+
+    client.post(f"/admin/judging/rejudging/{batch.id}/cancel/", {"reason": "mistaken"})
+
+    listed = " ".join(texts(client.get("/admin/judging/rejudging/"), "tbody"))
+    for page in (words(client.get(own_page)), words(page_of(client, batch)), listed):
+        assert "on hold" not in page.lower()
+        assert "discarded" in page.lower()

@@ -28,10 +28,10 @@ from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.submissions.details import Test, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
-from contests.visibility import counting_job, is_aside, one_of, sent_to, submissions_in
+from contests.visibility import counting_job, one_of, sent_to, submissions_in
 from judging.files.file_responses import saved_text
-from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, Submission
-from judging.models.counting import Counting, on_hold
+from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission
+from judging.models.counting import Counting
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import SKIPPED
 from runners.database import database_now
@@ -39,6 +39,7 @@ from runners.database import database_now
 MOST_TRIES = 20
 MOST_ATTACHMENTS = 100
 MOST_TABLES = 3
+ON_HOLD = ("on hold", "info")
 
 
 @contest_page("judging.view_submission")
@@ -68,7 +69,7 @@ def facts_of(
     request: HttpRequest, found: Submission, team: str, *, earlier: Submission | None = None, other: Submission | None = None
 ) -> dict[str, Any]:
     """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
-    jobs = Job.objects.select_related("result__runner", "runner").annotate(aside=on_hold()).order_by("-attempt")
+    jobs = Job.objects.select_related("result__runner", "runner").order_by("-attempt")
     prefetch_related_objects([found], Prefetch("jobs", jobs), "files__file")
     job, now = counting_job(found), database_now()
     judgings = list(_judgings(found, job, now))
@@ -81,7 +82,7 @@ def facts_of(
         "job": job,
         "judgings": judgings,
         "counting": next((one for one in judgings if one.counts), None),
-        "on_hold": next((one for one in judgings if one.rejudging and one.job.state == JobState.COMPLETED and is_aside(one.job)), None),
+        "on_hold": next((one for one in judgings if one.hold == ON_HOLD and one.job.state == JobState.COMPLETED), None),
         "newest": ProblemVersion.objects.filter(problem=found.lane.problem_id).order_by("-number").values_list("number", flat=True).first(),
         "attachments": attachments,
         **({"manual": manual, "set_by": actors([manual.by])[manual.by].name} if manual else _waiting(request, found, job, team, now)),
@@ -126,6 +127,17 @@ class Judging:
     took: str
     rejudging: RejudgingItem | None
     by: str
+
+    @property
+    def hold(self) -> tuple[str, str] | None:
+        """Return why a rejudging keeps it from counting, with a colour. Only what can still be applied is on hold."""
+        if self.rejudging is None or not self.rejudging.aside:
+            return None
+        state = self.rejudging.rejudging.state
+        if state in (RejudgingState.WORKING, RejudgingState.OPEN):
+            return ON_HOLD
+        # An applied rejudging passes over its earlier runs, and those without a verdict.
+        return ("not applied" if state == RejudgingState.APPLIED else "discarded"), "off"
 
 
 def _judgings(submission: Submission, counting: Job | None, now: datetime) -> Iterator[Judging]:
