@@ -8,7 +8,6 @@ from datetime import timedelta
 from functools import cache, lru_cache
 from typing import Any
 
-from django.template.defaultfilters import floatformat
 from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.safestring import SafeString
@@ -19,6 +18,7 @@ from contests.models import Activity
 from contests.scoreboard.affiliations import Affiliation, affiliations_of
 from contests.scoreboard.board import POINTS, Balloon, Board
 from contests.standings.compute import MINUTE, NO_TIME, Cell, Row, Scoring
+from contests.standings.points import format_points
 
 KEPT = 20_000
 """How many rendered rows a process remembers. When a board changes, only its changed rows are rendered."""
@@ -74,7 +74,7 @@ class Line:
     @property
     def total(self) -> str:
         """Return what decides first: the problems solved, or the points."""
-        return str(self.known.solved) if self.scoring is Scoring.ICPC else floatformat(self.known.score, -2)
+        return str(self.known.solved) if self.scoring is Scoring.ICPC else format_points(self.known.score)
 
     @property
     def time(self) -> str:
@@ -127,10 +127,16 @@ def reached(row: Row, board: Board) -> str:
     if board.scoring is Scoring.ICPC:
         total = ngettext("%(solved)s solved", "%(solved)s solved", row.solved) % {"solved": row.solved}
     else:
-        total = _("1 point") if row.score == 1 else _("%(points)s points") % {"points": floatformat(row.score, -2)}
+        total = points_in_words(row.score)
     if board.has_points or not row.solved:
         return total
     return f"{total}, {_('time %(minutes)s') % {'minutes': penalty_time(row, board.scoring)}}"
+
+
+def points_in_words(points: float) -> str:
+    """Return points with their unit."""
+    number = format_points(points)
+    return _("1 point") if number == "1" else _("%(points)s points") % {"points": number}
 
 
 def penalty_time(row: Row, scoring: Scoring, *, decimals: int = 0) -> str:
@@ -229,14 +235,18 @@ def _solved(balloon: Balloon, cell: Cell, minute: int, *, first: bool, own: bool
 def _points(balloon: Balloon, cell: Cell, *, own: bool) -> Shown:
     if not cell.judged:
         return Shown(balloon, "waiting", f"?{cell.pending}", own=own, spoken=_waiting(balloon, cell)) if cell.pending else Shown(balloon)
-    spoken = _("%(letter)s, %(points)g points") % {"letter": balloon.letter, "points": cell.score}
+    spoken = f"{balloon.letter}, {points_in_words(cell.score)}"
     if cell.pending:
         spoken = f"{spoken}; {_waiting(balloon, cell)}"
-    return Shown(balloon, "points", f"{cell.score:g}", own=own, spoken=spoken, tenths=_tenths(cell, balloon), pending=cell.pending)
+    return Shown(balloon, "points", format_points(cell.score), own=own, spoken=spoken, tenths=_tenths(cell, balloon), pending=cell.pending)
 
 
 def _tenths(cell: Cell, balloon: Balloon) -> int:
     """Return how far the cell is filled. A part of the points never looks like none or like all of them."""
     if cell.solved:
         return 10
-    return min(max(int(10 * cell.score / balloon.points), 1), 9) if cell.score else 0
+    if not cell.score:
+        return 0
+    if not balloon.points:
+        return 5  # Without a highest score there is no share to show.
+    return min(max(int(10 * cell.score / balloon.points), 1), 9)

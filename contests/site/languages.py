@@ -3,8 +3,10 @@
 from collections.abc import Iterable
 from pathlib import PurePath
 
+from django.utils.translation import gettext as _
+
 from contests.models import Activity
-from contests.problems.offered import allowed, offered
+from contests.problems.offered import ANSWERS, allowed, offered
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language, memory_sizes
@@ -15,6 +17,8 @@ ANOTHER = Language("", "", ("",), compile=(), run=())
 
 def name_of(identifier: str) -> str:
     """Return a language's name for people; an unknown id stays as it is."""
+    if identifier == ANSWERS.id:
+        return _("ZIP of answers")
     language = find_language(identifier)
     return language.title if language else identifier
 

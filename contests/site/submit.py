@@ -17,17 +17,17 @@ from contests.errors import ActivityClosed
 from contests.models import Assignment
 from contests.problems.offered import ANSWERS, offered, offered_by_problem
 from contests.scoreboard.board import assignments_of
-from contests.site.languages import ANOTHER, endings, guessed
+from contests.site.languages import ANOTHER, endings, guessed, name_of
 from contests.site.parts import PartState
 from contests.site.viewer import Viewer
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
-from judging.models import Submission
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
+from runners.agent.packages import output_only
 from runners.keys import new_id
 
 NOT_OFFERED = gettext_lazy("This language is not offered in this contest.")
@@ -71,14 +71,17 @@ class SubmitForm(forms.Form):
         """List the languages of the chosen problem. The page's script lists them anew for another, and guesses from a file's name."""
         field: Any = self.fields["language"]
         usable = {language.id for taken in self.taken.values() for language in taken}
-        titles = {language.id: language.title for language in self.languages if language.id in usable}
+        choices = [*self.languages, ANSWERS] if ANSWERS.id in usable else self.languages
+        titles = {language.id: name_of(language.id) for language in choices if language.id in usable}
         narrower = {letter: [language.id for language in taken] for letter, taken in self.taken.items() if len(taken) < len(titles)}
-        field.choices = [(language.id, language.title) for language in self.languages]
+        field.choices = [(language.id, language.title) for language in choices]
         field.error_messages["invalid_choice"] = NOT_OFFERED
         field.widget.choices = [("", "\N{EN DASH}"), *((code, titles[code]) for code in narrower.get(self["problem"].value(), titles))]
-        field.widget.attrs["data-endings"] = json.dumps(endings(self.languages))
+        field.widget.attrs["data-endings"] = json.dumps(endings(choices))
         if narrower:
             field.widget.attrs["data-taken"] = json.dumps({"titles": titles, "byProblem": narrower})
+        if self.taken.get(self.initial["problem"]) == [ANSWERS]:
+            self.initial["language"] = ANSWERS.id
 
     @property
     def most_bytes(self) -> int:
@@ -96,7 +99,8 @@ class SubmitForm(forms.Form):
         elif not decode(content)[0].strip():
             self.add_error("file", _("The file is empty."))
         task = self._task(given, name)
-        tool = self._tool(given, name, task)
+        wants_answers = task is not None and self.taken[task.slug] == [ANSWERS]
+        tool = self._answers(sources, task) if task and wants_answers else self._tool(given, name, task)
         # Whoever goes back to a page and sends another program has sent two.
         content += b"".join(f"\0{source.name}\0".encode() + source.content for source in sources[1:])
         key = hashlib.sha256(f"{given.get('key')} {task and task.id} {tool and tool.id} ".encode() + content).hexdigest()
@@ -135,9 +139,9 @@ class SubmitForm(forms.Form):
 
     def _sent_before(self, task: Assignment, sources: list[Source]) -> datetime | None:
         """Return when the team sent this very program to this problem; None when it never did."""
-        same = Submission.objects.filter(author=self.team.id, lane=task.lane_id, deleted_at=None)
+        same = self.team.submissions.existing().filter(lane=task.lane_id)
         for source in sources:
-            same = same.filter(files__file__sha256=hashlib.sha256(source.content).hexdigest())
+            same = same.filter(submission__files__file__sha256=hashlib.sha256(source.content).hexdigest())
         return same.order_by("-created_at").values_list("created_at", flat=True).first()
 
     def _keep(self, given: dict[str, Any]) -> None:
@@ -172,6 +176,14 @@ class SubmitForm(forms.Form):
             self.add_error("problem", _("Choose the problem."))
         return self.tasks.get(slug)
 
+    def _answers(self, sources: list[Source], task: Assignment) -> Language:
+        """Refuse what cannot be answers, whichever language is chosen. An ICPC package also takes them without an archive."""
+        name = sources[0].name
+        is_archive = len(sources) == 1 and guessed(name, [ANSWERS]) is not None
+        if guessed(name, languages()) or (task.problem.problem_type == output_only.TYPE and not is_archive):
+            self.add_error("file", _("Choose one ZIP file with your answers."))
+        return ANSWERS
+
     def _tool(self, given: dict[str, Any], name: str, task: Assignment | None) -> Language | None:
         chosen = next((language for language in self.languages if language.id == given.get("language")), None)
         taken = self.taken[task.slug] if task else self.languages
@@ -196,12 +208,17 @@ def _first_word(text: str) -> str:
     return next(iter(re.findall(r"[^\W\d_]+", text.lower())), "")
 
 
+def _pasted_name(source: Source, language: Language) -> str:
+    """Return a name for pasted text. An answer with the ending of its language would be taken for an archive."""
+    return "answer.txt" if language is ANSWERS else pasted_name(source.content, language)
+
+
 def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> None:
     """Submit what a valid form gave. Raises a Refusal."""
     task, tool = given["task"], given["tool"]
     if not viewer.access.problems:
         raise ActivityClosed
-    stored = store_sources([Source(source.name or pasted_name(source.content, tool), source.content) for source in given["sources"]])
+    stored = store_sources([Source(source.name or _pasted_name(source, tool), source.content) for source in given["sources"]])
     props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
     assert viewer.team is not None
     submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)
