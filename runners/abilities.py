@@ -1,4 +1,4 @@
-"""A runner's abilities besides problem types: its languages, and which generation of our own runner it is."""
+"""A runner's abilities besides problem types: its languages, and the generation and features of our own runner."""
 
 import json
 import re
@@ -9,20 +9,34 @@ from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
+from runners.agent.packages.features import features_of_generation
 from runners.agent.packages.generations import LANGUAGES_1
 
 
 def abilities(product: str, version: str, machine: str) -> dict[str, Any]:
     """Return the columns of a runner that follow from its registration. `machine` is JSON or empty."""
-    described = json.loads(machine) if machine else None
-    described = described if isinstance(described, dict) else {}
-    listed = described.get("languages")
+    listed = _document(machine).get("languages")
     words = {word.lower() for word in listed if isinstance(word, str) and word.isprintable()} if isinstance(listed, list) else set()
     generation = _generation(version, words) if product == PRODUCT else None
     if not words and not (generation and listed == []):
         return {"generation": generation, "languages": None, "missing_languages": None}
     names = words | _names(_meant(words, generation))
     return {"generation": generation, "languages": sorted(names), "missing_languages": sorted(_names(_table()) - names)}
+
+
+def features(generation: int | None, machine: str) -> list[str] | None:
+    """Return the features that our runner declares, or else those of its generation. None for other makers' runners, which get any job."""
+    if generation is None:
+        return None
+    declared = _document(machine).get("features")
+    if not isinstance(declared, list):
+        return sorted(features_of_generation(generation))
+    return sorted({word for word in declared if isinstance(word, str) and word.isprintable()})
+
+
+def _document(machine: str) -> dict[str, Any]:
+    described = json.loads(machine) if machine else None
+    return described if isinstance(described, dict) else {}
 
 
 def _generation(version: str, words: set[str]) -> int | None:

@@ -95,7 +95,7 @@ class Runner(models.Model):
     against it again.
     `os`, `arch`, `release_channel` and `checksum` are what it says of itself there. `connected_since` is true only while
     it is seen: a server that was killed leaves it behind.
-    `generation` is None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
+    `generation` and `features` are None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -130,6 +130,7 @@ class Runner(models.Model):
     generation = models.SmallIntegerField(null=True, editable=False)
     languages = ArrayField(models.TextField(), null=True, editable=False)
     missing_languages = ArrayField(models.TextField(), null=True, editable=False)
+    features = ArrayField(models.TextField(), null=True, editable=False)
 
     class Meta:
         verbose_name = "judging machine"

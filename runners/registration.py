@@ -10,7 +10,7 @@ from django.conf import settings
 from django.db import IntegrityError, transaction
 
 from runners import keys
-from runners.abilities import abilities
+from runners.abilities import abilities, features
 from runners.authentication import spend
 from runners.database import Clock
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
@@ -73,8 +73,14 @@ class Introduction:
             "last_seen_at": Clock(),
             "transport": Transport.REST,
             "connected_since": Clock(),
-            **abilities(self.product, self.version, self.machine),
+            **_abilities(self.product, self.version, self.machine),
         }
+
+
+def _abilities(product: str, version: str, machine: str) -> dict[str, Any]:
+    """Return all columns that follow from a registration. A released migration writes those of `abilities`, so it cannot get more."""
+    columns = abilities(product, version, machine)
+    return {**columns, "features": features(columns["generation"], machine)}
 
 
 def register(said: Introduction) -> Runner:
@@ -101,7 +107,7 @@ def note_second_generation(runner: Runner) -> bool:
     if runner.generation != 1:
         return False
     same = Runner.objects.filter(id=runner.id, generation=1, machine=runner.machine)
-    return bool(same.update(**abilities(runner.product, "0.2.0", runner.machine)))
+    return bool(same.update(**_abilities(runner.product, "0.2.0", runner.machine)))
 
 
 def approve(runner: UUID) -> bool:

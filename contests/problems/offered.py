@@ -4,23 +4,20 @@ from collections.abc import Collection, Sequence
 from contextlib import suppress
 from functools import lru_cache
 
-from django.db.models import OuterRef, Subquery
-from django.db.models.functions import Coalesce
-
 from contests.errors import LanguageRefused
 from contests.models import Activity, Assignment, options_of
 from contests.problems.languages import TYPES
-from contests.problems.statements import statement_of
-from judging.errors import StorageUnavailable
+from contests.problems.limits import limits_of
 from judging.health.queries import need_of
 from judging.health.why_waiting import Squad
 from judging.json_documents import read_object
-from judging.models import Lane, ProblemVersion
+from judging.models import Lane, present_versions
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language
 from runners.agent.packages.output_only import LANGUAGE
+from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.models import Runner, RunnerState
 
 ANSWERS = Language(LANGUAGE, LANGUAGE, (f".{LANGUAGE}",), compile=(), run=())
@@ -52,17 +49,16 @@ def _languages_of(machine: str) -> list[str] | None:
 
 
 def offered_by_problem(tasks: Collection[Assignment], among: Sequence[Language]) -> dict[str, list[Language]]:
-    """Return, by letter, those of these languages that each problem takes. Two queries for any number."""
-    newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).order_by("-number").values("id")[:1]
-    found = Assignment.objects.filter(id__in=[task.id for task in tasks], lane__problem_type__in=TYPES)
-    rows = list(found.values_list("slug", "lane__config", Coalesce("version", Subquery(newest))))
-    versions = ProblemVersion.objects.select_related("package", "problem").in_bulk([version for _, _, version in rows])
+    """Return, by letter, those of these languages that each problem takes, or ANSWERS alone. Two queries for any number."""
+    found = Assignment.objects.filter(id__in=[task.id for task in tasks]).select_related("lane")
+    versions = present_versions(found)
     taken = {task.slug: list(among) for task in tasks}
-    for letter, config, version in rows:
-        # A package that cannot be read now must not stop teams from submitting.
-        with suppress(OSError, StorageUnavailable):
-            if version and (listed := statement_of(versions[version], config).languages):
-                taken[letter] = [language for language in among if language.is_listed(listed)]
+    for task in found:
+        limits = limits_of(versions.get(task.id), task.lane.config)
+        if limits.wants_answers or task.lane.problem_type == OUTPUT_ONLY:
+            taken[task.slug] = [ANSWERS]
+        elif limits.languages:
+            taken[task.slug] = [language for language in among if language.is_listed(limits.languages)]
     return taken
 
 

@@ -13,7 +13,7 @@ from typing import IO, Any
 from uuid import UUID
 
 from django.db import IntegrityError
-from django.db.models import Case, F, OuterRef, ProtectedError, Subquery, Value, When
+from django.db.models import F, ProtectedError, Value
 from django.db.models.functions import Concat
 
 from contests.access import has_started
@@ -26,10 +26,11 @@ from contests.problems.statements.contents import extract
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
-from judging.models import Problem, ProblemVersion, StoredFile, Submission
+from judging.models import Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
 from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
+from runners.agent.packages.facts import Limits, PackageFacts, facts_of_package
 from runners.agent.packages.formats import KINDS, type_of, unpacked
 from runners.agent.packages.icpc.domjudge import read_name
 from runners.agent.packages.sizes import MB, PACKAGE_VARIABLE, max_package_bytes, megabytes
@@ -47,7 +48,7 @@ LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]{1,500}+)\}", re.MULTILIN
 
 @dataclass(frozen=True, slots=True)
 class Package:
-    """A package's own type and title, what its VersionOrigin keeps, and the letter and colour that came with it."""
+    """A package's own type, title and facts, what its VersionOrigin keeps, and the letter and colour that came with it."""
 
     problem_type: str
     title: str
@@ -56,6 +57,7 @@ class Package:
     original: StoredFile | None = None
     letter: str = ""
     color: str = ""
+    facts: PackageFacts | None = None
 
 
 def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
@@ -125,14 +127,14 @@ def replace(task: Assignment, package: Package, kept: StoredFile) -> bool:
 
 def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
     """Return True if the problem has these files already, however they were zipped."""
-    version = newest_version(task)
+    version = present_version(task)
     if version is None or version.package is None:
         return False
     return version.package.sha256 == kept.sha256 or VersionOrigin.objects.filter(version=version, digest=package.digest).exists()
 
 
 def _add_version(problem: UUID, package: Package, kept: StoredFile) -> ProblemVersion:
-    version = problem_versions.add_version(problem, package=kept)
+    version = problem_versions.add_version(problem, package=kept, facts=package.facts)
     if package.digest:
         notes = [storable(note) for note in package.notes]
         VersionOrigin.objects.create(version=version, digest=package.digest, notes=notes, original=package.original)
@@ -163,13 +165,13 @@ def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
         try:
             notes = unpacked(content, root)
             kind = type_of(root)
-            KINDS[kind].read(root, notes)
+            facts = facts_of_package(KINDS[kind].read(root, notes), content)
         except Invalid as error:
             raise refusal(error.faults) from error
         if heavy := oversized(root):
             raise refusal(heavy)
         extract(root, _sha256(content), kind, notes)
-        return Package(kind, cut(storable(_title(root) or title or _from_name(name)), TITLE_LENGTH))
+        return Package(kind, cut(storable(_title(root) or title or _from_name(name)), TITLE_LENGTH), facts=facts)
 
 
 def _sha256(content: IO[bytes]) -> str:
@@ -221,19 +223,17 @@ def identity(name: str) -> str:
 
 def from_file(contest: Activity, name: str) -> Assignment | None:
     """Return the problem of this contest whose newest package came from a file of this name."""
-    newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).values("package__name")[:1]
-    tasks = Assignment.objects.filter(round__activity=contest)
-    files = tasks.values_list("id", Case(When(version=None, then=Subquery(newest)), default="version__package__name"))
-    for task, file_name in files:
-        if file_name is not None and identity(file_name) == identity(name):
-            return tasks.select_related("problem").get(id=task)
+    tasks = Assignment.objects.filter(round__activity=contest).select_related("problem")
+    versions = present_versions(tasks)
+    for task in tasks:
+        package = versions[task.id].package if task.id in versions else None
+        if package is not None and identity(package.name) == identity(name):
+            return task
     return None
 
 
-def newest_version(task: Assignment) -> ProblemVersion | None:
-    """Return the version that judges what is sent now."""
-    versions = ProblemVersion.objects.select_related("package", "problem", "origin")
-    return versions.filter(id=task.version_id).first() if task.version_id else versions.filter(problem=task.problem_id).first()
+newest_version = present_version
+"""Its earlier name."""
 
 
 def _new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:
@@ -277,8 +277,7 @@ def library_problem(organization: UUID | None, package: StoredFile, *, slug: str
     # Under the lock, two that ask at once make one version.
     problem = Problem.objects.select_for_update().get(organization=organization, slug=slug)
     if not is_judged_by(problem, package.sha256):
-        newest = problem.versions.first()
-        ProblemVersion.objects.create(problem=problem, number=newest.number + 1 if newest else 1, package=package)
+        problem_versions.add_version(problem.id, package=package)
     return problem
 
 
@@ -327,9 +326,8 @@ def order(contest: Activity, tasks: Sequence[UUID]) -> None:
 
 def time_limit(task: Assignment) -> float | None:
     """Return the time limit in seconds that the contest lays over the package's own; None if it does not."""
-    limits = read_object(task.lane.config).get("limits")
-    said = limits.get("timeMs") if isinstance(limits, dict) else None
-    return said / 1000 if isinstance(said, (int, float)) else None
+    time_ms = Limits().under(read_object(task.lane.config)).time_ms
+    return time_ms / 1000 if time_ms else None
 
 
 def with_time_limit(stored: str, seconds: float | None) -> str:

@@ -7,7 +7,7 @@ from django.utils.text import slugify
 
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
-from judging.models import Lane, Problem, ProblemVersion
+from judging.models import Lane, Problem, ProblemVersion, VersionFacts
 
 SLUG_LENGTH = 56
 
@@ -26,7 +26,8 @@ def contests_with(problem: UUID) -> list[Activity]:
 def unshare(task: Assignment) -> None:
     """Move the task to a copy of its problem if another task has it too. The caller has a transaction, and the contest's lock.
 
-    The copy has the same versions under the same numbers. Earlier submissions keep the versions that judged them.
+    The copy has the same versions under the same numbers, with the same facts.
+    Earlier submissions keep the versions that judged them.
     """
     task.refresh_from_db()
     shared = Problem.objects.select_for_update().get(id=task.problem_id)
@@ -42,6 +43,9 @@ def unshare(task: Assignment) -> None:
     for origin in VersionOrigin.objects.filter(version__problem=shared):
         origin.version = copies[origin.version_id]
         origin.save(force_insert=True)
+    for facts in VersionFacts.objects.filter(version__problem=shared).order_by("version__number"):
+        facts.version = copies[facts.version_id]
+        facts.save(force_insert=True)
     Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
     Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
     task.refresh_from_db()

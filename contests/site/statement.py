@@ -10,10 +10,10 @@ from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
 from contests.models import Assignment
-from contests.problems.packages import newest_version
 from contests.problems.statements import Sample, Statement, statement_of
 from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
 from contests.problems.statements.translations import Translation, choose, translations_of
+from judging.models import present_version
 
 Numbered = list[tuple[int, Sample]]
 
@@ -28,7 +28,7 @@ class StatementView:
 
 
 def statement_view(request: HttpRequest, task: Assignment) -> StatementView:
-    version = newest_version(task)
+    version = present_version(task)
     statement = statement_of(version, task.lane.config) if version else Statement()
     translations = translations_of(statement, task)
     return StatementView(statement, translations, choose(translations, request.GET.get("language", ""), get_language()))

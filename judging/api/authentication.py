@@ -16,9 +16,10 @@ from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 
 STANDING = """
-SELECT level, reason, runner, problem_types, external, tags, state, generation, languages, remaining, unseen FROM judge_authenticate(%s)
+SELECT level, reason, runner, problem_types, external, tags, state, generation, languages, features, remaining, unseen
+FROM judge_authenticate(%s)
 """
-_RUNNER = ("id", "problem_types", "external", "tags", "state", "generation", "languages")
+_RUNNER = ("id", "problem_types", "external", "tags", "state", "generation", "languages", "features")
 """The columns that are read of the runner, in the order of the model's fields, as from_db needs them."""
 
 

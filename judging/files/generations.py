@@ -1,4 +1,7 @@
-"""Find out which generation of our runner a stored package needs, when an older runner first meets a job of it."""
+"""Find out which generation of our runner a job needs beyond its version's facts, when a runner of 0.1.0 first meets it.
+
+That is a matter of the lane's configuration. Only the package of a version without facts has to be opened.
+"""
 
 import hashlib
 import logging
@@ -10,9 +13,9 @@ from django.db.models import F
 
 from judging.files.blobs import blob_name, open_file, storage
 from judging.json_documents import read_object
-from judging.models import Job, PackageGeneration
+from judging.models import Job, PackageGeneration, facts_of
 from runners.agent import GENERATION
-from runners.agent.packages.generations import generation_needed
+from runners.agent.packages.generations import generation_needed, generation_of_config
 
 logger = logging.getLogger(__name__)
 _reading = threading.Lock()
@@ -26,7 +29,7 @@ def read_generation(thread: UUID) -> bool:
     if not _reading.acquire(blocking=False):
         return False
     try:
-        for job in Job.objects.filter(thread=thread, thread__head=F("id")).select_related("lane", "version__package"):
+        for job in Job.objects.filter(thread=thread, thread__head=F("id")).select_related("lane", "version__package", "version__facts"):
             digest = hashlib.sha256(job.lane.config.encode()).hexdigest()
             found = PackageGeneration(version=job.version_id, config_sha256=digest, generation=_generation(job))
             PackageGeneration.objects.bulk_create([found], ignore_conflicts=True)
@@ -36,6 +39,8 @@ def read_generation(thread: UUID) -> bool:
 
 
 def _generation(job: Job) -> int:
+    if facts_of(job.version):
+        return generation_of_config(read_object(job.lane.config))
     package = job.version.package
     if package is None:
         return 1

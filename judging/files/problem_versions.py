@@ -5,14 +5,22 @@ from uuid import UUID
 
 from judging.errors import ImageUnusable, NotFound
 from judging.files import store
+from judging.files.facts import read_facts_after_commit, store_facts
 from judging.files.images import IMAGE_TYPE
 from judging.models import JudgeImage, Problem, ProblemVersion, StoredFile
 from judging.transactions import one_transaction
+from runners.agent.packages.facts import PackageFacts
 from runners.agent.packages.sizes import max_package_bytes
 
 
 def publish(
-    problem: UUID, *, package: IO[bytes] | None, name: str = "package.zip", props: str = "", image: JudgeImage | None = None
+    problem: UUID,
+    *,
+    package: IO[bytes] | None,
+    name: str = "package.zip",
+    props: str = "",
+    image: JudgeImage | None = None,
+    facts: PackageFacts | None = None,
 ) -> ProblemVersion:
     """Keep a package and open the problem's next version on it; work sent from now on is judged by it, unless pinned.
 
@@ -23,13 +31,23 @@ def publish(
         raise NotFound
     kept = store(package, name=name, most_bytes=max_package_bytes()) if package is not None else None
     with one_transaction():
-        return add_version(problem, package=kept, props=props, image=image)
+        return add_version(problem, package=kept, props=props, image=image, facts=facts)
 
 
-def add_version(problem: UUID, *, package: StoredFile | None, props: str = "", image: JudgeImage | None = None) -> ProblemVersion:
-    """Do the same with a package that was stored, in the caller's transaction. Raises NotFound, ImageUnusable."""
+def add_version(
+    problem: UUID, *, package: StoredFile | None, props: str = "", image: JudgeImage | None = None, facts: PackageFacts | None = None
+) -> ProblemVersion:
+    """Do the same with a package that was stored, in the caller's transaction. Raises NotFound, ImageUnusable.
+
+    A caller that has read the package passes its `facts`. Otherwise they are read after the commit, when no lock is held.
+    """
     newest = _newest(problem)
-    return _next(problem, newest, package=package, props=props, image=image or (newest.image if newest else None))
+    version = _next(problem, newest, package=package, props=props, image=image or (newest.image if newest else None))
+    if facts:
+        store_facts(version, facts)
+    else:
+        read_facts_after_commit(problem)
+    return version
 
 
 def publish_image(image: JudgeImage) -> ProblemVersion:

@@ -140,5 +140,14 @@ CONFIGURATION = Covered(
     label="'of ' || p.title",
 )
 """Runners are told this of a problem in a contest besides its package: another time limit, say."""
-TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION]
+VERSION_FACTS = Covered(
+    name="version_facts",
+    rows="judging_versionfacts f JOIN judging_problemversion v ON v.id = f.version_id JOIN judging_problem p ON p.id = v.problem_id",
+    thread="v.problem_id",
+    key="v.id",
+    form=columns_form({"max_score": "to_jsonb(f.max_score)::text", "number": "v.number::text", "subtasks": "f.subtasks::text"}),
+    label="'of ' || p.title || ', version ' || v.number",
+)
+"""The highest score and the subtasks of a problem's version. The problem has a thread with its own id."""
+TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION, VERSION_FACTS]
 """Whatever an audit compares besides jobs. Other applications add theirs when they are loaded."""

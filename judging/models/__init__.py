@@ -1,11 +1,12 @@
 """The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
 
-from judging.models.facts import VersionFacts
+from judging.models.facts import VersionFacts, facts_of
 from judging.models.images import ImageBlob, JudgeImage
 from judging.models.installation import Installation, Maintenance
 from judging.models.jobs import Attachment, Delivery, Job, Result, RunnerAttachment
 from judging.models.ledger import Audit, AuditResult, AuditScope, FeedEpoch, LedgerRecord, ThreadSeal, ThreadTail
 from judging.models.outcomes import Outcome, OutcomeKind
+from judging.models.present import present_version, present_versions
 from judging.models.problems import Adapter, PackageGeneration, Problem, ProblemVersion, StoredFile
 from judging.models.rejudging import ItemState, Rejudging, RejudgingItem, RejudgingState
 from judging.models.submissions import Lane, Submission, SubmissionFile, Thread, Ticket

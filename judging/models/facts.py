@@ -4,18 +4,23 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from judging.models.problems import ProblemVersion
+from runners.agent.packages.facts import Limits
 
 
 class VersionFacts(models.Model):
-    """Read once from a version's package. A version whose package the server cannot read has none.
+    """Read once from a version's package, and never changed. A version whose package the server cannot read has none.
 
     `max_score` is None for a problem without a highest score, and 1 for a pass-fail problem. `subtasks` holds the `id`, `name`
-    and `points` of each, in the order of a report's `groupScores`. `features` are what a runner must declare to judge it.
+    and `points` of each, in the order of a report's `groupScores`, with the number of its `tests` and a digest of their `inputs`.
+    `features` are what a runner must declare to judge it. The other columns are those of `Limits`.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="facts")
     time_limit_ms = models.PositiveIntegerField(null=True)
     memory_limit_bytes = models.PositiveBigIntegerField(null=True)
+    languages = ArrayField(models.TextField(), default=list)
+    wants_answers = models.BooleanField(default=False)
+    needs_time_limit = models.BooleanField(default=False)
     tests = models.PositiveIntegerField()
     max_score = models.FloatField(null=True)
     subtasks = models.JSONField(default=list)
@@ -26,3 +31,13 @@ class VersionFacts(models.Model):
 
     def __str__(self) -> str:
         return f"facts of {self.version}"
+
+    @property
+    def limits(self) -> Limits:
+        """Return the package's own limits. `Limits.under` lays a lane's configuration over them."""
+        return Limits(self.time_limit_ms, self.memory_limit_bytes, tuple(self.languages), self.wants_answers, self.needs_time_limit)
+
+
+def facts_of(version: ProblemVersion | None) -> VersionFacts | None:
+    """Return a version's facts; None if it has none."""
+    return getattr(version, "facts", None)

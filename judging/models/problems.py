@@ -122,9 +122,9 @@ class ProblemVersion(models.Model):
 
 
 class PackageGeneration(models.Model):
-    """The oldest generation of our runner that reads a version's package rightly, under one configuration.
+    """The oldest generation of our runner that reads a lane's configuration rightly, and the package of a version without facts.
 
-    A cache: a claim of an older runner fills in a row that is missing.
+    A cache: a claim of a runner of 0.1.0 fills in a row that is missing.
     """
 
     version = models.UUIDField()

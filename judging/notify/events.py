@@ -71,7 +71,7 @@ class Fits:
     external: bool
     pools: frozenset[str]
     abilities: int = 0
-    """Equal for runners of the same generation with the same languages."""
+    """Equal for runners of the same generation with the same languages and features."""
 
 
 @lru_cache(maxsize=4096)

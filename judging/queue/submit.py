@@ -12,7 +12,7 @@ from django.db import IntegrityError, connection
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
-from judging.models import Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket
+from judging.models import Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket, present_versions
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
 from judging.rules.job import Scalar
@@ -69,10 +69,7 @@ def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) ->
 
 def _version_of_now(lane: Lane) -> UUID:
     """Return what a rejudge judges by: the pinned version, else the newest. Mended data is why most rejudges are asked for."""
-    if lane.version_id is not None:
-        return lane.version_id
-    newest = ProblemVersion.objects.filter(problem=lane.problem_id).order_by("-number")
-    return newest.values_list("id", flat=True)[0]
+    return lane.version_id or present_versions([lane])[lane.id].id
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,4 +1,4 @@
-"""Work that the runners of its lane cannot take, because they lack its language or are too old for its package."""
+"""Work that the runners of its lane cannot take, because they lack its language or a feature that its package needs."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any, NamedTuple
@@ -13,9 +13,11 @@ from runners.agent.judging.language_table import find_language
 MOST_NAMES = 5
 _FITS = """
 SELECT w.key, substr(w.needs, 38), json_agg(json_build_array(
-    u.name, judge_fits(w.needs, l.config, u.generation, u.languages, u.missing_languages),
-    u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %s::interval) ORDER BY u.name)
+    u.name, judge_fits(w.needs, l.config, u.generation, u.features, u.languages, u.missing_languages),
+    u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %s::interval,
+    ARRAY(SELECT unnest(f.features::text[]) EXCEPT SELECT unnest(u.features))) ORDER BY u.name)
 FROM ({}) w (key, lane, needs) JOIN judging_lane l ON l.id = w.lane
+LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')::uuid
 JOIN runners_runner u ON u.state = 'approved' AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
     AND l.pools && CASE WHEN cardinality(u.tags) = 0 THEN ARRAY['default']::varchar[] ELSE u.tags END
 GROUP BY w.key, w.needs ORDER BY w.key, w.needs
@@ -39,6 +41,7 @@ class Machine(NamedTuple):
     name: str
     fits: str
     works: bool
+    missing_features: list[str]
 
 
 def unfit_jobs(jobs: Iterable[UUID]) -> dict[UUID, str]:
@@ -75,7 +78,9 @@ def _explain(language: str, machines: Sequence[Machine]) -> str:
         return ""
     other = f" Or start or resume {_names(able)}." if able else ""
     if old := [machine for machine in asking if machine.fits == "old"]:
-        return f"The problem's package needs a newer runner. Upgrade Assize on {_names(old)}.{other}"
+        missing = sorted({feature for machine in old for feature in machine.missing_features})
+        lacking = f" (missing: {', '.join(missing)})" if missing else ""
+        return f"The problem's package needs a newer runner{lacking}. Upgrade Assize on {_names(old)}.{other}"
     which = "working machine" if able else "machine"
     return f"No {which} has {_title(language)}. Install it on {_names(asking)}, and restart the runner.{other}"
 

@@ -20,11 +20,14 @@ FOLDERS = [FOLDER]
 CLOCK = "judge_now"
 _NAME = re.compile(r"CREATE OR REPLACE FUNCTION (\w+)")
 _TRIGGER = re.compile(r"CREATE (?:OR REPLACE|CONSTRAINT) TRIGGER (\w+)[^;]*? ON (\w+)")
+_VIEW = re.compile(r"CREATE OR REPLACE VIEW (\w+) AS SELECT \* FROM (\w+)\(\)")
 _IN_FORCE = """
 SELECT 'function', p.proname, p.prosrc FROM pg_proc p WHERE p.pronamespace = current_schema()::regnamespace
 UNION ALL
 SELECT 'trigger', t.tgname || ' on ' || c.relname, CASE WHEN t.tgenabled IN ('O', 'A') THEN '' ELSE 'switched off' END
 FROM pg_trigger t JOIN pg_class c ON c.oid = t.tgrelid WHERE c.relnamespace = current_schema()::regnamespace AND NOT t.tgisinternal
+UNION ALL
+SELECT 'view', c.relname, pg_get_viewdef(c.oid) FROM pg_class c WHERE c.relnamespace = current_schema()::regnamespace AND c.relkind = 'v'
 """
 
 
@@ -55,7 +58,7 @@ def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:
         if not isinstance(error.__cause__, InvalidFunctionDefinition):
             raise
         for name in _NAME.findall(text):
-            cursor.execute(f"DROP FUNCTION {name}")
+            cursor.execute(f"DROP FUNCTION {name} CASCADE")  # The same file makes its view again.
         cursor.execute(text)
 
 
@@ -72,7 +75,7 @@ def _drop_others(cursor: CursorWrapper, ours: list[str]) -> None:
 
 
 def altered() -> Iterator[tuple[str, str, str]]:
-    """Yield every function and trigger of the files that the database has otherwise: its kind, its name and what was found.
+    """Yield every function, trigger and view of the files that the database has otherwise: its kind, its name and what was found.
 
     All but the clock: the ledger's records say what it showed.
     """
@@ -91,3 +94,8 @@ def altered_in(cursor: CursorWrapper | Cursor) -> Iterator[tuple[str, str, str]]
         for name in map(" on ".join, _TRIGGER.findall(text)):
             if state := found.get(("trigger", name), "missing"):
                 yield "trigger", name, state
+        for name, function in _VIEW.findall(text):
+            # PostgreSQL spells out the columns, and before version 16 puts the function's name before each.
+            words = re.sub(rf"\s|{function}\.", "", found.get(("view", name), ""))
+            if not re.fullmatch(rf"SELECT([\w,]+)FROM{function}\(\){function}\(\1\);", words):
+                yield "view", name, "another text" if words else "missing"

@@ -6,7 +6,7 @@
 --   shut        maintenance is not open, or the runner is external and external judging is off
 --   held        a job was leased; the other columns describe it
 --   ready       `thread` is locked, but all deliveries of its next job are used: the caller must fail that job first
---   unread      the runner is an older one of ours: the caller must first read the package of the next job of `thread` (fits.sql)
+--   unread      the runner is an older one of ours: the caller must first find what the next job of `thread` needs (fits.sql)
 --   expired     no work was ready, but `thread` is locked and its running job is past its deadline: the caller must end that lease first
 --   passed      there was work, but other transactions had locked it: ask again soon
 --   nothing     no work is waiting for this runner
@@ -38,7 +38,7 @@ BEGIN
     -- FOR KEY SHARE orders this claim against a revocation, which takes FOR UPDATE. It is a statement of its own because it
     -- may have to wait: each later statement then sees everything that was committed meanwhile.
     SELECT u.state, u.paused_at, u.external, u.problem_types, CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END AS tags,
-            u.generation, u.languages, u.missing_languages,
+            u.generation, u.features, u.languages, u.missing_languages,
             EXISTS (SELECT 1 FROM judging_delivery d
                 WHERE d.runner_id = p_runner AND d.failure <> '' AND d.ended_at > now() - interval '10 minutes') AS has_failed INTO who
         FROM runners_runner u WHERE u.id = p_runner FOR KEY SHARE;
@@ -65,7 +65,8 @@ BEGIN
                 WHERE n.id = c.lane_id AND n.problem_type = ANY (who.problem_types) AND n.external = who.external
                     AND n.pools && who.tags AND n.paused_at IS NULL OFFSET 0) l,
             LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_needs FROM judging_thread f
-                WHERE judge_fits(f.head_needs, l.config, who.generation, who.languages, who.missing_languages) IN ('yes', 'unread')
+                WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
+                        IN ('yes', 'unread')
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
         LIMIT 1;
 
@@ -91,7 +92,7 @@ BEGIN
                 SELECT * FROM firsts) h
             WHERE l.active AND l.problem_type = ANY (who.problem_types) AND l.external = who.external
               AND l.pools && who.tags AND l.paused_at IS NULL
-              AND judge_fits(h.head_needs, l.config, who.generation, who.languages, who.missing_languages) IN ('yes', 'unread')
+              AND judge_fits(h.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages) IN ('yes', 'unread')
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
             -- BETWEEN, because with = the planner may walk the lane's other index, past all the jobs with other needs.
@@ -118,7 +119,7 @@ BEGIN
     END IF;
 
     thread := held.id;
-    IF judge_fits(held.head_needs, held.config, who.generation, who.languages, who.missing_languages) = 'unread' THEN
+    IF judge_fits(held.head_needs, held.config, who.generation, who.features, who.languages, who.missing_languages) = 'unread' THEN
         answer := 'unread';
         RETURN NEXT;
         RETURN;

@@ -3,14 +3,16 @@
 -- Answers:
 --   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
 --             obstacle: a runner then tells the author that there is no such language
---   old       it is a generation of our runner that would misread the package
---   unread    it is an older generation, and the package has to be read to know more
+--   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration
+--   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
--- The newest generation, 3, is GENERATION in runners/agent.
-CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation smallint, p_languages text[], p_missing text[])
+-- Runners of other makers have NULL for generation and features.
+CREATE OR REPLACE FUNCTION judge_fits(p_needs text, p_config text, p_generation smallint, p_features text[],
+    p_languages text[], p_missing text[])
 RETURNS text LANGUAGE plpgsql STABLE AS $$
 DECLARE
     named text := substr(p_needs, 38);
+    wanted text[];
     needed smallint;
 BEGIN
     IF named = ANY (p_missing) THEN
@@ -21,7 +23,14 @@ BEGIN
             RETURN 'language';
         END IF;
     END IF;
-    IF p_generation < 3 AND p_needs <> '' THEN
+    IF p_generation IS NULL OR p_needs = '' THEN
+        RETURN 'yes';
+    END IF;
+    SELECT f.features INTO wanted FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
+    IF NOT wanted <@ p_features THEN
+        RETURN 'old';
+    END IF;
+    IF p_generation < 3 AND (wanted IS NULL OR p_config <> '') THEN
         SELECT g.generation INTO needed FROM judging_packagegeneration g
             WHERE g.version = left(p_needs, 36)::uuid AND g.config_sha256 = encode(sha256(convert_to(p_config, 'UTF8')), 'hex');
         RETURN CASE WHEN needed IS NULL THEN 'unread' WHEN needed > p_generation THEN 'old' ELSE 'yes' END;

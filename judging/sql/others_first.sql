@@ -18,7 +18,7 @@ BEGIN
             WHERE u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > moment - p_seen AND u.id <> p_runner
                 AND l.problem_type = ANY (u.problem_types) AND l.external = u.external
                 AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
-                AND judge_fits(judge_needs(j.id), l.config, u.generation, u.languages, u.missing_languages) IN ('yes', 'unread')
+                AND judge_fits(judge_needs(j.id), l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread')
                 AND mine.times > (SELECT count(*) FROM judging_delivery o WHERE o.job_id = j.id AND o.runner_id = u.id
                     AND o.failure <> '' AND o.ended_at > moment - interval '10 minutes')));
 END

@@ -8,4 +8,4 @@ thing the two share.
 PRODUCT = "assize-agent"
 VERSION = "0.3.1"
 GENERATION = 3
-"""Counts the releases that read packages differently: see `packages/generations.py`."""
+"""The last of the generations that declared no features: see `packages/generations.py`."""

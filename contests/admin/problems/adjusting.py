@@ -19,11 +19,14 @@ from contests.admin.shared.actions import Dialog, Reason
 from contests.admin.shared.part_field import PartField
 from contests.importing.problems import prepare_one
 from contests.models import HEX, Assignment, Round
-from contests.problems.packages import newest_version, time_limit, with_letter
+from contests.problems.limits import limits_of
+from contests.problems.packages import time_limit, with_letter
 from contests.problems.sharing import contests_with
-from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
+from contests.scoreboard.worth import problems_of
+from contests.standings.points import PASS_FAIL
 from judging.errors import Refusal
+from judging.models import present_version
 from runners.database import database_now
 
 
@@ -64,10 +67,9 @@ class Adjusting(Reason):
         color = row.color or COLORS[place % len(COLORS)]
         limits = {"seconds": time_limit(row), "tries": row.submission_limit, "points": row.points}
         self.initial.update({"letter": row.slug, "color": color, **limits})
-        version = newest_version(row)
-        if version and (own := statement_of(version).seconds):
+        if own := limits_of(present_version(row)).seconds:
             self.fields["seconds"].help_text = f"Empty: {own} s, as the package says."
-        self.has_own_points = contest.scoring in POINTS and version is not None and statement_of(version).has_own_points
+        self.has_own_points = contest.scoring in POINTS and problems_of([row])[row.lane_id].max_score != PASS_FAIL
         if self.has_own_points:
             self.fields["points"].widget = forms.HiddenInput()
         if not has_started(contest, at=database_now()):

@@ -24,10 +24,12 @@ from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
 from judging.files import problem_versions
+from judging.files.facts import read_facts_after_commit
 from judging.files.images import IMAGE_TYPE, archive
 from judging.files.package_check import faults
-from judging.models import Lane, Problem, ProblemVersion, VerificationState
+from judging.models import Lane, Problem, ProblemVersion, VerificationState, VersionFacts
 from judging.transactions import remove_unused
+from runners.agent.packages.facts import PackageFacts
 from runners.agent.packages.formats import KINDS, look_over
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
@@ -55,6 +57,7 @@ class NewVersion(Reason):
     props = JsonField(label="Properties (props)", help_text="A JSON object that every machine gets with a submission, or nothing.")
     anyway = forms.BooleanField(label="Keep it all the same", required=False, widget=UnfoldBooleanSwitchWidget)
     field_order = ("package", "image", "props", "reason", "anyway")
+    facts: PackageFacts | None = None
     notes: tuple[str, ...] = ()
     """Oddities of the package that do not prevent judging."""
 
@@ -84,6 +87,7 @@ class NewVersion(Reason):
         """Every fault of the package at once, each with its file and line; nothing is kept while there is one."""
         said: dict[str, Any] = super().clean() or {}
         said["notes"] = ()
+        said["facts"] = None
         package = said.get("package")
         if package is not None and not said.get("anyway"):
             for words in self._faults(package):
@@ -91,6 +95,7 @@ class NewVersion(Reason):
             if "package" in self.errors:
                 self.add_error("anyway", "Nothing was kept.")
             said["notes"] = self.notes
+            said["facts"] = self.facts
         return said
 
     def _faults(self, package: UploadedFile) -> list[str]:
@@ -106,6 +111,7 @@ class NewVersion(Reason):
         if looked.faults:
             return [*found, *looked.faults]
         self.notes = (*self._too_long(looked.longest_s), *found, *looked.notes)
+        self.facts = looked.facts
         return []
 
     def _too_long(self, seconds: float) -> tuple[str, ...]:
@@ -173,6 +179,10 @@ class ProblemPages(Page):
         if not change:
             obj.organization = self.organization(request)
         super().save_model(request, obj, form, change)
+        if change and "problem_type" in form.changed_data:
+            # Its packages were read as another type. No queue has used them, or the type could not be changed.
+            VersionFacts.objects.filter(version__problem=obj).delete()
+            read_facts_after_commit(obj.id)
 
     @act(
         "New version",
@@ -191,6 +201,7 @@ class ProblemPages(Page):
             package=package.file if package else None,
             name=(package.name if package else None) or "package.zip",
             props=said["props"],
+            facts=said["facts"],
             image=archive.take(row.id, image.file, by=actor(request)) if image else None,
         )
         for note in said["notes"][:MOST_NOTES]:

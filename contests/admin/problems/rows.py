@@ -6,13 +6,12 @@ from functools import cached_property
 
 from contests.models import Activity, Assignment
 from contests.problems import trials
-from contests.problems.packages import newest_version
 from contests.problems.review import WARNING, notes_on
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from judging import verification
-from judging.models import ProblemVersion, Result, Verification, VerificationItem, VerificationState
+from judging.models import ProblemVersion, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.verification import Tally
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import KINDS
@@ -144,12 +143,13 @@ class Row:
 def rows_of(contest: Activity) -> list[Row]:
     """Return the problems in their order."""
     tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
-    versions = [newest_version(task) for task in tasks]
-    batches = list(Verification.objects.filter(version__in=[one.id for one in versions if one]).select_related("lane"))
+    versions = present_versions(tasks)
+    batches = list(Verification.objects.filter(version__in=versions.values()).select_related("lane"))
     tallies = verification.tallies(batches)
     batches = [one for one in batches if not _is_void(one, tallies[one.id])]
     rows = []
-    for place, (task, version) in enumerate(zip(tasks, versions, strict=True)):
+    for place, task in enumerate(tasks):
+        version = versions.get(task.id)
         trial, measurement = trials.latest(task, (batch for batch in batches if version and batch.version_id == version.id))
         statement = statement_of(version, task.lane.config) if version else Statement()
         tally = tallies[trial.id] if trial else None

@@ -1,7 +1,6 @@
 """Verifications of problem versions: asking for one, and what each found."""
 
 from collections.abc import Iterable
-from contextlib import suppress
 from typing import Any
 
 from django import forms
@@ -19,7 +18,7 @@ from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
 from contests.admin.shared.pool_choice import PoolChoice
-from contests.problems.statements import statement_of
+from contests.problems.limits import limits_of
 from judging import verification
 from judging.errors import Refusal
 from judging.health import queries
@@ -148,12 +147,9 @@ class VerificationPages(FoundById):
         """One verification: expected against found, submission by submission."""
         found = verification.progress(row)
         names = actors([row.by, row.settled_by])
-        limit = None
-        with suppress(OSError):  # the storage has lost the package
-            limit = statement_of(row.version, row.lane.config).time_ms
         return {
             "title": f"Jury solutions of {row.version}",
-            "limit_ms": limit,
+            "limit_ms": limits_of(row.version, row.lane.config).time_ms,
             "verification": row,
             "tone": TONES[VerificationState(row.state)],
             "live": row.state in {VerificationState.WORKING, VerificationState.CANCELLING},

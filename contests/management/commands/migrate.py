@@ -7,6 +7,7 @@ from django.core.management import CommandError
 
 from contests.submissions.retention import restore_pruned
 from contests.upgrade import bridge
+from judging.files.facts import fill_missing_facts
 from judging.management.commands import migrate
 
 
@@ -14,12 +15,14 @@ class Command(migrate.Command):
     """Runs the bridge before the migrations, in their transaction."""
 
     def handle(self, *args: Any, **options: Any) -> None:
-        """Migrate. When all tables are current, bring back the jobs that earlier releases pruned from contests."""
+        """Migrate. When all tables are current, bring back pruned jobs of contests, and read the facts of stored packages."""
         super().handle(*args, **options)
         if any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
             return
         if (restored := restore_pruned()) and options["verbosity"]:
             self.stdout.write(f"{restored} pruned jobs restored from the audit log")
+        if (filled := fill_missing_facts()) and options["verbosity"]:
+            self.stdout.write(f"{filled} versions of problems were read for their limits and subtasks")
 
     def migrate(self, options: dict[str, Any]) -> None:
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""

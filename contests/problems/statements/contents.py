@@ -3,7 +3,6 @@
 import shutil
 import threading
 import zipfile
-from collections.abc import Mapping
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
@@ -18,15 +17,15 @@ from contests.problems.statements.cache import Download
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import Sample, has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import Text, fill_in_constants, texts_in, usable_files
-from contests.standings.compute import PASS_FAIL
+from contests.standings.points import PASS_FAIL
 from judging.files import blob_name
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.packages.examples import promised_by
+from runners.agent.packages.facts import Limits, limits_of_package
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
-from runners.agent.packages.validation import overlay
 
 KEPT = 256
 """A process remembers this many versions."""
@@ -77,19 +76,20 @@ class Statement:
     package: tuple[str, str] = ("", "")
     """Its digest and its problem type."""
 
+    wants_answers: bool = False
+    needs_limit: bool = False
+
+    @property
+    def limits(self) -> Limits:
+        return Limits(self.time_ms, self.memory_bytes, self.languages, self.wants_answers, self.needs_limit)
+
     @property
     def seconds(self) -> str:
-        """Return the time limit in seconds, without idle digits."""
-        return "" if self.time_ms is None else f"{self.time_ms / 1000:g}"
+        return self.limits.seconds
 
     @property
     def megabytes(self) -> str:
-        """Return the memory limit in megabytes."""
-        return "" if self.memory_bytes is None else f"{self.memory_bytes / 2**20:g}"
-
-    @property
-    def needs_limit(self) -> bool:
-        return bool(self.tests) and not self.time_ms
+        return self.limits.megabytes
 
 
 def statement_of(version: ProblemVersion, config: str = "") -> Statement:
@@ -97,12 +97,18 @@ def statement_of(version: ProblemVersion, config: str = "") -> Statement:
     statement = _contents(version)
     if not config or not statement.tests:
         return statement
-    own = {"limits": {"timeMs": statement.time_ms, "memoryBytes": statement.memory_bytes}, "languages": list(statement.languages)}
-    merged = overlay(own, read_object(config))
-    limits = merged["limits"] if isinstance(merged.get("limits"), Mapping) else {}
-    valid = {name: value for name, value in limits.items() if isinstance(value, int) and value > 0}
-    languages = tuple(map(str, merged["languages"])) if isinstance(merged.get("languages"), list) else ()
-    return replace(statement, time_ms=valid.get("timeMs"), memory_bytes=valid.get("memoryBytes"), languages=languages)
+    return _with_limits(statement, statement.limits.under(read_object(config)))
+
+
+def _with_limits(statement: Statement, limits: Limits) -> Statement:
+    return replace(
+        statement,
+        time_ms=limits.time_ms,
+        memory_bytes=limits.memory_bytes,
+        languages=limits.languages,
+        wants_answers=limits.wants_answers,
+        needs_limit=limits.needs_time_limit,
+    )
 
 
 def contents_folder(sha256: str, problem_type: str) -> str:
@@ -173,21 +179,14 @@ def _limits(package: Any) -> Statement:
         statement = replace(statement, time_factor=max(limits.multiplier, 1.0), time_step=max(limits.resolution_s, 0.001))
     with suppress(Invalid):
         statement = replace(statement, solutions=len(promised_by(package)))
-    # A package without a time limit tells its other limits only when it is given one.
-    for config in ({}, {"limits": {"timeMs": 1000}}):
-        with suppress(Invalid):
-            configured = package.configured(config)
-            allowance = getattr(configured, "allowance", configured)
-            time_ms = None if config else allowance.limits.time_ms
-            return replace(statement, time_ms=time_ms, memory_bytes=allowance.limits.memory_bytes, languages=allowance.languages)
-    return statement
+    return _with_limits(statement, limits_of_package(package))
 
 
 def _with_scoring(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
-        return replace(statement, has_own_points=metadata.scoring, has_partial_points=metadata.scoring)
-    points = [group.points for group in package.config.groups if group.points]
-    return replace(statement, has_own_points=sum(points) != PASS_FAIL, has_partial_points=len(points) > 1)
+        return replace(statement, has_own_points=package.max_score != PASS_FAIL, has_partial_points=metadata.scoring)
+    with_points = [subtask for subtask in package.subtasks if subtask.points]
+    return replace(statement, has_own_points=package.max_score != PASS_FAIL, has_partial_points=len(with_points) > 1)
 
 
 def _with_programs(statement: Statement, package: Any) -> Statement:

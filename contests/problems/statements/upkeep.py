@@ -4,21 +4,22 @@ import structlog
 
 from contests.access import ended_now
 from contests.models import Assignment
-from contests.problems.packages import newest_version
 from contests.problems.statements import cache
 from contests.problems.statements.background import pages_of
 from contests.problems.statements.contents import KEPT, Statement, contents_folder, statement_of
 from contests.problems.statements.conversion import pages_folder
-from judging.models import ProblemVersion
+from judging.files.facts import fill_missing_facts
+from judging.models import ProblemVersion, present_versions
 from judging.transactions import let_go
 
 log = structlog.get_logger()
 
 
 def prepare_statements() -> None:
-    """Start the conversions for the latest contests that have not ended."""
+    """Start the conversions for the latest contests that have not ended. First read the facts that an upgrade could not."""
+    fill_missing_facts()
     tasks = Assignment.objects.exclude(ended_now("round__activity__")).order_by("-round__activity__opens_at")[: KEPT // 2]
-    versions = list(filter(None, map(newest_version, tasks)))
+    versions = list(present_versions(tasks).values())
     let_go()
     for version in versions:
         try:

@@ -14,6 +14,7 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.judgement import Subtask
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.archive import unpack
+from runners.agent.packages.facts import PackageFacts, facts_of_package
 from runners.agent.packages.icpc.constants import fill_in
 from runners.agent.packages.icpc.package import read_package as read_icpc
 from runners.agent.packages.line_ends import saved_on_windows
@@ -90,6 +91,8 @@ class Looked:
     longest_s: float = 0
     """How much time all tests together may take."""
 
+    facts: PackageFacts | None = None
+
 
 def look_over(package: IO[bytes], problem_type: str) -> Looked | None:
     """Read a zipped package as its problem type does, without judging anything. None for an unknown type."""
@@ -100,7 +103,7 @@ def look_over(package: IO[bytes], problem_type: str) -> Looked | None:
         try:
             notes = unpacked(package, Path(folder))
             found = kind.read(Path(folder), notes)
-            return Looked((), found.notes, found.longest_ms / 1000)
+            return Looked((), found.notes, found.longest_ms / 1000, facts_of_package(found, package))
         except Invalid as error:
             return Looked(error.faults, ())
         except OSError as error:

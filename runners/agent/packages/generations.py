@@ -1,9 +1,7 @@
-"""Find the generation of this runner that a package needs. The server gives no job to an older one, which would misread or refuse it.
+"""Find the released generation of this runner that a package needs. An older one would misread or refuse it.
 
-1 and 2 are the two releases that both call themselves 0.1.0; 3 is 0.3.0. When a change makes the runner read a package
-differently, add the sign of such packages to the newest function here. In doubt, ask for the newer runner.
-
-After a release, raise GENERATION and VERSION, add a function, and empty the server's table of `PackageGeneration` in a migration.
+1 and 2 are the two releases that both call themselves 0.1.0; 3 is 0.3.0. They declare no features, so the server looks for signs of
+what they misread, once for each version. This file does not grow: later runners declare features (`features.py`).
 """
 
 import re
@@ -23,10 +21,12 @@ from runners.agent.packages.icpc.metadata import Version, read_metadata
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 from runners.agent.packages.standard_io.config import Config, Jury, read_config
 from runners.agent.packages.standard_io.interactor_arguments import MAX_SOURCE_BYTES, Arguments, arguments_of
-from runners.agent.packages.validation import Reading, overlay
+from runners.agent.packages.validation import Reading
 from runners.agent.packages.yaml_documents import parse_yaml
 from runners.agent.packages.zip_reader import open_archive
 
+MALFORMED = (Invalid, TypeError, LookupError, AttributeError)
+"""What a malformed document raises here. The newest runner explains it best."""
 LANGUAGES_1 = frozenset({"c", "c11", "c17", "cpp", "cpp11", "cpp14", "cpp17", "cpp20", "python3", "java", "javascript"})
 CONFIG_1 = frozenset({"type", "limits", "overrideLimits", "languages", "groups", "checker", "interactor", "allTests"})
 CONFIG_2 = CONFIG_1 | {"format", "version", "modelSolution", "modelSolutions", "calibration", "extraCompilationFiles"}
@@ -51,26 +51,52 @@ EXIT_CODE = re.compile(rb"(?i)exit\s*\((?!0?\))|return\b(?>[^;\n]{0,200}?\b[127]
 def generation_needed(package: Path | IO[bytes], problem_type: str, over: Mapping[str, Any]) -> int:
     """Return the oldest generation that reads a zipped package, with a job's configuration over it, as this one does. Raises OSError."""
     with tempfile.TemporaryDirectory(prefix="assize-package-") as folder:
-        root = Path(folder)
         try:
-            unpack(package, root, skim=True)
-            if any(_archive_signs_of_3(package, root)):
-                return 3
-            is_icpc = problem_type == icpc.TYPE
-            config = overlay({} if is_icpc else _document(root / "config.yml"), over)
-            problem = _document(root / "problem.yaml") if is_icpc else None
-            if any(_signs_of_3(root, config, problem)):
-                return 3
-            return 2 if any(_signs_of_2(root, config, problem)) else 1
-        except (Invalid, TypeError, LookupError, AttributeError):  # A malformed package: the newest runner explains it best.
+            unpack(package, Path(folder), skim=True)
+        except Invalid:
             return GENERATION
+        own = generation_of_unpacked(Path(folder), package, is_icpc=problem_type == icpc.TYPE)
+    return max(own, generation_of_config(over))
+
+
+def generation_of_unpacked(root: Path, archive: Path | IO[bytes], *, is_icpc: bool) -> int:
+    """Return the oldest generation that reads a package as this one does. It was unpacked from `archive`. Raises OSError."""
+    try:
+        config = {} if is_icpc else _document(root / "config.yml")
+        problem = _document(root / "problem.yaml") if is_icpc else None
+        if any(_archive_signs_of_3(archive, root)) or any(_signs_of_3(root, config, problem)):
+            return 3
+        return 2 if any(_signs_of_2(root, config, problem)) else 1
+    except MALFORMED:
+        return GENERATION
+
+
+def generation_of_config(over: Mapping[str, Any]) -> int:
+    """Return the oldest generation that reads a job's configuration as this one does, over whichever package."""
+    try:
+        # The package was not searched for signs in a program that only the configuration names.
+        if any(_config_signs_of_3(over)) or over.keys() & {"checker", "interactor"}:
+            return 3
+        return 2 if any(_config_signs_of_2(over)) else 1
+    except MALFORMED:
+        return GENERATION
+
+
+def _config_signs_of_3(config: Mapping[str, Any]) -> Iterator[bool]:
+    yield not config.keys() <= CONFIG_2
+    yield any(not group.keys() <= GROUP_2 for group in config.get("groups", []))
+    yield "checker" in config and "interactor" in config
+
+
+def _config_signs_of_2(config: Mapping[str, Any]) -> Iterator[bool]:
+    yield not config.keys() <= CONFIG_1
+    yield any(not group.keys() <= GROUP_1 for group in config.get("groups", []))
+    yield any(_is_other_name(name) for name in (*config.get("languages", []), *config.get("overrideLimits", {})))
 
 
 def _signs_of_3(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any] | None) -> Iterator[bool]:
     """Yield True for each thing that generation 2 misreads. `problem` is the `problem.yaml` of an ICPC package, else None."""
-    yield not config.keys() <= CONFIG_2
-    yield any(not group.keys() <= GROUP_2 for group in config.get("groups", []))
-    yield "checker" in config and "interactor" in config
+    yield from _config_signs_of_3(config)
     yield problem is None and not (root / "config.yml").is_file()
     settings = ("config.yml", "problem.yaml", "data/**/*.yaml")
     yield any(ALIAS_OR_UTF_16.search(_beginning(path)) for pattern in settings for path in root.glob(pattern))
@@ -131,12 +157,10 @@ def _beginning(path: Path) -> bytes:
 
 def _signs_of_2(root: Path, config: Mapping[str, Any], problem: Mapping[str, Any] | None) -> Iterator[bool]:
     """Yield True for each thing that generation 1 misreads."""
-    yield not config.keys() <= CONFIG_1
-    yield any(_is_other_name(name) for name in (*config.get("languages", []), *config.get("overrideLimits", {})))
+    yield from _config_signs_of_2(config)
     if problem is not None:
         yield from _icpc_signs_of_2(root, problem)
         return
-    yield any(not group.keys() <= GROUP_1 for group in config.get("groups", []))
     yield any(not TEST_1.fullmatch(path.name) or not path.with_suffix(".in").exists() for path in root.glob("tests/*"))
     yield any(not _judges_by_exit_code(root / role, config[role]) for role in ("checker", "interactor") if role in config)
 

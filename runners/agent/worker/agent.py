@@ -29,6 +29,7 @@ from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Toolchains, find_toolchains
 from runners.agent.judging.places import Places
 from runners.agent.packages.cache import CAPACITY, Cache
+from runners.agent.packages.features import FEATURES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, open_box
 from runners.agent.sandbox.run import Box
 from runners.agent.worker.judge_job import PROBLEM_TYPES, Workshop
@@ -201,6 +202,7 @@ def _profile(settings: Settings, toolchains: Toolchains, *, isolated: bool) -> P
         "cores": os.cpu_count() or 1,
         "memoryBytes": os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
         "languages": sorted(toolchains.languages),
+        "features": sorted(FEATURES),
         "isolated": isolated,
     }
     return Profile(settings.name, PRODUCT, VERSION, PROBLEM_TYPES, settings.tags, machine)

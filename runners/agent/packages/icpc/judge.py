@@ -12,7 +12,7 @@ from typing import Any
 from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.compilation import Program
-from runners.agent.judging.file_names import source_name
+from runners.agent.judging.file_names import demanded_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
 from runners.agent.judging.languages import Language
 from runners.agent.judging.side_by_side import SideBySide
@@ -112,6 +112,9 @@ class Judge(Trial):
         """Return the submission together with what the package includes, which may be what is started."""
         included = {name: Blob.of_file(path) for name, path in package.included(language).items()}
         name = source_name(submission.file_name, language)
+        if name in included and demanded_name(included[name].read(), language) not in {None, name}:
+            # The included file only starts the grader, and is compiled under the name of its class. It must not replace the team's.
+            name = f"submitted{PurePosixPath(name).suffix}"
         files = dict(submission.others) | {name: submission.source} | included
         drivers = [entry for entry in language.entry if entry in included]
         if not package.metadata.version.is_new:  # Kattis finds a driver in a subfolder too.

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -17,9 +17,10 @@ from runners.agent.packages.icpc.domjudge import INI, with_named_programs
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
+from runners.agent.packages.icpc.own_file import OWN_FILE, Declared, read_declared
 from runners.agent.packages.icpc.points import Points, share_out
 from runners.agent.packages.icpc.scoring import Folder, Graders, folders
-from runners.agent.packages.icpc.subtasks import OWN_FILE, FolderSubtask, pass_fail_subtasks, read_undivided, scoring_subtasks
+from runners.agent.packages.icpc.subtasks import FolderSubtask, pass_fail_subtasks, scoring_subtasks
 from runners.agent.packages.icpc.validators import Validator, read_validators
 from runners.agent.packages.validation import Reading, overlay
 from runners.agent.packages.yaml_documents import at_line, parse_yaml
@@ -73,8 +74,7 @@ class Package:
 
     static_validator: Validator | None = None
 
-    undivided: frozenset[str] = frozenset()
-    """The folders that the package declares to be one subtask each."""
+    declared: Declared = field(default_factory=Declared)
 
     @property
     def subtasks(self) -> tuple[FolderSubtask, ...]:
@@ -82,7 +82,7 @@ class Package:
         if not self.metadata.scoring:
             return pass_fail_subtasks(self.cases)
         scoring = self.points or Graders(self.metadata.by_validator)
-        return tuple(scoring_subtasks(self.root_folder, scoring, self.undivided))
+        return tuple(scoring_subtasks(self.root_folder, scoring, self.declared.subtasks))
 
     @property
     def max_score(self) -> float:
@@ -154,13 +154,13 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     )
     grader = _only_program(root / "graders", "grading is custom", reading, needed=tree.asks_for_grader)
     static = _only_program(root / "static_validator", "sources are tested", reading, needed=any(case.is_static for case in cases))
-    undivided = read_undivided(root, tree, reading)
+    declared = read_declared(root, tree, reading)
     _look_around(root, limits, reading)
     if not validators:
         _warn_of_unused_checker(root, reading)
     if reading.faults:
         raise Invalid("package", reading.faults)
-    return Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, undivided)
+    return Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, declared)
 
 
 def default_flags(case: Case) -> Flags:

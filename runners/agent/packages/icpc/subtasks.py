@@ -6,19 +6,13 @@ The search goes down through the folders that add up what they hold. Any other f
 from collections.abc import Iterator, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from dataclasses import dataclass
-from pathlib import Path
 from typing import Protocol
 
-from runners.agent.errors import Invalid
 from runners.agent.judging.judgement import Group, GroupScore, Judged, Subtask
 from runners.agent.judging.verdicts import SKIPPED, Verdict
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.scoring import Folder, FolderScore
-from runners.agent.packages.validation import Reading
-from runners.agent.packages.yaml_documents import parse_yaml
 
-OWN_FILE = "assize.yaml"
-"""Its list `subtasks` names folders that are one subtask each, although they add up the folders in them."""
 ROOT_NAME = "data"
 """The name of the only subtask where the root does not add."""
 
@@ -51,24 +45,6 @@ class FolderSubtask(Subtask):
     """True if the root leaves it out. It is still listed, without points, since reports are matched by position."""
 
 
-def read_undivided(root: Path, tree: Folder, reading: Reading) -> frozenset[str]:
-    """Return the folders that the package declares to be one subtask each."""
-    path = root / OWN_FILE
-    if not path.is_file():
-        return frozenset()
-    try:
-        document = parse_yaml(path.read_bytes(), OWN_FILE)
-    except Invalid as error:
-        reading.faults += error.faults
-        return frozenset()
-    members = reading.members(document or {}, OWN_FILE, known=frozenset({"subtasks"}))
-    where = f"{OWN_FILE}: subtasks"
-    names = frozenset(reading.text(name, where) for name in reading.items(members.get("subtasks", []), where))
-    for name in sorted(names - {folder.name for folder in tree.folders}):
-        reading.fault(where, f"{name[:100]!r} is not a group of tests in data/")
-    return names
-
-
 def pass_fail_subtasks(cases: Sequence[Case]) -> tuple[FolderSubtask, ...]:
     """Return the samples, worth nothing, and the secret tests, worth the one point. Without these, the samples are worth it."""
     by_folder = {name: tuple(case for case in cases if case.group == name) for name in (SAMPLE, SECRET)}
@@ -77,7 +53,10 @@ def pass_fail_subtasks(cases: Sequence[Case]) -> tuple[FolderSubtask, ...]:
 
 
 def scoring_subtasks(folder: Folder, scoring: Scoring, undivided: AbstractSet[str]) -> Iterator[FolderSubtask]:
-    """Yield the subtasks of a folder in the order of a report: a folder's own tests come after the folders in it."""
+    """Yield the subtasks of a folder in the order of a report: a folder's own tests come after the folders in it.
+
+    The `undivided` folders are one subtask each, even if they add.
+    """
     inner = [item for item in folder.items if isinstance(item, Folder)]
     if not inner or folder.name in undivided or not scoring.adds(folder):
         yield FolderSubtask(folder.name or ROOT_NAME, scoring.points_of(folder), tuple(folder.cases), folder.name)

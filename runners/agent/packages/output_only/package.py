@@ -33,4 +33,5 @@ def _read_config(document: Any, reading: Reading) -> Config:
         groups=read_groups(reading.items(top.get("groups", []), "config.groups"), reading),
         checker=read_jury(top, "checker", reading),
         interactor=None,
+        wants_answers=True,
     )

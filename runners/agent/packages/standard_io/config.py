@@ -52,6 +52,9 @@ class Config:
     compiled_along: tuple[str, ...] = ()
     """Files that lie beside every submission when it is compiled, by their paths from the package's root."""
 
+    wants_answers: bool = False
+    """True if answers are sent instead of a program. The limits of time and memory then mean nothing."""
+
     @property
     def max_score(self) -> float:
         return sum(group.points for group in self.groups)

@@ -1,0 +1,123 @@
+"""Store the facts of a problem's versions: when a version is made, or later from its stored package."""
+
+import tempfile
+from collections.abc import Iterable
+from pathlib import Path
+from typing import IO
+from uuid import UUID
+
+import structlog
+from django.conf import settings
+from django.core.files.storage import default_storage
+from django.db import transaction
+
+from judging.errors import StorageUnavailable
+from judging.files.blobs import blob_name, open_file, storage
+from judging.models import Problem, ProblemVersion, StoredFile, VersionFacts
+from judging.rules.subtasks import Subtask, identify
+from judging.text import storable
+from judging.transactions import one_transaction
+from runners.agent.errors import Invalid
+from runners.agent.packages.facts import PackageFacts, facts_of_package
+from runners.agent.packages.formats import KINDS, unpacked
+
+log = structlog.get_logger()
+_invalid: set[tuple[str, str]] = set()
+"""The digests and types of the packages that this process found invalid. It does not unpack them again."""
+
+
+def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
+    """Return the facts of a zipped package; None if it is invalid or of another runner's type. Raises OSError."""
+    if problem_type not in KINDS:
+        return None
+    # On the disk: the system's own temporary folder is often in memory.
+    Path(settings.FILE_UPLOAD_TEMP_DIR).mkdir(parents=True, exist_ok=True)
+    with tempfile.TemporaryDirectory(prefix="facts-", dir=settings.FILE_UPLOAD_TEMP_DIR) as name:
+        root = Path(name).resolve()
+        try:
+            notes = unpacked(content, root)
+            return facts_of_package(KINDS[problem_type].read(root, notes), content)
+        except (Invalid, ValueError):
+            return None
+
+
+def store_facts(version: ProblemVersion, facts: PackageFacts) -> None:
+    """Store a version's facts. The caller has a transaction and the problem's lock, which orders the ids of its subtasks."""
+    assert version.package is not None
+    others = VersionFacts.objects.filter(version__problem=version.problem_id).order_by("-version__number")
+    earlier = [[Subtask(**subtask) for subtask in subtasks] for subtasks in others.values_list("subtasks", flat=True)]
+    unnamed = [Subtask("", storable(one.name), one.points, one.tests, one.inputs) for one in facts.subtasks]
+    subtasks = identify(unnamed, earlier, package=version.package.sha256)
+    VersionFacts.objects.create(
+        version=version,
+        time_limit_ms=facts.limits.time_ms,
+        memory_limit_bytes=facts.limits.memory_bytes,
+        languages=[storable(language) for language in facts.limits.languages],
+        wants_answers=facts.limits.wants_answers,
+        needs_time_limit=facts.limits.needs_time_limit,
+        tests=facts.tests,
+        max_score=facts.max_score,
+        subtasks=[subtask._asdict() for subtask in subtasks],
+        features=sorted(facts.features),
+    )
+
+
+def read_facts_after_commit(problem: UUID) -> None:
+    """Fill in the missing facts of a problem when the caller's transaction has ended. A failure then does not undo its work."""
+    transaction.on_commit(lambda: fill_missing_facts([problem]), robust=True)
+
+
+def fill_missing_facts(problems: Iterable[UUID] | None = None) -> int:
+    """Read the stored packages of the versions without facts, of all problems or of these. Return how many got facts.
+
+    The caller has no transaction: no lock is held while a package is read. What cannot be read now is left for the next call.
+    """
+    missing = ProblemVersion.objects.filter(facts=None, package__isnull=False, problem__problem_type__in=list(KINDS))
+    if problems is not None:
+        missing = missing.filter(problem__in=list(problems))
+    # Copies of a problem share their packages.
+    read: dict[tuple[str, str], PackageFacts | None] = {}
+    filled = 0
+    # The oldest version first, since later ones inherit the ids of its subtasks.
+    for version in missing.select_related("problem", "package").order_by("problem_id", "number"):
+        assert version.package is not None
+        key = version.package.sha256, version.problem.problem_type
+        try:
+            if key not in read:
+                read[key] = _read_stored(version.package, version.problem.problem_type)
+        except StorageUnavailable:
+            break  # Each further package would wait for the same storage.
+        if facts := read[key]:
+            filled += _store_late(version, facts)
+    return filled
+
+
+def _read_stored(package: StoredFile, problem_type: str) -> PackageFacts | None:
+    """Return None for a package that is missing or cannot be read. Raises StorageUnavailable."""
+    if (package.sha256, problem_type) in _invalid:
+        return None
+    with storage():
+        if not default_storage.exists(blob_name(package.sha256)):
+            return None
+    try:
+        with open_file(package) as content:
+            facts = read_facts(content, problem_type)
+    except Exception:
+        # A full disk or one odd package must stop neither an upgrade nor the other packages.
+        log.exception("facts_not_read", package=package.sha256)
+        return None
+    if facts is None:
+        _invalid.add((package.sha256, problem_type))
+    return facts
+
+
+def _store_late(version: ProblemVersion, facts: PackageFacts) -> bool:
+    """Store the facts, unless another process was faster, or the problem was deleted or got another type meanwhile."""
+    with one_transaction():
+        problem = Problem.objects.select_for_update(no_key=True).filter(id=version.problem_id).first()
+        if problem is None or problem.problem_type != version.problem.problem_type:
+            return False
+        if VersionFacts.objects.filter(version=version).exists():
+            return False
+        store_facts(version, facts)
+    return True

@@ -1,0 +1,44 @@
+"""Find the present version of a problem in a lane or a contest: the pinned one, else the newest. It judges what is sent now."""
+
+from collections.abc import Iterable
+from typing import Protocol
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, Q
+
+from judging.models.problems import ProblemVersion
+
+
+class ProblemUse(Protocol):
+    """A lane, or an assignment of a contest."""
+
+    @property
+    def id(self) -> UUID: ...
+
+    @property
+    def problem_id(self) -> UUID: ...
+
+    @property
+    def version_id(self) -> UUID | None: ...
+
+
+def present_versions(uses: Iterable[ProblemUse]) -> dict[UUID, ProblemVersion]:
+    """Return the present version of each, by its id, with problem, package and facts. One query for any number.
+
+    A problem without a version is left out.
+    """
+    uses = list(uses)
+    is_pinned = Q(id__in=[use.version_id for use in uses if use.version_id])
+    later = ProblemVersion.objects.filter(problem=OuterRef("problem"), number__gt=OuterRef("number"))
+    is_newest = Q(~Exists(later), problem__in=[use.problem_id for use in uses if not use.version_id])
+    versions = ProblemVersion.objects.filter(is_pinned | is_newest).select_related("problem", "package", "facts").order_by("number")
+    by_id = {version.id: version for version in versions}
+    # In the order of numbers, the newest replaces a pinned one of the same problem.
+    by_problem = {version.problem_id: version for version in versions}
+    found = {use.id: by_id.get(use.version_id) if use.version_id else by_problem.get(use.problem_id) for use in uses}
+    return {key: version for key, version in found.items() if version}
+
+
+def present_version(use: ProblemUse) -> ProblemVersion | None:
+    """Return the present version, with problem, package and facts; None if the problem has no version."""
+    return present_versions([use]).get(use.id)

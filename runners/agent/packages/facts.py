@@ -1,0 +1,136 @@
+"""The facts of a package of any type: its limits, points and tests, and what it needs of a runner. The server stores them."""
+
+import hashlib
+import json
+import math
+from collections.abc import Iterable, Mapping
+from dataclasses import dataclass, replace
+from pathlib import Path
+from typing import IO, Any
+
+from runners.agent.judging.judgement import NO_FILE, Test
+from runners.agent.packages.features import features_of_generation
+from runners.agent.packages.generations import generation_of_unpacked
+from runners.agent.packages.icpc.data import Case
+from runners.agent.packages.icpc.package import Package as IcpcPackage
+from runners.agent.packages.standard_io.package import Package as StandardPackage
+
+
+@dataclass(frozen=True, slots=True)
+class Limits:
+    """What a problem allows. A limit is None if the package does not say it, or if no program is run."""
+
+    time_ms: int | None = None
+    memory_bytes: int | None = None
+    languages: tuple[str, ...] = ()
+    """Empty for all."""
+
+    wants_answers: bool = False
+    """True if teams send answers instead of a program."""
+
+    needs_time_limit: bool = False
+    """True if runners refuse the problem until a configuration gives it a time limit."""
+
+    @property
+    def seconds(self) -> str:
+        """Return the time limit in seconds, without idle digits."""
+        return "" if self.time_ms is None else f"{self.time_ms / 1000:g}"
+
+    @property
+    def megabytes(self) -> str:
+        """Return the memory limit in megabytes."""
+        return "" if self.memory_bytes is None else f"{self.memory_bytes / 2**20:g}"
+
+    def under(self, config: Mapping[str, Any]) -> "Limits":
+        """Return the limits with a job's configuration laid over them. A value that runners would refuse gives no limit."""
+        said = config.get("limits", {})
+        if not isinstance(said, Mapping):
+            said = {"timeMs": None, "memoryBytes": None}
+        time_ms = _positive(said.get("timeMs", self.time_ms))
+        needs_time_limit = time_ms is None if "timeMs" in said else self.needs_time_limit
+        if self.wants_answers:
+            return replace(self, needs_time_limit=needs_time_limit)
+        listed = config.get("languages", list(self.languages))
+        languages = tuple(map(str, listed)) if isinstance(listed, list) else ()
+        memory_bytes = _positive(said.get("memoryBytes", self.memory_bytes))
+        return Limits(time_ms, memory_bytes, languages, needs_time_limit=needs_time_limit)
+
+
+def _positive(value: object) -> int | None:
+    return value if isinstance(value, int) and value > 0 else None
+
+
+@dataclass(frozen=True, slots=True)
+class SubtaskFacts:
+    """One subtask. `points` is None without a bound. `inputs` is a digest of its tests' inputs, whatever their order."""
+
+    name: str
+    points: float | None
+    tests: int
+    inputs: str
+
+
+@dataclass(frozen=True, slots=True)
+class PackageFacts:
+    """`max_score` is None without a bound. The subtasks stand in the order of a report's `groupScores`."""
+
+    limits: Limits
+    max_score: float | None
+    subtasks: tuple[SubtaskFacts, ...]
+    features: frozenset[str]
+
+    @property
+    def tests(self) -> int:
+        return sum(subtask.tests for subtask in self.subtasks)
+
+
+def facts_of_package(package: object, archive: Path | IO[bytes]) -> PackageFacts:
+    """Return the facts of a package that was unpacked whole from `archive`, and read. Raises OSError."""
+    assert isinstance(package, IcpcPackage | StandardPackage)
+    is_icpc = isinstance(package, IcpcPackage)
+    features = features_of_generation(generation_of_unpacked(package.root, archive, is_icpc=is_icpc))
+    if isinstance(package, IcpcPackage):
+        features |= package.declared.features
+    subtasks = tuple(
+        SubtaskFacts(subtask.name, _bound(subtask.points), len(subtask.tests), _digest_of_inputs(subtask.tests))
+        for subtask in package.subtasks
+    )
+    return PackageFacts(limits_of_package(package), _bound(package.max_score), subtasks, features)
+
+
+def limits_of_package(package: object) -> Limits:
+    """Return a package's own limits."""
+    if isinstance(package, IcpcPackage):
+        own = package.limits
+        if package.metadata.answers:
+            return Limits(wants_answers=True, needs_time_limit=own.time_ms is None)
+        return Limits(own.time_ms, own.memory_bytes, tuple(package.metadata.languages), needs_time_limit=own.time_ms is None)
+    assert isinstance(package, StandardPackage)
+    if package.config.wants_answers:
+        return Limits(wants_answers=True)
+    allowance = package.config.allowance
+    return Limits(allowance.limits.time_ms, allowance.limits.memory_bytes, tuple(allowance.languages))
+
+
+def _bound(points: float) -> float | None:
+    return points if math.isfinite(points) else None
+
+
+def _digest_of_inputs(tests: Iterable[Test]) -> str:
+    digests = sorted({_digest_of_input(test) for test in tests})
+    return hashlib.sha256("".join(digests).encode()).hexdigest()
+
+
+def _digest_of_input(test: Test) -> str:
+    """Return a digest of all that a program is given in a test."""
+    # Without an input, only its name tells a test from another.
+    has_input = test.input != NO_FILE and test.input.stat().st_size > 0
+    given: list[object] = [_digest_of_file(test.input) if has_input else test.name]
+    if isinstance(test, Case) and (test.args or test.files):
+        given += [test.args, {name: _digest_of_file(path) for name, path in test.files.items()}]
+    return hashlib.sha256(json.dumps(given).encode()).hexdigest()
+
+
+def _digest_of_file(path: Path) -> str:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").hexdigest()

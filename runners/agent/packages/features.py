@@ -1,0 +1,23 @@
+"""The features of runners. A version's facts name those that its package needs, and a runner declares those that it has.
+
+When a change makes the runner read some packages differently, add a feature here, and let `facts.py` ask for it for those packages.
+"""
+
+from collections.abc import Mapping
+
+BY_GENERATION: Mapping[int, str] = {2: "packages-0.2", 3: "packages-0.3"}
+"""All that a released generation reads better than the one before. `generations.py` finds the packages that need it."""
+
+CMS_ANSWER_NAMES = "cms-answer-names"
+"""The answer to the test NAME can be sent as `output_NAME.txt`."""
+
+JAVA_STARTER = "java-starter"
+"""An included `Main.java` that only starts the grader does not replace a team's file of that name."""
+
+FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER})
+"""The features of this runner."""
+
+
+def features_of_generation(generation: int) -> frozenset[str]:
+    """Return the features of a released runner, which declares none."""
+    return frozenset(feature for since, feature in BY_GENERATION.items() if since <= generation)
