@@ -14,4 +14,5 @@ class Migration(migrations.Migration):
             name="version",
             field=models.ForeignKey(null=True, on_delete=django.db.models.deletion.PROTECT, related_name="+", to="judging.problemversion"),
         ),
+        migrations.AlterField(model_name="manualverdict", name="max_score", field=models.FloatField(null=True)),
     ]

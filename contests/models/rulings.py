@@ -29,7 +29,7 @@ class ManualVerdict(models.Model):
     """A verdict that counts in place of whatever runners report for a submission. Another verdict is a new row with a new id.
 
     `subtasks` are the points of each subtask, if the jury gave them; `score` is then their sum. They are those of `version`, or
-    without one those of the submission's version. `max_score` is what the problem was worth then.
+    without one those of the submission's version. `max_score` is what the problem was worth then, if it had a highest score.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -37,7 +37,7 @@ class ManualVerdict(models.Model):
     submission = models.OneToOneField(Submission, on_delete=models.CASCADE, related_name="manual_verdict")
     verdict = models.CharField(max_length=64)
     score = models.FloatField()
-    max_score = models.FloatField()
+    max_score = models.FloatField(null=True)
     subtasks = ArrayField(models.FloatField(), default=list)
     version = models.ForeignKey(ProblemVersion, on_delete=models.PROTECT, null=True, related_name="+")
     reason = models.TextField()

@@ -13,7 +13,7 @@ from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
 from contests.publishing.ranking import ranking_of
 from contests.publishing.results import results
-from contests.publishing.standings import as_version_1, basis_of, digest
+from contests.publishing.standings import as_version_1, as_version_2, basis_of, digest
 from contests.standings.published import table_of
 from judging.errors import NotFound
 from judging.text import storable
@@ -87,13 +87,16 @@ def superseded(publication: Publication) -> str:
 def _is_unchanged(publication: Publication) -> bool:
     rows, ranking = results(publication.activity), ranking_of(publication.id)
     if not ranking.is_published:
-        verdicts = [{name: value for name, value in row.items() if name != "late"} for row in rows]
+        verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
-    if ranking.medals is None and digest(as_version_1(basis)) == publication.results_sha256:
-        # Version 2 scores pass-fail problems and late submissions differently. That matters only if it moves a team.
-        return [(row["place"], row["team"]) for row in table_of(basis)] == [(line.place, line.team) for line in ranking.lines]
-    return digest(basis) == publication.results_sha256
+    if digest(basis) == publication.results_sha256:
+        return True
+    as_published = as_version_1(basis) if ranking.medals is None else as_version_2(basis)
+    if digest(as_published) != publication.results_sha256:
+        return False
+    # Later versions count points and late submissions differently. That supersedes results only if it moves a team.
+    return [(row["place"], row["team"]) for row in table_of(basis)] == [(line.place, line.team) for line in ranking.lines]
 
 
 @lru_cache(maxsize=200)

@@ -1,17 +1,20 @@
 """The rules, problems and teams that published standings follow from."""
 
 import hashlib
+from collections import defaultdict
 from collections.abc import Mapping
 from typing import Any
 from uuid import UUID
 
 from contests.access import clock_start
 from contests.models import Activity, Participant, disqualification_of
-from contests.publishing.results import Rows
+from contests.publishing.results import Rows, score_text
 from contests.scoreboard.board import assignments_of
+from contests.scoreboard.facts import facts_of, present_versions
 from contests.standings.compute import Scoring
 from contests.standings.personal import personal_rule
-from contests.standings.published import VERSION, subtasks_in
+from contests.standings.points import VersionPoints
+from contests.standings.published import VERSION, problem_of, subtasks_in
 from judging.json_documents import read_object
 from judging.ledger.records import canonical
 from judging.models import Result
@@ -20,21 +23,31 @@ from judging.text import instant
 
 def basis_of(activity: Activity, rows: Rows) -> dict[str, Any]:
     """Return the members of a document that its standings follow from."""
-    tasks = [(f"{task.round.position}/{task.slug}", task) for task in assignments_of(activity)]
     return {
         "version": VERSION,
         "results": rows,
         "rules": _rules(activity),
-        "problems": [{"id": name, "title": task.problem.title, "points": task.points} for name, task in tasks],
+        "problems": _problems(activity, rows),
         "teams": [_team(team) for team in Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")],
         "subtasks": _subtasks(rows) if activity.scoring == Scoring.SUBTASKS else {},
     }
 
 
+def as_version_2(basis: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a basis without the members that version 3 adds."""
+    results = [_without(result, "version") for result in basis["results"]]
+    problems = [_without(problem, "version", "versions") for problem in basis["problems"]]
+    return {**basis, "version": 2, "results": results, "problems": problems}
+
+
+def _without(members: Mapping[str, Any], *names: str) -> dict[str, Any]:
+    return {name: value for name, value in members.items() if name not in names}
+
+
 def as_version_1(basis: Mapping[str, Any]) -> dict[str, Any]:
     """Return a basis without the members that version 2 always has. Those of rulings stay, since they change the results."""
-    teams = [{name: value for name, value in team.items() if name != "affiliation"} for team in basis["teams"]]
-    return {name: value for name, value in basis.items() if name != "version"} | {"teams": teams}
+    teams = [_without(team, "affiliation") for team in basis["teams"]]
+    return _without(as_version_2(basis), "version") | {"teams": teams}
 
 
 def digest(basis: Mapping[str, Any]) -> str:
@@ -53,6 +66,39 @@ def _rules(activity: Activity) -> dict[str, object]:
         "removed": [[instant(cut.starts_at), instant(cut.ends_at)] for cut in activity.interruptions.all()],
         **({"personal": personal} if personal else {}),
     }
+
+
+def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
+    """Return each problem with the facts of its present version, and of those that its results are of."""
+    tasks = list(assignments_of(activity))
+    present_of = present_versions(task.lane_id for task in tasks)
+    judged_by = defaultdict(set)
+    for row in rows:
+        if "version" in row:
+            judged_by[problem_of(row)].add(str(row["version"]))
+    facts = facts_of(version for versions in judged_by.values() for version in versions)
+    problems: list[dict[str, object]] = []
+    for task in tasks:
+        name = f"{task.round.position}/{task.slug}"
+        present = present_of[str(task.lane_id)]
+        versions = {version: facts[version] for version in judged_by[name] if present.uses_facts and version in facts}
+        if present.id and present.facts:
+            versions[present.id] = present.facts
+        problems.append(
+            {
+                "id": name,
+                "title": task.problem.title,
+                "points": task.points,
+                "version": present.id,
+                "versions": {version: _version(points) for version, points in versions.items()},
+            }
+        )
+    return problems
+
+
+def _version(points: VersionPoints) -> dict[str, object]:
+    subtasks = [{"id": subtask.id, "points": score_text(subtask.points)} for subtask in points.subtasks]
+    return {"maxScore": score_text(points.max_score), "subtasks": subtasks}
 
 
 def _team(team: Participant) -> dict[str, object]:

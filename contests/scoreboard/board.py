@@ -9,18 +9,18 @@ from uuid import UUID
 
 from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
+from contests.scoreboard.facts import present_versions
 from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
-from contests.standings.compute import MINUTE, Problem, Row, Rules, Scoring, Standings, standings
-from judging.models import Result
+from contests.scoreboard.submissions import Reading, as_judged_by
+from contests.standings.compute import MINUTE, POINTS, Problem, Row, Rules, Scoring, Standings, standings
+from contests.standings.points import highest_score
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
 
 RECENTLY = timedelta(minutes=10)
 """How far back the arrows look that show places won."""
-POINTS = frozenset({Scoring.BEST, Scoring.SUBTASKS, Scoring.LAST})
-"""The kinds of scoring in which points decide, and not the number of solved problems."""
 COLORS = (
     *("#D7263D", "#1F6FEB", "#FFD400", "#FFFFFF", "#FF8A1F", "#7B3FB5"),
     *("#1E9E4A", "#111111", "#FF9EC4", "#6FD3E3", "#8B5A2B", "#94A3B8"),
@@ -29,13 +29,13 @@ COLORS = (
 
 @dataclass(frozen=True, slots=True)
 class Balloon:
-    """A problem as teams know it: its letter, title and colour. `points` are those of a full solution, where points decide."""
+    """A problem as teams know it: its letter, title and colour. `points` are those of a full solution; None without a highest score."""
 
     id: str
     letter: str
     title: str
     color: str
-    points: float = 100
+    points: float | None = 100
 
 
 @dataclass(frozen=True)
@@ -50,6 +50,8 @@ class Board:
     """Changes with everything that the board depends on, even before readers may see the change. Each process has its own."""
     groups: tuple[str, ...]
     """Of all teams, whichever group this board shows."""
+    problems: Mapping[str, Problem]
+    """What each problem is worth, by the id of its balloon."""
 
     @cached_property
     def table(self) -> Standings:
@@ -113,35 +115,37 @@ def board_of(activity: Activity, access: Access, *, now: datetime, group: str | 
 def _board(live: LiveContest, access: Access, now: datetime, group: str | None) -> Board:
     tasks = [task for task in live.tasks if access.shows(task.round, at=now)]
     balloons = tuple(balloon(task, place) for place, task in enumerate(tasks))
-    if has_points := live.rules.scoring in POINTS:
-        most = live.most_points(before=access.frozen_since)
-        balloons = tuple(replace(one, points=most.get(one.id, one.points)) for one in balloons)
+    shown = {one.id for one in balloons}
+    problems = {problem.id: problem for problem in live.problems(before=access.frozen_since) if problem.id in shown}
+    if live.rules.scoring in POINTS:
+        balloons = tuple(replace(one, points=problems[one.id].worth) for one in balloons)
     view = View(
-        problems=_problems(tasks),
-        full=tuple(one.points for one in balloons) if has_points else (),
+        problems=tuple(problems.values()),
         hidden_from=None if access.frozen_since is None else access.frozen_since - live.start,
         group=group,
         has_teams=access.scoreboard,
     )
     rows = live.ranking(view, earlier=now.replace(second=0, microsecond=0) - RECENTLY - live.start)
-    return Board(rows, balloons, live.rules, live.start, live.facts, tuple(sorted(+live.groups)) if access.scoreboard else ())
+    groups = tuple(sorted(+live.groups)) if access.scoreboard else ()
+    return Board(rows, balloons, live.rules, live.start, live.facts, groups, problems)
 
 
 def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Standings:
     """Return the jury's ranking as if other attempts counted: `instead` holds an attempt's job for each such submission."""
     start = clock_start(activity)
-    rules, problems = rules_of(activity, start), _problems(assignments_of(activity))
+    rules = rules_of(activity, start)
+    tasks = {str(task.lane_id): task for task in assignments_of(activity)}
+    versions = present_versions(tasks)
+    reading = Reading.of(versions, rules.scoring)
     everybody = [str(team) for team in Participant.objects.filter(activity=activity).values_list("id", flat=True)]
-    teams = read_teams(activity, everybody, [problem.id for problem in problems], rules.scoring).values()
-    results = {one.job_id: one for one in Result.objects.filter(job__in=[job for job in instead.values() if job])}
-    others = {str(submission): results.get(job) if job else None for submission, job in instead.items()}
-    stored = sorted((one for team in teams for one in team.submissions), key=lambda one: (one.created_at, one.id))
-    sent = (one.with_result(others[one.id]) if one.id in others else one for one in stored)
-    return standings(rules, problems, [one.team for one in teams], [one.timed(rules, start) for one in sent])
-
-
-def _problems(tasks: Iterable[Assignment]) -> tuple[Problem, ...]:
-    return tuple(Problem(str(task.lane_id), task.points) for task in tasks)
+    teams = read_teams(activity, everybody, reading).values()
+    stored = sorted((sent for team in teams for sent in team.submissions), key=lambda sent: (sent.created_at, sent.id))
+    stored = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
+    problems = []
+    for lane, task in tasks.items():
+        reported = (sent.reported for sent in stored if sent.problem == lane and sent.reported)
+        problems.append(Problem(lane, task.points, highest_score(versions[lane].facts, reported, points=task.points)))
+    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
 
 
 def balloon(task: Assignment, place: int) -> Balloon:

@@ -1,5 +1,6 @@
 """Ask the ledger whose results may have changed since the last look."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from typing import NamedTuple
 from uuid import UUID
@@ -11,17 +12,20 @@ from runners.database import prepared_cursor
 
 MOST_RECORDS = 50_000
 """After so many new records it is no slower to read the contest again."""
-OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length"})
+OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length", "configuration"})
 WITHOUT_EFFECT = frozenset({"publication", "withdrawal"})
 
 # After a restart of the database, the last snapshot says nothing. A dump can be restored without a restart. It has lost the
 # newest record of the last look, or has it from another transaction (`xmin`).
-# The titles of problems are not in the ledger.
+# The titles of problems and their newest versions are not in the ledger.
 _POSITION = f"""
 SELECT pg_current_snapshot()::text, {SERVER_RUN},
     (SELECT r.id || '/' || r.xmin || '/' || r.job FROM judging_ledgerrecord r ORDER BY r.id DESC LIMIT 1),
-    (SELECT string_agg(p.xmin::text, ',' ORDER BY a.id) FROM contests_round o JOIN contests_assignment a ON a.round_id = o.id
-        JOIN judging_problem p ON p.id = a.problem_id WHERE o.activity_id = %(activity)s),
+    (SELECT string_agg(p.xmin || '/' || v.versions || '/' || v.with_facts, ',' ORDER BY a.id)
+        FROM contests_round o JOIN contests_assignment a ON a.round_id = o.id JOIN judging_problem p ON p.id = a.problem_id,
+        LATERAL (SELECT count(*) AS versions, count(f.version_id) AS with_facts FROM judging_problemversion v
+            LEFT JOIN judging_versionfacts f ON f.version_id = v.id WHERE v.problem_id = p.id) v
+        WHERE o.activity_id = %(activity)s),
     (SELECT r.id || '/' || r.xmin || '/' || r.job FROM judging_ledgerrecord r WHERE r.id = split_part(%(newest)s, '/', 1)::bigint)
 """
 # Transactions commit in any order. New are the records of those that the last snapshot could not see: they were running, or
@@ -45,7 +49,10 @@ SELECT new.name, CASE new.name WHEN 'participant' THEN new.job::text ELSE (
         WHERE s.id = coalesce(f.data->'now'->>'submission_id', f.data->>'submission')::uuid))
     FROM judging_ledgerrecord f WHERE f.job = new.job ORDER BY f.id + 0 LIMIT 1) END
 FROM new WHERE new.type = 'changed'
-    AND (new.thread = %(activity)s OR new.name = 'hold' AND new.thread = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
+    AND (new.thread = %(activity)s OR new.name IN ('hold', 'configuration') AND new.thread = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
+UNION
+SELECT 'late facts', NULL FROM new WHERE new.name = 'version_facts' AND EXISTS (
+    SELECT FROM judging_submission s WHERE s.version_id = new.job AND s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
 """
 _SEES_COMMITTED = "SELECT pg_current_xact_id_if_assigned() IS NULL AND current_setting('transaction_isolation') = 'read committed'"
 
@@ -56,7 +63,7 @@ class Position(NamedTuple):
     snapshot: str
     server: str
     newest: str | None
-    titles: str | None
+    problems: str | None
 
 
 @dataclass(slots=True)
@@ -80,7 +87,7 @@ class Changes:
             self.everything = True
 
 
-def changes_since(was: Position | None, activity: UUID, lanes: list[str]) -> tuple[Position, Changes]:
+def changes_since(was: Position | None, activity: UUID, lanes: Sequence[str]) -> tuple[Position, Changes]:
     """Return the present position and the changes up to it. Whatever is read afterwards is at least that new."""
     with prepared_cursor() as cursor:
         cursor.execute(_POSITION, {"activity": activity, "newest": (was and was.newest) or "0"})
@@ -88,7 +95,7 @@ def changes_since(was: Position | None, activity: UUID, lanes: list[str]) -> tup
         now = Position(*found)
         if was is None or (now.server, kept) != (was.server, was.newest):
             return now, Changes(everything=True)
-        changes = Changes(setup=now.titles != was.titles)
+        changes = Changes(setup=now.problems != was.problems)
         (_, since, running), (_, until, _) = was.snapshot.split(":"), now.snapshot.split(":")
         unseen = {"since": since, "until": until, "running": f"{{{running}}}"}
         cursor.execute(_CHANGES, {**unseen, "most": MOST_RECORDS, "activity": activity, "lanes": ",".join(lanes)})

@@ -1,6 +1,7 @@
 """A contest in the memory of one process. Each look reads again the teams that have changed since the last one."""
 
 from collections import Counter, defaultdict
+from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from itertools import islice
@@ -13,10 +14,13 @@ from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.changes import Changes, Position, changes_since, sees_committed_state
 from contests.scoreboard.clocks import team_clocks
+from contests.scoreboard.facts import PresentVersion, present_versions
 from contests.scoreboard.ranking import Ranking, View, entry_of
 from contests.scoreboard.spot_check import Sample, SpotChecks, entry_values, setup_values, team_values
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
-from contests.standings.compute import PASS_FAIL, Rules
+from contests.scoreboard.submissions import Reading
+from contests.standings.compute import Rules
+from contests.standings.points import Problem, ReportedScore, highest_score
 
 BATCH = 500
 """So many teams are read at once. A request that runs out of time leaves the rest to the next one."""
@@ -48,13 +52,14 @@ class LiveContest:
         self.groups: Counter[str] = Counter()
         self._activity = activity
         self._position: Position | None = None
-        self._lanes: list[str] = []
+        self._versions: dict[str, PresentVersion] = {}
+        self._reading = Reading()
         self._teams: dict[str, StoredTeam] = {}
         self._unread: set[str] = set()
         self._views: dict[View, _Kept] = {}
         self._spot_checks = SpotChecks()
-        self._maxima: dict[tuple[str, float], dict[str, datetime]] = defaultdict(dict)
-        """For a problem and a maximum score: the submissions that have it, and when they were sent."""
+        self._reported: dict[str, dict[ReportedScore, dict[str, datetime]]] = defaultdict(dict)
+        """For each problem and what runners reported of its highest score: the submissions, and when they were sent."""
 
     @property
     def size(self) -> int:
@@ -64,7 +69,7 @@ class LiveContest:
     def refresh(self) -> None:
         """Catch up with the database. After an error the next call goes on, and loses no change."""
         # The sample is read first. Whatever changes meanwhile is then among the changes, and is not taken for a fault.
-        sample = self._spot_checks.take(self._activity, known=self._teams, lanes=self._lanes, rules=self.rules)
+        sample = self._spot_checks.take(self._activity, known=self._teams, reading=self._reading)
         changes = self._catch_up()
         if sample and (differing := self._differences(sample, changes)):
             log.error("scoreboard_repaired", contest=self._activity.slug, differing=differing)
@@ -74,7 +79,7 @@ class LiveContest:
             self._catch_up()
 
     def _catch_up(self) -> Changes:
-        position, changes = changes_since(self._position, self._activity.id, self._lanes)
+        position, changes = changes_since(self._position, self._activity.id, self._reading.lanes)
         if changes != Changes():
             self.facts = uuid4().hex
         if changes.everything or changes.setup or len(changes.clocks) > FEW_CLOCKS:
@@ -84,7 +89,7 @@ class LiveContest:
         self._unread |= changes.teams
         self._position = position
         while batch := list(islice(self._unread, BATCH)):
-            found = read_teams(self._activity, batch, self._lanes, self.rules.scoring)
+            found = read_teams(self._activity, batch, self._reading)
             for team in batch:
                 self._replace(team, found.get(team))
             self._unread.difference_update(batch)
@@ -94,7 +99,7 @@ class LiveContest:
         """Return the ids of the sample's teams that are different in memory, or `setup`."""
         if changes.everything or changes.setup:
             return []
-        if sample.setup and not changes.clocks and sample.setup != setup_values(self.start, self.rules, self.tasks):
+        if sample.setup and not changes.clocks and sample.setup != setup_values(self.start, self.rules, self.tasks, self._versions):
             return ["setup"]
         unchanged = sample.teams.keys() - changes.teams
         return sorted(team for team in unchanged if self._differs(team, sample.teams[team]))
@@ -117,17 +122,20 @@ class LiveContest:
         # The caller's copy of the contest may be older than the position.
         activity = Activity.objects.filter(id=self._activity.id).first() or self._activity
         start, tasks = clock_start(activity), list(assignments_of(activity))
-        rules, lanes = rules_of(activity, start), sorted(str(task.lane_id) for task in tasks)
-        if everything or (lanes, rules.scoring) != (self._lanes, self.rules.scoring):
+        rules = rules_of(activity, start)
+        versions = present_versions(task.lane_id for task in tasks)
+        reading = Reading.of(versions, rules.scoring)
+        if everything or reading != self._reading:
             self._unread |= {*self._teams, *map(str, Participant.objects.filter(activity=activity).values_list("id", flat=True))}
         if (rules, start) != (self.rules, self.start):
             self._views.clear()
-        self._activity, self.start, self.tasks, self.rules, self._lanes = activity, start, tasks, rules, lanes
+        self._activity, self.start, self.tasks, self.rules = activity, start, tasks, rules
+        self._versions, self._reading = versions, reading
 
     def _read_clocks(self, teams: set[str]) -> None:
         personal = dict(self.rules.personal)
         for team in teams:
-            for lane in self._lanes:
+            for lane in self._reading.lanes:
                 personal.pop((team, lane), None)
             personal |= team_clocks(self._activity, self.start, team=UUID(team))
         self.rules = replace(self.rules, personal=personal)
@@ -136,19 +144,31 @@ class LiveContest:
         if old := self._teams.pop(team, None):
             self.groups.subtract(old.team.groups)
             for sent in old.submissions:
-                del self._maxima[sent.problem, sent.max_score or 0][sent.id]
+                if sent.reported:
+                    del self._reported[sent.problem][sent.reported][sent.id]
         if new:
             self._teams[team] = new
             self.groups.update(new.team.groups)
             for sent in new.submissions:
-                self._maxima[sent.problem, sent.max_score or 0][sent.id] = sent.created_at
+                if sent.reported:
+                    self._reported[sent.problem].setdefault(sent.reported, {})[sent.id] = sent.created_at
         for kept in self._views.values():
             kept.stale.add(team)
 
-    def most_points(self, *, before: datetime | None) -> dict[str, float]:
-        """Return the most points that problems give by themselves, as runners told for submissions sent before this moment."""
-        told = (key for key, sent in self._maxima.items() if key[1] > 0 and any(before is None or at < before for at in sent.values()))
-        return {problem: points for problem, points in sorted(told) if points != PASS_FAIL}
+    def problems(self, *, before: datetime | None) -> list[Problem]:
+        """Return what each problem is worth. Without facts, the reports for submissions sent before this moment tell it."""
+        problems = []
+        for task in self.tasks:
+            lane = str(task.lane_id)
+            facts = self._versions[lane].facts if lane in self._versions else None
+            max_score = highest_score(facts, self._reports(lane, before), points=task.points)
+            problems.append(Problem(lane, task.points, max_score))
+        return problems
+
+    def _reports(self, lane: str, before: datetime | None) -> Iterator[ReportedScore]:
+        for report, sent in self._reported[lane].items():
+            if any(before is None or at < before for at in sent.values()):
+                yield report
 
     def ranking(self, view: View, *, earlier: timedelta) -> Ranking:
         """Return the ranking of a view. `earlier` is the moment that its arrows look back to."""

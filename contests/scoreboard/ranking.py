@@ -10,17 +10,16 @@ from functools import cached_property
 from typing import Any, NamedTuple, overload
 
 from contests.scoreboard.stored import StoredTeam, folded
-from contests.standings.compute import ACCEPTED, Problem, Row, Rules, Submission, counted, is_pending, merit, team_row
+from contests.standings.compute import POINTS, Problem, Row, Rules, Submission, counted, is_pending, merit, solutions, team_row
 
 Merit = tuple[float, timedelta, timedelta]
 
 
 @dataclass(frozen=True, slots=True)
 class View:
-    """The problems and results that one audience sees. `full` are the points that solve each problem; empty unless points decide."""
+    """The problems and results that one audience sees."""
 
     problems: tuple[Problem, ...]
-    full: tuple[float, ...]
     hidden_from: timedelta | None
     group: str | None
     has_teams: bool
@@ -64,12 +63,13 @@ def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, e
     row = team_row(rules, view.problems, team, tries, view.hidden_from)
     old_row = row if len(old) == len(tries) else team_row(rules, view.problems, team, old, view.hidden_from)
     is_ranked = team.ranked or view.group is not None
+    solving = set(solutions(rules, view.problems, tries, view.hidden_from))
     candidates = tuple(
         Candidate(one.problem, rules.played_by(timed), timed.at, one.created_at, one.id, "" if pending else team.id)
         for one, timed in sent
-        if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed.verdict == ACCEPTED) and rules.is_in_time(timed)
+        if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed in solving) and rules.is_in_time(timed)
     )
-    shown_row, holds = _with_solved(row, view), _gap_around(tries, earlier)
+    shown_row, holds = _with_solved(row, view) if rules.scoring in POINTS else row, _gap_around(tries, earlier)
     return Entry(merit(rules, row), stored.alphabetical, stored, shown_row, is_ranked, candidates, merit(rules, old_row), holds)
 
 
@@ -81,8 +81,8 @@ def _gap_around(tries: list[Submission], moment: timedelta) -> tuple[timedelta, 
 
 def _with_solved(row: Row, view: View) -> Row:
     """Return a team's row in which a problem with all its points is solved."""
-    cells = zip(row.cells.items(), view.full, strict=False)
-    solved = {problem: replace(cell, solved=True) for (problem, cell), full in cells if cell.score > 0 and cell.score >= full}
+    cells = zip(view.problems, row.cells.values(), strict=True)
+    solved = {problem.id: replace(cell, solved=True) for problem, cell in cells if problem.is_solved_with(cell.score)}
     return replace(row, cells={**row.cells, **solved}) if solved else row
 
 

@@ -1,14 +1,16 @@
 """Read a contest again piece by piece, without asking the ledger. A ranking in memory that has missed a change then shows it."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
 from time import monotonic
 
 from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
+from contests.scoreboard.facts import PresentVersion, present_versions
 from contests.scoreboard.ranking import Entry
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
+from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
 
 TEAMS = 100
@@ -34,7 +36,7 @@ class SpotChecks:
         self._due_at = monotonic() + ROUND_SECONDS
         self._waiting: list[str] = []
 
-    def take(self, activity: Activity, *, known: Iterable[str], lanes: list[str], rules: Rules) -> Sample | None:
+    def take(self, activity: Activity, *, known: Iterable[str], reading: Reading) -> Sample | None:
         """Read the next sample, or return None if none is due. `known` are the teams in memory."""
         if monotonic() < self._due_at:
             return None
@@ -46,7 +48,7 @@ class SpotChecks:
             stored = Participant.objects.filter(activity=activity).values_list("id", flat=True)
             self._waiting = list({*known, *map(str, stored)})
         teams, self._waiting = self._waiting[:TEAMS], self._waiting[TEAMS:]
-        found = read_teams(activity, teams, lanes, rules.scoring)
+        found = read_teams(activity, teams, reading)
         self._due_at = monotonic() + (STEP_SECONDS if self._waiting else ROUND_SECONDS)
         return Sample({team: found.get(team) for team in teams}, setup)
 
@@ -54,13 +56,14 @@ class SpotChecks:
 def _fresh_setup(activity: Activity) -> object:
     activity = Activity.objects.filter(id=activity.id).first() or activity
     start = clock_start(activity)
-    return setup_values(start, rules_of(activity, start), assignments_of(activity))
+    problems = list(assignments_of(activity))
+    return setup_values(start, rules_of(activity, start), problems, present_versions(problem.lane_id for problem in problems))
 
 
-def setup_values(start: datetime, rules: Rules, problems: Iterable[Assignment]) -> object:
+def setup_values(start: datetime, rules: Rules, problems: Iterable[Assignment], versions: Mapping[str, PresentVersion]) -> object:
     """Return what a scoreboard uses of a setup, for comparing. Models would compare only their ids."""
     columns = [(one.lane_id, one.slug, one.points, one.color, one.problem.title, one.round_id, one.round.opens_at) for one in problems]
-    return start, rules, columns
+    return start, rules, columns, versions
 
 
 def team_values(team: StoredTeam | None) -> object:

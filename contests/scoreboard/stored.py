@@ -9,7 +9,7 @@ from django.db.models import QuerySet
 
 from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import team_clocks
-from contests.scoreboard.submissions import StoredSubmission, read_submissions
+from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
 from contests.standings.compute import FREE, MINUTE, Rules, Scoring, Team
 from runners.database import prepared_cursor
 
@@ -47,12 +47,13 @@ def rules_of(activity: Activity, start: datetime) -> Rules:
         removed=tuple((cut.starts_at - start, cut.ends_at - start) for cut in activity.interruptions.all()),
         free_verdicts=frozenset() if activity.compile_errors_cost else FREE,
         personal=team_clocks(activity, start),
+        first_by_points=True,
     )
 
 
-def read_teams(activity: Activity, teams: list[str], lanes: list[str], scoring: Scoring) -> dict[str, StoredTeam]:
+def read_teams(activity: Activity, teams: list[str], reading: Reading) -> dict[str, StoredTeam]:
     """Return those of these teams that take part and are not disqualified."""
-    sent = read_submissions(teams, lanes, scoring)
+    sent = read_submissions(teams, reading)
     with prepared_cursor() as cursor:
         cursor.execute(_TEAMS, [",".join(teams), activity.id])
         rows = cursor.fetchall()

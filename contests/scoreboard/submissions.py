@@ -1,11 +1,17 @@
 """Read some teams' submissions for a ranking, each with the verdict that counts."""
 
 from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from sys import intern
-from typing import NamedTuple
+from typing import NamedTuple, Self
+from uuid import UUID
 
+from django.db.models import F
+
+from contests.scoreboard.facts import PresentVersion, facts_of
 from contests.standings.compute import Rules, Scoring, Submission
+from contests.standings.points import ReportedScore, VersionPoints, identify_subtasks
 from contests.standings.published import subtasks_in
 from judging.json_documents import read_object
 from judging.models import Result
@@ -13,20 +19,20 @@ from runners.database import prepared_cursor
 
 # OFFSET 0 makes PostgreSQL begin with the teams. Its statistics may say that a young contest's lanes are nearly empty.
 _SUBMISSIONS = """
-SELECT s.id::text, s.author::text, s.lane_id::text, s.created_at, s.late,
-    nullif(coalesce(m.verdict, c.verdict), ''), coalesce(m.score, c.score), c.max_score, m.subtasks,
-    CASE WHEN %(subtasks)s THEN (SELECT r.props FROM judging_result r WHERE r.job_id = c.job) END
+SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version
 FROM unnest(string_to_array(%(teams)s, ',')::uuid[]) team,
-    LATERAL (SELECT * FROM judging_submission WHERE author = team OFFSET 0) s
-    LEFT JOIN LATERAL judge_counting(s.id) c ON true
-    LEFT JOIN contests_manualverdict m ON m.submission_id = s.id
-WHERE s.deleted_at IS NULL AND s.excluded_at IS NULL AND s.lane_id = ANY (%(lanes)s::text::uuid[])
+    LATERAL (
+        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand,
+            CASE WHEN %(subtasks)s THEN subtasks END AS subtasks,
+            CASE WHEN %(subtasks)s THEN version_id::text END AS version
+        FROM contests_contestsubmission WHERE team_id = team AND kind = 'counting' OFFSET 0) s
+WHERE s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
 ORDER BY s.created_at, s.id
 """
 
 
 class StoredSubmission(NamedTuple):
-    """A submission and its verdict, whatever the contest's times are."""
+    """A submission and its verdict, whatever the contest's times are. It has `subtasks` only if they can combine with others."""
 
     id: str
     team: str
@@ -38,32 +44,95 @@ class StoredSubmission(NamedTuple):
     max_score: float | None = None
     subtasks: tuple[float, ...] = ()
     by_hand: bool = False
+    subtask_ids: tuple[str, ...] = ()
+
+    @property
+    def reported(self) -> ReportedScore | None:
+        """Return what its runner's report tells about the problem's highest score."""
+        if self.score is None or self.by_hand:
+            return None
+        # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
+        return ReportedScore(self.score if self.max_score is None else 0, self.max_score)
 
     def timed(self, rules: Rules, start: datetime) -> Submission:
         """Return it on the contest's clock."""
-        at = rules.late_at(self.team, self.problem, self.created_at - start) if self.late else self.created_at - start
-        most = None if self.by_hand else self.max_score  # the jury gives final points
-        return Submission(self.team, self.problem, at, self.verdict, self.score, self.subtasks, most, self.by_hand)
+        at = self.created_at - start
+        if self.late:
+            at = rules.late_at(self.team, self.problem, at)
+        points = self.score, self.subtasks, self.max_score, self.by_hand, self.subtask_ids
+        return Submission(self.team, self.problem, at, self.verdict, *points)
 
-    def with_result(self, result: Result | None) -> "StoredSubmission":
-        """Return it as if another attempt counted. A verdict by hand stays."""
-        if self.by_hand:
-            return self
-        judged = (result.verdict or None, result.score, result.max_score, points_of(result.props)) if result else ()
-        return StoredSubmission(self.id, self.team, self.problem, self.created_at, self.late, *judged)
+    def with_subtasks(self, scores: Sequence[float], *, version: str, facts: VersionPoints | None) -> Self:
+        """Return it with the points of the subtasks of the version that judged it."""
+        subtasks = identify_subtasks(scores, self.score, version=version, facts=facts)
+        return self._replace(subtasks=tuple(subtasks.values()), subtask_ids=tuple(map(intern, subtasks)))
 
 
-def read_submissions(teams: list[str], lanes: list[str], scoring: Scoring) -> dict[str, list[StoredSubmission]]:
+class Reading(NamedTuple):
+    """What decides how a contest's submissions are read. `with_facts` are the lanes for which the facts of versions hold."""
+
+    lanes: tuple[str, ...] = ()
+    with_facts: frozenset[str] = frozenset()
+    combines_subtasks: bool = False
+
+    @classmethod
+    def of(cls, versions: Mapping[str, PresentVersion], scoring: Scoring) -> Self:
+        """Return the reading for a contest with these problems."""
+        with_facts = frozenset(lane for lane, version in versions.items() if version.uses_facts)
+        return cls(tuple(sorted(versions)), with_facts, scoring is Scoring.SUBTASKS)
+
+    def identified(self, results: Sequence["ReportedSubtasks"]) -> Iterator[StoredSubmission]:
+        """Yield each submission with its subtasks."""
+        facts = facts_of(result.version for result in results if result.scores)
+        for sent, scores, version in results:
+            if scores:
+                held = facts.get(version) if sent.problem in self.with_facts else None
+                yield sent.with_subtasks(scores, version=version, facts=held)
+            else:
+                yield sent
+
+
+class ReportedSubtasks(NamedTuple):
+    """A submission, the points of its subtasks as they were given, and the version that they are of."""
+
+    submission: StoredSubmission
+    scores: Sequence[float]
+    version: str
+
+
+def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[StoredSubmission]]:
     """Return each team's submissions that count, the oldest first."""
-    values: dict[str, str | bool] = {"teams": ",".join(teams), "lanes": f"{{{','.join(lanes)}}}", "subtasks": scoring is Scoring.SUBTASKS}
-    found = defaultdict(list)
+    values: dict[str, str | bool] = {"teams": ",".join(teams), "lanes": ",".join(reading.lanes), "subtasks": reading.combines_subtasks}
+    results = []
     with prepared_cursor() as cursor:
         cursor.execute(_SUBMISSIONS, values)
-        for id_, team, lane, at, late, verdict, score, most, given, props in cursor.fetchall():
-            by_hand = given is not None
-            subtasks = points_of(props) if props and not by_hand else tuple(given or ())
-            found[team].append(StoredSubmission(id_, intern(team), intern(lane), at, late, verdict, score, most, subtasks, by_hand))
+        for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version in cursor.fetchall():
+            sent = StoredSubmission(id_, intern(team), intern(lane), at, late, verdict, score, max_score, by_hand=by_hand)
+            results.append(ReportedSubtasks(sent, subtasks or (), version))
+    found = defaultdict(list)
+    for sent in reading.identified(results):
+        found[sent.team].append(sent)
     return found
+
+
+def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUID | None], reading: Reading) -> list[StoredSubmission]:
+    """Return submissions as if other attempts counted: `jobs` has the job of each, or None for no verdict. A verdict by hand stays."""
+    results = Result.objects.filter(job__in=[job for job in jobs.values() if job]).annotate(version=F("job__version"))
+    by_job = {result.job_id: result for result in results}
+    replaced = []
+    for sent in submissions:
+        if sent.id not in jobs or sent.by_hand:
+            continue
+        unjudged = StoredSubmission(sent.id, sent.team, sent.problem, sent.created_at, sent.late)
+        job = jobs[sent.id]
+        result = by_job.get(job) if job else None
+        if result is None:
+            replaced.append(ReportedSubtasks(unjudged, (), ""))
+            continue
+        judged = unjudged._replace(verdict=result.verdict or None, score=result.score, max_score=result.max_score)
+        replaced.append(ReportedSubtasks(judged, points_of(result.props), str(result.version)))
+    by_id = {sent.id: sent for sent in reading.identified(replaced)}
+    return [by_id.get(sent.id, sent) for sent in submissions]
 
 
 def points_of(props: str) -> tuple[float, ...]:

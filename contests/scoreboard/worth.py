@@ -1,27 +1,32 @@
-"""Read what a contest's problems are worth, from the facts of their versions."""
+"""Tell a page without a scoreboard what a contest's problems are worth."""
 
 from collections.abc import Iterable
 from uuid import UUID
 
 from contests.models import Assignment
-from contests.standings.points import Problem, Subtask, VersionPoints, highest_score, overrides_points
-from judging.json_documents import read_object
-from judging.models import ProblemVersion, Result, VersionFacts
-
-
-def version_points(facts: VersionFacts) -> VersionPoints:
-    """Return the facts that points are computed from."""
-    subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in facts.subtasks)
-    return VersionPoints(facts.max_score, subtasks)
+from contests.scoreboard.facts import present_versions
+from contests.scoreboard.live import live_contest
+from contests.standings.points import Problem
 
 
 def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:
-    """Return what each problem is worth now, by the id of its lane."""
-    found = {}
+    """Return what each problem is worth now, by the id of its lane. Whoever has a Board finds the same in its `problems`."""
+    assignments = list(assignments)
+    versions = present_versions(assignment.lane_id for assignment in assignments)
+    found: dict[UUID, Problem] = {}
     for assignment in assignments:
-        versions = ProblemVersion.objects.filter(problem=assignment.problem_id)
-        facts = VersionFacts.objects.filter(version=assignment.version or versions.first()).first()
-        present = None if facts is None or overrides_points(read_object(assignment.lane.config)) else version_points(facts)
-        reported = Result.objects.filter(submission__lane=assignment.lane_id, score__isnull=False).values_list("max_score", flat=True)
-        found[assignment.lane_id] = Problem(str(assignment.lane_id), assignment.points, highest_score(present, reported))
+        lane = str(assignment.lane_id)
+        facts = versions[lane].facts if lane in versions else None
+        if facts is not None:
+            found[assignment.lane_id] = Problem(lane, assignment.points, facts.max_score)
+        elif assignment.lane_id not in found:
+            found = _as_reported(assignment) | found
     return found
+
+
+def _as_reported(assignment: Assignment) -> dict[UUID, Problem]:
+    """Return all problems of the assignment's contest. Without facts, only the reports in its ranking tell a highest score."""
+    live = live_contest(assignment.round.activity)
+    with live.lock:
+        live.refresh()
+        return {UUID(problem.id): problem for problem in live.problems(before=None)}

@@ -5,11 +5,12 @@ the start of the contest.
 """
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from enum import StrEnum
 
+from contests.standings.points import DIGITS, BestSubtasks
 from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
 from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
 
@@ -39,6 +40,10 @@ class Scoring(StrEnum):
     """The points of the problems solved; then the time of the last of them, and five minutes for each rejection before."""
 
 
+POINTS = frozenset({Scoring.BEST, Scoring.SUBTASKS, Scoring.LAST})
+"""The kinds of scoring in which points decide, and not the number of solved problems."""
+
+
 @dataclass(frozen=True, slots=True)
 class TeamClock:
     """A team's own time for a problem: its minutes count from `start`, and from `end` on it is late."""
@@ -53,6 +58,7 @@ class Rules:
 
     `penalty` is what a rejected try costs under ICPC. `removed` are stretches taken out of the clock, from and to.
     Scores are compared after rounding to `digits`. `personal` holds, by team and problem, the clocks that differ from the contest's.
+    With `first_by_points`, where points decide, the first to solve is who first had all points, and not who was first accepted.
     """
 
     duration: timedelta | None = None
@@ -60,8 +66,9 @@ class Rules:
     penalty: timedelta = timedelta(minutes=20)
     free_verdicts: frozenset[str] = FREE
     removed: tuple[tuple[timedelta, timedelta], ...] = ()
-    digits: int = 2
+    digits: int = DIGITS
     personal: Mapping[tuple[str, str], TeamClock] = field(default_factory=dict, hash=False)
+    first_by_points: bool = False
 
     def played(self, at: timedelta) -> timedelta:
         """Return the contest's time at a moment: the clock stands still in removed stretches."""
@@ -100,7 +107,7 @@ class Team:
 class Submission:
     """One submission that counts. `verdict` is None until it is judged; `subtasks` are the points of each.
 
-    Points that the jury gave `by_hand` without subtasks stand alone: subtasks of other submissions do not add to them.
+    `subtask_ids` say which subtasks these are; without them their positions do. A score without subtasks stands alone.
     """
 
     team: str
@@ -111,6 +118,13 @@ class Submission:
     subtasks: tuple[float, ...] = ()
     max_score: float | None = None
     by_hand: bool = False
+    subtask_ids: tuple[str, ...] = ()
+
+    @property
+    def subtask_points(self) -> dict[str, float]:
+        """Return the points by the identity of each subtask."""
+        ids = self.subtask_ids or map(str, range(len(self.subtasks)))
+        return dict(zip(ids, self.subtasks, strict=True))
 
 
 @dataclass(frozen=True, slots=True)
@@ -174,7 +188,9 @@ def standings(
         sent_by[sent.team].append(sent)
     rows = [team_row(rules, problems, team, sent_by[team.id], hidden_from) for team in shown]
     placed = _placed(rules, rows, everybody=group is not None)
-    return Standings(placed, _first(in_time, {row.team.id for row in placed if row.rank is not None}, hidden_from))
+    ranked = {row.team.id for row in placed if row.rank is not None}
+    solving = {sent for team in ranked for sent in solutions(rules, problems, sent_by[team], hidden_from)}
+    return Standings(placed, _first([sent for sent in in_time if sent.team in ranked], solving, hidden_from))
 
 
 def team_row(rules: Rules, problems: Sequence[Problem], team: Team, in_time: Iterable[Submission], hidden_from: timedelta | None) -> Row:
@@ -182,7 +198,7 @@ def team_row(rules: Rules, problems: Sequence[Problem], team: Team, in_time: Ite
     tries: dict[str, list[Submission]] = defaultdict(list)
     for sent in in_time:
         tries[sent.problem].append(sent)
-    make = _solving if rules.scoring in (Scoring.ICPC, Scoring.POINTS_AND_TIME) else _scoring
+    make = _scoring if rules.scoring in POINTS else _solving
     return row_from_cells(
         rules, team, {one.id: make(rules, one, tries[one.id], hidden_from) if one.id in tries else EMPTY for one in problems}
     )
@@ -195,15 +211,31 @@ def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], un
     return sorted(in_order, key=rules.played_by) if rules.personal else in_order
 
 
-def _first(in_time: Iterable[Submission], ranked: set[str], hidden_from: timedelta | None) -> dict[str, str]:
+def solutions(
+    rules: Rules, problems: Sequence[Problem], in_time: Sequence[Submission], hidden_from: timedelta | None
+) -> Iterator[Submission]:
+    """Yield those of one team's submissions with which it had solved a problem, as far as their results are shown."""
+    judged = [sent for sent in in_time if not is_pending(sent, hidden_from)]
+    if rules.scoring not in POINTS or not rules.first_by_points:
+        yield from (sent for sent in judged if sent.verdict == ACCEPTED)
+        return
+    tried = {sent.problem for sent in judged}
+    for problem in (problem for problem in problems if problem.id in tried):
+        tries = [sent for sent in judged if sent.problem == problem.id]
+        for sent, points in _points_after_each(rules, problem, tries):
+            if problem.is_solved_with(points):
+                yield sent
+
+
+def _first(in_time: Iterable[Submission], solving: set[Submission], hidden_from: timedelta | None) -> dict[str, str]:
     """Return the team that solved each problem first. A problem has none yet while an earlier submission is not judged."""
     first: dict[str, str | None] = {}
     for sent in in_time:
-        if sent.problem in first or sent.team not in ranked:
+        if sent.problem in first:
             continue
         if is_pending(sent, hidden_from):
             first[sent.problem] = None
-        elif sent.verdict == ACCEPTED:
+        elif sent in solving:
             first[sent.problem] = sent.team
     return {problem: team for problem, team in first.items() if team is not None}
 
@@ -227,36 +259,25 @@ def _solving(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
 
 def _scoring(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden_from: timedelta | None) -> Cell:
     """Return the cell of a problem that gives points."""
-    judged = pending = 0
-    score, alone, at, subtasks = 0.0, 0.0, None, list[float]()
-    for sent in (_in_points(one, problem) for one in tries):
-        if is_pending(sent, hidden_from):
-            pending += 1
-            continue
-        judged += 1
-        if sent.by_hand and not sent.subtasks:
-            alone = max(alone, sent.score or 0)
-        else:
-            subtasks = _best_of_each(subtasks, sent.subtasks or (sent.score or 0,))
-        combined = max(sum(subtasks), alone)
-        reached = {Scoring.LAST: sent.score or 0, Scoring.SUBTASKS: combined}.get(rules.scoring, max(score, sent.score or 0))
-        if round(reached, rules.digits) != round(score, rules.digits):
-            score, at = reached, rules.played_by(sent)
-    return Cell(judged, pending, at, score)
+    judged = [sent for sent in tries if not is_pending(sent, hidden_from)]
+    score, at = 0.0, None
+    for sent, points in _points_after_each(rules, problem, judged):
+        if round(points, rules.digits) != round(score, rules.digits):
+            score, at = points, rules.played_by(sent)
+    return Cell(len(judged), len(tries) - len(judged), at, score)
 
 
-def _in_points(sent: Submission, problem: Problem) -> Submission:
-    """Return a submission to a pass-fail problem with the points that the contest gives for it. Any other keeps its score."""
-    if sent.max_score != PASS_FAIL or sent.score is None:
-        return sent
-    parts = sent.subtasks if sent.score else ()
-    return replace(sent, score=sent.score * problem.points, subtasks=tuple(part * problem.points for part in parts))
-
-
-def _best_of_each(known: Sequence[float], new: Sequence[float]) -> list[float]:
-    longest = max(len(known), len(new))
-    padded = ([*points, *[0.0] * (longest - len(points))] for points in (known, new))
-    return [max(pair) for pair in zip(*padded, strict=True)]
+def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submission]) -> Iterator[tuple[Submission, float]]:
+    """Yield each of a team's judged tries at a problem, with the points that the team had after it."""
+    best = 0.0
+    subtasks = BestSubtasks(problem)
+    for sent in judged:
+        own = problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand)
+        best = max(best, own)
+        if rules.scoring is Scoring.SUBTASKS and sent.subtasks:
+            subtasks.add(sent.subtask_points, sent.max_score)
+            best = max(best, subtasks.total)
+        yield sent, own if rules.scoring is Scoring.LAST else best
 
 
 def row_from_cells(rules: Rules, team: Team, cells: Mapping[str, Cell]) -> Row:

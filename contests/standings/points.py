@@ -46,6 +46,10 @@ class Problem:
         """Return the points of a full solution, where points decide. None if there is no highest score."""
         return self.points if self.max_score == PASS_FAIL else self.max_score
 
+    def is_solved_with(self, points: float) -> bool:
+        """Return True if these are all of the problem's points."""
+        return self.worth is not None and points > 0 and round(points, DIGITS) >= round(self.worth, DIGITS)
+
     def points_for(self, score: float, max_score: float | None, *, by_hand: bool = False) -> float:
         """Return what a result of `score` out of `max_score` gives here. That is never more than the problem is worth."""
         if max_score is not None:
@@ -69,15 +73,26 @@ class Problem:
         return min(max_score, self.worth)
 
 
-def highest_score(present: VersionPoints | None, reported: Iterable[float | None]) -> float | None:
-    """Return a problem's `max_score`. Without facts of its `present` version, the maxima that runners `reported` decide."""
+class ReportedScore(NamedTuple):
+    """A score from a runner, and the highest score that it reported with it."""
+
+    score: float
+    max_score: float | None
+
+
+def highest_score(present: VersionPoints | None, reported: Iterable[ReportedScore], *, points: float) -> float | None:
+    """Return a problem's `max_score`. Without facts of its `present` version, what runners `reported` decides.
+
+    If they name no maximum, the contest's `points` are taken as the highest score, until a score is above them.
+    """
     if present is not None:
         return present.max_score
-    maxima = set(reported)
-    own_points = [maximum for maximum in maxima if maximum and maximum != PASS_FAIL]
-    if own_points:
-        return max(own_points)
-    return None if maxima == {None} else PASS_FAIL
+    reported = list(reported)
+    maxima = [report.max_score for report in reported if report.max_score and report.max_score != PASS_FAIL]
+    if maxima:
+        return max(maxima)
+    is_unbounded = any(report.max_score is None and report.score > points for report in reported)
+    return None if is_unbounded else PASS_FAIL
 
 
 def overrides_points(config: Mapping[str, object]) -> bool:
@@ -105,6 +120,31 @@ def identify_subtasks(scores: Sequence[float], score: float | None, *, version: 
     if any(subtask.points is not None and each > subtask.points + TOLERANCE for subtask, each in pairs):
         return {}
     return {subtask.id: each for subtask, each in pairs}
+
+
+class BestSubtasks:
+    """The best points of each subtask in one team's results at one problem."""
+
+    def __init__(self, problem: Problem) -> None:
+        self._problem = problem
+        self._best: dict[str, float] = {}
+        self._lists: set[tuple[tuple[str, ...], float | None]] = set()
+        """The subtasks of each version that judged something, and their highest score."""
+
+    def add(self, subtasks: Mapping[str, float], max_score: float | None) -> None:
+        """Take in one result's points, by the identity of each subtask."""
+        for subtask, points in subtasks.items():
+            self._best[subtask] = max(self._best.get(subtask, 0.0), points)
+        self._lists.add((tuple(subtasks), max_score))
+
+    @property
+    def total(self) -> float:
+        """Return the best sum over the subtasks of one version. A sum over two versions could count the same work twice."""
+        totals = [0.0]
+        for subtasks, max_score in self._lists:
+            score = math.fsum(self._best[subtask] for subtask in subtasks)
+            totals.append(self._problem.points_for(score, max_score))
+        return max(totals)
 
 
 def format_points(points: float) -> str:

@@ -4,6 +4,8 @@ Standard library only, like `compute`: a losing team runs this on its own machin
 """
 
 import math
+import sys
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import datetime, timedelta
@@ -12,10 +14,16 @@ from typing import Any
 from contests.standings.awards import Medals, awards
 from contests.standings.compute import FREE, LAST_MOMENT, MINUTE, Cell, Problem, Row, Rules, Scoring, Standings, Submission, Team, standings
 from contests.standings.personal import published_clocks
+from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, highest_score, identify_subtasks
 
 Document = Mapping[str, Any]
-VERSION = 2
-"""Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points."""
+Facts = Mapping[tuple[str, str], VersionPoints]
+"""By the ids of a problem and of its version."""
+VERSION = 3
+"""Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
+
+Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
+"""
 
 
 def table_of(document: Document) -> list[dict[str, object]]:
@@ -38,14 +46,54 @@ def subtasks_in(props: object) -> tuple[float, ...]:
     """Return the points of each subtask in a runner's report; empty when it has none, or something else than numbers."""
     told = props.get("groupScores") if isinstance(props, Mapping) else None
     numbers = told if isinstance(told, list) else []
-    return tuple(numbers) if all(type(each) in (int, float) and math.isfinite(each) for each in numbers) else ()
+    # A comparison, since `math.isfinite` fails on a whole number of 400 digits.
+    are_numbers = all(type(each) in (int, float) and abs(each) <= sys.float_info.max for each in numbers)
+    return tuple(numbers) if are_numbers else ()
 
 
 def _standings(document: Document) -> Standings:
     start = moment(document["rules"]["startsAt"])
-    chosen = replace(_rules(document["rules"], start), personal=published_clocks(document, start))
-    problems = [Problem(each["id"], each["points"]) for each in document["problems"]]
-    return standings(chosen, problems, _teams(document), _submissions(document, chosen, start))
+    rules = replace(
+        _rules(document["rules"], start),
+        personal=published_clocks(document, start),
+        first_by_points=document["version"] >= 3,
+    )
+    if document["version"] >= 3:
+        problems = problems_in(document)
+    else:
+        problems = [Problem(problem["id"], problem["points"]) for problem in document["problems"]]
+    return standings(rules, problems, _teams(document), _submissions(document, rules, start))
+
+
+def problems_in(document: Document) -> list[Problem]:
+    """Return a document's problems with their highest scores. Before version 3, only the runners' reports tell those."""
+    facts = facts_in(document)
+    taking_part = {team.id for team in _teams(document)}
+    reported = defaultdict(list)
+    for result in document["results"]:
+        is_reported = result.get("score") is not None and not result.get("byHand")
+        if is_reported and result["counts"] and result["participant"] in taking_part:
+            reported[problem_of(result)].append(ReportedScore(float(result["score"]), _number(result.get("maxScore"))))
+    problems = []
+    for problem in document["problems"]:
+        present = facts.get((problem["id"], problem.get("version")))
+        max_score = highest_score(present, reported[problem["id"]], points=problem["points"])
+        problems.append(Problem(problem["id"], problem["points"], max_score))
+    return problems
+
+
+def facts_in(document: Document) -> Facts:
+    """Return the facts of the versions in a document."""
+    found = {}
+    for problem in document["problems"]:
+        for version, facts in problem.get("versions", {}).items():
+            subtasks = tuple(Subtask(subtask["id"], _number(subtask["points"])) for subtask in facts["subtasks"])
+            found[problem["id"], version] = VersionPoints(_number(facts["maxScore"]), subtasks)
+    return found
+
+
+def _number(text: str | None) -> float | None:
+    return None if text is None else float(text)
 
 
 def moment(text: str) -> datetime:
@@ -75,23 +123,58 @@ def _teams(document: Document) -> Iterator[Team]:
 
 
 def _submissions(document: Document, rules: Rules, start: datetime) -> Iterator[Submission]:
+    facts = facts_in(document)
+    contest_points = {problem["id"]: problem["points"] for problem in document["problems"]}
     for result in document["results"]:
-        if result["counts"]:
-            sent = moment(result["sentAt"]) - start
-            if result["late"] and document["version"] > 1:
-                sent = rules.late_at(result["participant"], problem_of(result), sent)
-            elif result["late"] and rules.duration is not None:
-                sent = rules.duration - LAST_MOMENT
-            yield Submission(result["participant"], problem_of(result), sent, result.get("verdict"), **_points(document, result))
+        if not result["counts"]:
+            continue
+        sent = _submission(document, result, at=_counted_at(document, result, rules, start))
+        if document["version"] >= 3:
+            version = result.get("version", "")
+            subtasks = identify_subtasks(sent.subtasks, sent.score, version=version, facts=facts.get((sent.problem, version)))
+            yield replace(sent, subtasks=tuple(subtasks.values()), subtask_ids=tuple(subtasks))
+        else:
+            is_pass_fail = document["version"] == 2 and sent.max_score == PASS_FAIL and not sent.by_hand
+            yield _as_before_version_3(sent, rules, pass_fail_points=contest_points.get(sent.problem) if is_pass_fail else None)
 
 
-def _points(document: Document, result: Document) -> dict[str, Any]:
-    """Return a result's points. Version 1 ignores the maximum score: a pass-fail problem gives 1 there."""
-    score = None if result.get("score") is None else float(result["score"])
-    if result.get("byHand"):
-        return {"score": score, "subtasks": tuple(result["subtasks"]), "by_hand": True}
-    most = float(result["maxScore"]) if document["version"] > 1 and result.get("maxScore") else None
-    return {"score": score, "subtasks": tuple(document["subtasks"].get(result.get("job"), ())), "max_score": most}
+def _counted_at(document: Document, result: Document, rules: Rules, start: datetime) -> timedelta:
+    """Return when a submission is taken as sent. One that the jury lets count although it was late moves before the end."""
+    sent = moment(result["sentAt"]) - start
+    if result["late"] and document["version"] > 1:
+        return rules.late_at(result["participant"], problem_of(result), sent)
+    if result["late"] and rules.duration is not None:
+        return rules.duration - LAST_MOMENT
+    return sent
+
+
+def _submission(document: Document, result: Document, *, at: timedelta) -> Submission:
+    """Return a result with the numbers that a runner or the jury gave."""
+    by_hand = bool(result.get("byHand"))
+    subtasks = result["subtasks"] if by_hand else document["subtasks"].get(result.get("job"), ())
+    return Submission(
+        team=result["participant"],
+        problem=problem_of(result),
+        at=at,
+        verdict=result.get("verdict"),
+        score=_number(result.get("score")),
+        subtasks=tuple(subtasks),
+        max_score=_number(result.get("maxScore")),
+        by_hand=by_hand,
+    )
+
+
+def _as_before_version_3(sent: Submission, rules: Rules, *, pass_fail_points: float | None) -> Submission:
+    """Return a submission as versions 1 and 2 count it: no highest score bounds it, and subtasks combine by their positions."""
+    score, subtasks = sent.score, sent.subtasks
+    if score is not None and pass_fail_points is not None:
+        subtasks = tuple(share * pass_fail_points for share in subtasks) if score else ()
+        score *= pass_fail_points
+    if not subtasks and not sent.by_hand:
+        subtasks = (score or 0,)
+    if score is not None and subtasks and rules.scoring is Scoring.SUBTASKS:
+        score = math.fsum(subtasks)
+    return replace(sent, score=score, subtasks=subtasks, max_score=None)
 
 
 def _line(row: Row) -> dict[str, object]:

@@ -1,5 +1,6 @@
 """Disqualify a team, set a verdict by hand, and take either back. Triggers write the ledger's records; no job or result changes."""
 
+import math
 from collections.abc import Sequence
 from uuid import UUID
 
@@ -28,9 +29,12 @@ def reinstate(team: UUID, *, by: str) -> None:
             raise RulingUnchanged("This team is not disqualified.")
 
 
-def set_verdict(submission: UUID, *, verdict: str, points: Sequence[float], max_score: float, by: str, reason: str) -> None:
-    """Overrule every past and future judging of a submission. `points` is the total, or one number for each subtask.
+def set_verdict(
+    submission: UUID, *, verdict: str, points: Sequence[float], max_score: float | None, by: str, reason: str, version: UUID | None = None
+) -> None:
+    """Overrule every past and future judging of a submission. `points` is the total, or one number for each subtask of `version`.
 
+    `max_score` is what the problem is worth now. The points keep their share of that when it changes.
     Raises NotFound for a submission that is unknown, deleted or in no contest.
     """
     with signed(by), one_transaction():
@@ -43,9 +47,10 @@ def set_verdict(submission: UUID, *, verdict: str, points: Sequence[float], max_
             activity_id=task.round.activity_id,
             submission_id=submission,
             verdict=verdict,
-            score=round(sum(points), 6),
+            score=math.fsum(points),
             max_score=max_score,
             subtasks=list(points) if len(points) > 1 else [],
+            version_id=version,
             reason=storable(reason),
             by=by,
             at=Clock(),

@@ -15,6 +15,7 @@ from contests.scoreboard.board import RECENTLY, assignments_of, board_of, rules_
 from contests.scoreboard.submissions import points_of
 from contests.standings import compute
 from contests.standings.compute import MINUTE, Scoring
+from contests.standings.points import ReportedScore, highest_score, identify_subtasks
 from judging.models import LedgerRecord, Problem, Result, Submission
 from judging.models.counting import Counting
 from runners.database import database_now
@@ -29,18 +30,32 @@ def whole_contest(activity):
     props, manual = dict(Result.objects.values_list("job", "props")), {one.submission_id: one for one in ManualVerdict.objects.all()}
     for one in Submission.objects.filter(deleted_at=None, excluded_at=None).annotate(told=Counting("id")).order_by("created_at", "id"):
         team, lane, at, told = str(one.author), str(one.lane_id), one.created_at - activity.opens_at, one.told
-        judged = told.verdict, told.score, points_of(props.get(told.job, "")), told.max_score, False
+        verdict, score, scores, max_score = told.verdict, told.score, points_of(props.get(told.job, "")), told.max_score
         if ruling := manual.get(one.id):
-            judged = ruling.verdict, ruling.score, tuple(ruling.subtasks), None, True
+            verdict, score, scores, max_score = ruling.verdict, ruling.score, ruling.subtasks, ruling.max_score
+        subtasks = identify_subtasks(scores, score, version=str(one.version_id), facts=None)
+        judged = verdict, score, tuple(subtasks.values()), max_score, ruling is not None, tuple(subtasks)
         sent.append(compute.Submission(team, lane, rules.late_at(team, lane, at) if one.late else at, *judged))
     found = Participant.objects.filter(disqualification=None)
     teams = [compute.Team(str(one.id), one.name, frozenset(one.groups), one.ranked, one.penalty_minutes * MINUTE) for one in found]
-    return rules, [compute.Problem(str(task.lane_id), task.points) for task in assignments_of(activity)], teams, sent
+    return rules, list(assignments_of(activity)), teams, sent
+
+
+def with_problems(whole, hidden_from):
+    """Give each problem the highest score that the reports tell, as far as they are shown."""
+    rules, tasks, teams, sent = whole
+    ranked = {team.id for team in teams}
+    shown = [one for one in sent if one.team in ranked and one.score is not None and not one.by_hand]
+    shown = [one for one in shown if hidden_from is None or one.at < hidden_from]
+    maxima = {task: [ReportedScore(one.score, one.max_score) for one in shown if one.problem == str(task.lane_id)] for task in tasks}
+    problems = [compute.Problem(str(task.lane_id), task.points, highest_score(None, maxima[task], points=task.points)) for task in tasks]
+    return rules, problems, teams, sent
 
 
 def check(activity, whole, *, now, frozen, group):
     board = board_of(activity, replace(EVERYTHING, frozen_since=frozen), now=now, group=group)
     view = {"hidden_from": frozen and frozen - activity.opens_at, "group": group}
+    whole = with_problems(whole, view["hidden_from"])
     table = compute.standings(*whole, **view)
     until = now.replace(second=0, microsecond=0) - RECENTLY - activity.opens_at
     before = {row.team.id: row.rank for row in compute.standings(*whole, **view, until=until).rows}

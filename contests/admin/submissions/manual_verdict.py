@@ -1,20 +1,23 @@
 """The dialog that sets a verdict by hand."""
 
+import math
 import re
 from collections.abc import Iterator
 from typing import Any
+from uuid import UUID
 
 from django import forms
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from contests.access import EVERYTHING
 from contests.admin.shared.actions import Reason
-from contests.models import manual_verdict_of
+from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
+from contests.scoreboard.facts import present_versions
+from contests.scoreboard.submissions import points_of
 from contests.site.submissions import VERDICTS
 from contests.standings.compute import ACCEPTED, FREE, Scoring
-from contests.standings.published import subtasks_in
-from judging.json_documents import read_object
+from contests.standings.points import PASS_FAIL, format_points
 from judging.models import Result, Submission
 from runners.agent.judging.verdicts import SKIPPED
 from runners.database import database_now
@@ -44,26 +47,49 @@ class SetVerdict(Reason):
             del self.fields["points"]
             return
         board = board_of(self.row.lane.assignment.round.activity, EVERYTHING, now=database_now())
-        self.max_score = next(one.points for one in board.balloons if one.id == str(self.row.lane_id))
-        self.subtasks = self._count_subtasks() if board.scoring is Scoring.SUBTASKS else 1
+        lane = str(self.row.lane_id)
+        self.problem = board.problems[lane]
+        self.version = present_versions([lane])[lane]
+        # A pass-fail problem gives the contest's points, which are in no subtask.
+        combines = board.scoring is Scoring.SUBTASKS and self.problem.max_score != PASS_FAIL
+        self.subtasks = self._subtask_points() if combines else []
         self.fields["points"].help_text = self._help()
         if not board.has_points:
             del self.fields["points"]
 
-    def _count_subtasks(self) -> int:
-        ran = Result.objects.filter(submission__lane=self.row.lane_id).exclude(verdict__in=["", *FREE]).order_by("-created_at")
-        return next((len(points) for props in ran.values_list("props", flat=True)[:20] if (points := subtasks_in(read_object(props)))), 1)
+    def _subtask_points(self) -> list[float | None]:
+        """Return the most that each subtask gives, None where that is unknown. Without facts, a report tells their number."""
+        if self.version.facts is not None:
+            return [subtask.points for subtask in self.version.facts.subtasks]
+        results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self.version.id)
+        newest = results.exclude(verdict__in=["", *FREE]).order_by("-created_at")
+        for props in newest.values_list("props", flat=True)[:20]:
+            if scores := points_of(props):
+                return [None] * len(scores)
+        return []
+
+    @property
+    def _with_points(self) -> list[float | None]:
+        """Return the subtasks that are worth anything."""
+        return [points for points in self.subtasks if points != 0]
 
     def _help(self) -> str:
-        total = f"0 to {self.max_score:g}. Empty: all for Accepted, none for a rejection."
-        if self.subtasks == 1:
+        if self.problem.worth is None:
+            total = "This problem has no highest score. Empty: none for a rejection."
+        else:
+            total = f"0 to {format_points(self.problem.worth)}. Empty: all for Accepted, none for a rejection."
+        subtasks = self._with_points
+        if len(subtasks) < 2:
             return total
-        return f"{total} To combine them with the team's other tries, give each of the {self.subtasks} subtasks, joined by +."
+        each = f"{total} To combine them with the team's other tries, give each of the {len(subtasks)} subtasks, joined by +"
+        bounds = [format_points(points) for points in subtasks if points is not None]
+        return f"{each}: at most {'+'.join(bounds)}." if len(bounds) == len(subtasks) else f"{each}."
 
     def effects(self) -> Iterator[object]:
         """Yield what is replaced, and whether it counts."""
-        if manual := manual_verdict_of(self.row):
-            yield f"This replaces {manual.verdict}, which was also set by hand."
+        sent = ContestSubmission.objects.only("by_hand", "verdict").get(id=self.row.id)
+        if sent.by_hand:
+            yield f"This replaces {sent.verdict}, which was also set by hand."
         if self.row.excluded_at:
             yield "The submission does not count, whatever its verdict, until you choose Count again."
 
@@ -73,20 +99,46 @@ class SetVerdict(Reason):
         parts = [part.strip() for part in text.split("+")] if text else []
         if not all(map(_NUMBER.fullmatch, parts)):
             raise forms.ValidationError("Write a number with at most two decimals, such as 40 or 12.5.")
-        if len(parts) not in {0, 1, self.subtasks}:
-            each = f", or one for each of the {self.subtasks} subtasks" if self.subtasks > 1 else ""
-            raise forms.ValidationError(f"Give one number{each}.")
         points = [float(part.replace(",", ".")) for part in parts]
-        if round(sum(points), 2) > round(self.max_score, 2):
-            raise forms.ValidationError(f"This problem gives at most {self.max_score:g} points.")
-        return points
+        if len(points) > 1:
+            points = self._within_subtasks(points)
+        total = _within(math.fsum(points), self.problem.worth, "This problem")
+        return [total] if len(points) == 1 else points
+
+    def _within_subtasks(self, points: list[float]) -> list[float]:
+        """Return the points of each subtask. Those that give nothing, such as the samples, may be left out."""
+        bounds = self.subtasks if len(points) == len(self.subtasks) else self._with_points
+        if len(points) != len(bounds):
+            count = len(self._with_points)
+            each = f", or one for each of the {count} subtasks" if count > 1 else ""
+            raise forms.ValidationError(f"Give one number{each}.")
+        numbered = enumerate(zip(points, bounds, strict=True), start=1)
+        return [_within(given, bound, f"Subtask {number}") for number, (given, bound) in numbered]
 
     def clean(self) -> dict[str, Any]:
         """Return the arguments of `set_verdict`, with the usual points where none were given."""
         said: dict[str, Any] = super().clean() or {}
         if not can_be_overruled(self.row):
             raise forms.ValidationError("Only a team's submission to a contest can get a verdict by hand, and not once it is deleted.")
-        if said.get("verdict") == PARTIAL and said.get("points") == []:
-            self.add_error("points", "Say how many points this partial solution gets.")
-        usual = self.max_score if said.get("verdict") == ACCEPTED else 0.0
-        return said | {"points": said.get("points") or [usual], "max_score": self.max_score}
+        is_accepted = said.get("verdict") == ACCEPTED
+        if said.get("points") == []:
+            if said.get("verdict") == PARTIAL:
+                self.add_error("points", "Say how many points this partial solution gets.")
+            elif is_accepted and self.problem.worth is None:
+                self.add_error("points", "This problem has no highest score. Say how many points the solution gets.")
+        # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
+        max_score = PASS_FAIL if self.problem.worth == 0 else self.problem.worth
+        usual = max_score if is_accepted and max_score else 0.0
+        version = UUID(self.version.id) if self.version.id else None
+        return said | {"points": said.get("points") or [usual], "max_score": max_score, "version": version}
+
+
+def _within(points: float, bound: float | None, subject: str) -> float:
+    """Return the points that the jury means: the exact bound if they read the same. Raises ValidationError above it."""
+    if bound is None:
+        return points
+    if format_points(points) == format_points(bound):
+        return bound
+    if points > bound:
+        raise forms.ValidationError(f"{subject} gives at most {format_points(bound)} points.")
+    return points
