@@ -50,19 +50,21 @@ class SetVerdict(Reason):
         lane = str(self.row.lane_id)
         self.problem = board.problems[lane]
         self.version = present_versions([lane])[lane]
-        # A pass-fail problem gives the contest's points, which are in no subtask.
-        combines = board.scoring is Scoring.SUBTASKS and self.problem.max_score != PASS_FAIL
-        self.subtasks = self._subtask_points() if combines else []
+        self.subtasks = self._subtask_points() if board.scoring is Scoring.SUBTASKS else []
         self.fields["points"].help_text = self._help()
         if not board.has_points:
             del self.fields["points"]
 
     def _subtask_points(self) -> list[float | None]:
-        """Return the most that each subtask gives, None where that is unknown. Without facts, a report tells their number."""
-        if self.version.facts is not None:
-            return [subtask.points for subtask in self.version.facts.subtasks]
+        """Return the most that each subtask gives, None where that is unknown. Without facts, a report tells their number.
+
+        A pass-fail problem has none: it gives the contest's points.
+        """
+        facts = self.version.facts
+        if facts is not None:
+            return [] if facts.max_score == PASS_FAIL else [subtask.points for subtask in facts.subtasks]
         results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self.version.id)
-        newest = results.exclude(verdict__in=["", *FREE]).order_by("-created_at")
+        newest = results.exclude(verdict__in=["", *FREE]).exclude(max_score=PASS_FAIL).order_by("-created_at")
         for props in newest.values_list("props", flat=True)[:20]:
             if scores := points_of(props):
                 return [None] * len(scores)
