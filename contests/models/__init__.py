@@ -5,6 +5,7 @@ from contests.models.accounts import AccountOwner, Registration, RegistrationMod
 from contests.models.clarifications import Clarification, TakenMatter
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of
 from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, Operator, Organization, Round
+from contests.models.corrections import PointsCorrection
 from contests.models.external_ids import AssignmentProfile, GroupProfile
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.options import ContestOptions, options_of
@@ -45,6 +46,7 @@ __all__ = [
     "Override",
     "Participant",
     "PersonalTime",
+    "PointsCorrection",
     "Printout",
     "Publication",
     "PublicationWithdrawal",

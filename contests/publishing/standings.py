@@ -10,7 +10,7 @@ from contests.access import clock_start
 from contests.models import Activity, Participant, disqualification_of
 from contests.publishing.results import Rows, score_text
 from contests.scoreboard.board import assignments_of
-from contests.scoreboard.facts import facts_of, present_versions
+from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
 from contests.standings.personal import personal_rule
 from contests.standings.points import VersionPoints
@@ -71,12 +71,12 @@ def _rules(activity: Activity) -> dict[str, object]:
 def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
     """Return each problem with the facts of its present version, and of those that its results are of."""
     tasks = list(assignments_of(activity))
-    present_of = present_versions(task.lane_id for task in tasks)
+    present_of = present_points(tasks)
     judged_by = defaultdict(set)
     for row in rows:
         if "version" in row:
             judged_by[problem_of(row)].add(str(row["version"]))
-    facts = facts_of(version for versions in judged_by.values() for version in versions)
+    facts = version_points(version for versions in judged_by.values() for version in versions)
     problems: list[dict[str, object]] = []
     for task in tasks:
         name = f"{task.round.position}/{task.slug}"

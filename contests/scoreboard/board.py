@@ -9,7 +9,7 @@ from uuid import UUID
 
 from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
-from contests.scoreboard.facts import present_versions
+from contests.scoreboard.facts import present_points
 from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
@@ -135,7 +135,7 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     start = clock_start(activity)
     rules = rules_of(activity, start)
     tasks = {str(task.lane_id): task for task in assignments_of(activity)}
-    versions = present_versions(tasks)
+    versions = present_points(tasks.values())
     reading = Reading.of(versions, rules.scoring)
     everybody = [str(team) for team in Participant.objects.filter(activity=activity).values_list("id", flat=True)]
     teams = read_teams(activity, everybody, reading).values()

@@ -21,10 +21,8 @@ WITHOUT_EFFECT = frozenset({"publication", "withdrawal"})
 _POSITION = f"""
 SELECT pg_current_snapshot()::text, {SERVER_RUN},
     (SELECT r.id || '/' || r.xmin || '/' || r.job FROM judging_ledgerrecord r ORDER BY r.id DESC LIMIT 1),
-    (SELECT string_agg(p.xmin || '/' || v.versions || '/' || v.with_facts, ',' ORDER BY a.id)
-        FROM contests_round o JOIN contests_assignment a ON a.round_id = o.id JOIN judging_problem p ON p.id = a.problem_id,
-        LATERAL (SELECT count(*) AS versions, count(f.version_id) AS with_facts FROM judging_problemversion v
-            LEFT JOIN judging_versionfacts f ON f.version_id = v.id WHERE v.problem_id = p.id) v
+    (SELECT string_agg(p.xmin || '/' || (SELECT count(*) FROM judging_problemversion v WHERE v.problem_id = p.id), ',' ORDER BY a.id)
+        FROM contests_round o JOIN contests_assignment a ON a.round_id = o.id JOIN judging_problem p ON p.id = a.problem_id
         WHERE o.activity_id = %(activity)s),
     (SELECT r.id || '/' || r.xmin || '/' || r.job FROM judging_ledgerrecord r WHERE r.id = split_part(%(newest)s, '/', 1)::bigint)
 """
@@ -32,6 +30,7 @@ SELECT pg_current_snapshot()::text, {SERVER_RUN},
 # began later. Unlike judging.ledger.feed this does not wait for an old transaction that is still open.
 #
 # A `changed` record holds only the columns that differ, so a row's team or submission comes from the row's first record.
+# A version's facts can arrive after its results. Submissions may name a version of a problem that the contest has since copied.
 _CHANGES = """
 WITH new AS MATERIALIZED (
     SELECT r.thread, r.type, r.job, r.data->>'table' AS name FROM judging_ledgerrecord r
@@ -51,8 +50,9 @@ SELECT new.name, CASE new.name WHEN 'participant' THEN new.job::text ELSE (
 FROM new WHERE new.type = 'changed'
     AND (new.thread = %(activity)s OR new.name IN ('hold', 'configuration') AND new.thread = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
 UNION
-SELECT 'late facts', NULL FROM new WHERE new.name = 'version_facts' AND EXISTS (
-    SELECT FROM judging_submission s WHERE s.version_id = new.job AND s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
+SELECT 'facts', NULL FROM new WHERE new.name = 'version_facts' AND EXISTS (
+    SELECT FROM judging_lane l WHERE l.id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
+        AND (l.problem_id = new.thread OR EXISTS (SELECT FROM judging_submission s WHERE s.lane_id = l.id AND s.version_id = new.job)))
 """
 _SEES_COMMITTED = "SELECT pg_current_xact_id_if_assigned() IS NULL AND current_setting('transaction_isolation') = 'read committed'"
 

@@ -4,13 +4,10 @@ from collections.abc import Iterable
 from typing import NamedTuple
 from uuid import UUID
 
-from django.db.models import OuterRef, Subquery
-from django.db.models.functions import Coalesce
-
 from contests.models import Assignment
 from contests.standings.points import Subtask, VersionPoints, overrides_points
 from judging.json_documents import read_object
-from judging.models import ProblemVersion, VersionFacts
+from judging.models import Lane, VersionFacts, facts_of, present_versions
 
 
 class PresentVersion(NamedTuple):
@@ -21,24 +18,31 @@ class PresentVersion(NamedTuple):
     uses_facts: bool
 
 
-def present_versions(lanes: Iterable[UUID | str]) -> dict[str, PresentVersion]:
+def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersion]:
     """Return the present version of each of these problems, by its lane."""
-    newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).values("id")[:1]
-    assignments = Assignment.objects.filter(lane__in=lanes).annotate(present=Coalesce("version", Subquery(newest)))
-    rows = list(assignments.values_list("lane", "lane__config", "present"))
-    facts = facts_of(version for _, _, version in rows if version)
+    assignments = list(assignments)
+    versions = present_versions(assignments)
+    lanes = Lane.objects.filter(id__in=[assignment.lane_id for assignment in assignments])
+    configs = dict(lanes.values_list("id", "config"))
     found = {}
-    for lane, config, version in rows:
-        uses_facts = not overrides_points(read_object(config))
-        version_id = str(version) if version else None
-        found[str(lane)] = PresentVersion(version_id, facts.get(str(version)) if uses_facts else None, uses_facts)
+    for assignment in assignments:
+        version = versions.get(assignment.id)
+        uses_facts = not overrides_points(read_object(configs.get(assignment.lane_id, "")))
+        facts = facts_of(version) if uses_facts else None
+        found[str(assignment.lane_id)] = PresentVersion(
+            id=str(version.id) if version else None,
+            facts=_points(facts) if facts else None,
+            uses_facts=uses_facts,
+        )
     return found
 
 
-def facts_of(versions: Iterable[UUID | str]) -> dict[str, VersionPoints]:
+def version_points(versions: Iterable[UUID | str]) -> dict[str, VersionPoints]:
     """Return the facts of those of these versions that have any, by the version's id."""
-    found = {}
-    rows = VersionFacts.objects.filter(version__in=set(versions)).values_list("version", "max_score", "subtasks")
-    for version, max_score, subtasks in rows:
-        found[str(version)] = VersionPoints(max_score, tuple(Subtask(subtask["id"], subtask["points"]) for subtask in subtasks))
-    return found
+    found = VersionFacts.objects.filter(version__in=set(versions)).only("max_score", "subtasks")
+    return {str(facts.version_id): _points(facts) for facts in found}
+
+
+def _points(facts: VersionFacts) -> VersionPoints:
+    subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in facts.subtasks)
+    return VersionPoints(facts.max_score, subtasks)

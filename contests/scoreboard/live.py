@@ -14,7 +14,7 @@ from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.changes import Changes, Position, changes_since, sees_committed_state
 from contests.scoreboard.clocks import team_clocks
-from contests.scoreboard.facts import PresentVersion, present_versions
+from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.ranking import Ranking, View, entry_of
 from contests.scoreboard.spot_check import Sample, SpotChecks, entry_values, setup_values, team_values
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
@@ -123,7 +123,7 @@ class LiveContest:
         activity = Activity.objects.filter(id=self._activity.id).first() or self._activity
         start, tasks = clock_start(activity), list(assignments_of(activity))
         rules = rules_of(activity, start)
-        versions = present_versions(task.lane_id for task in tasks)
+        versions = present_points(tasks)
         reading = Reading.of(versions, rules.scoring)
         if everything or reading != self._reading:
             self._unread |= {*self._teams, *map(str, Participant.objects.filter(activity=activity).values_list("id", flat=True))}
@@ -160,8 +160,7 @@ class LiveContest:
         problems = []
         for task in self.tasks:
             lane = str(task.lane_id)
-            facts = self._versions[lane].facts if lane in self._versions else None
-            max_score = highest_score(facts, self._reports(lane, before), points=task.points)
+            max_score = highest_score(self._versions[lane].facts, self._reports(lane, before), points=task.points)
             problems.append(Problem(lane, task.points, max_score))
         return problems
 

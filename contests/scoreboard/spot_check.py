@@ -7,7 +7,7 @@ from time import monotonic
 
 from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
-from contests.scoreboard.facts import PresentVersion, present_versions
+from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.ranking import Entry
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading
@@ -57,7 +57,7 @@ def _fresh_setup(activity: Activity) -> object:
     activity = Activity.objects.filter(id=activity.id).first() or activity
     start = clock_start(activity)
     problems = list(assignments_of(activity))
-    return setup_values(start, rules_of(activity, start), problems, present_versions(problem.lane_id for problem in problems))
+    return setup_values(start, rules_of(activity, start), problems, present_points(problems))
 
 
 def setup_values(start: datetime, rules: Rules, problems: Iterable[Assignment], versions: Mapping[str, PresentVersion]) -> object:

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from django.db.models import F
 
-from contests.scoreboard.facts import PresentVersion, facts_of
+from contests.scoreboard.facts import PresentVersion, version_points
 from contests.standings.compute import Rules, Scoring, Submission
 from contests.standings.points import ReportedScore, VersionPoints, identify_subtasks
 from contests.standings.published import subtasks_in
@@ -83,7 +83,7 @@ class Reading(NamedTuple):
 
     def identified(self, results: Sequence["ReportedSubtasks"]) -> Iterator[StoredSubmission]:
         """Yield each submission with its subtasks."""
-        facts = facts_of(result.version for result in results if result.scores)
+        facts = version_points(result.version for result in results if result.scores)
         for sent, scores, version in results:
             if scores:
                 held = facts.get(version) if sent.problem in self.with_facts else None

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from uuid import UUID
 
 from contests.models import Assignment
-from contests.scoreboard.facts import present_versions
+from contests.scoreboard.facts import present_points
 from contests.scoreboard.live import live_contest
 from contests.standings.points import Problem
 
@@ -12,11 +12,11 @@ from contests.standings.points import Problem
 def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:
     """Return what each problem is worth now, by the id of its lane. Whoever has a Board finds the same in its `problems`."""
     assignments = list(assignments)
-    versions = present_versions(assignment.lane_id for assignment in assignments)
+    versions = present_points(assignments)
     found: dict[UUID, Problem] = {}
     for assignment in assignments:
         lane = str(assignment.lane_id)
-        facts = versions[lane].facts if lane in versions else None
+        facts = versions[lane].facts
         if facts is not None:
             found[assignment.lane_id] = Problem(lane, assignment.points, facts.max_score)
         elif assignment.lane_id not in found:

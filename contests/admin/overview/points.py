@@ -1,11 +1,57 @@
-"""Find what needs a person because an upgrade changed points."""
+"""Find the problems on which an upgrade changed points."""
 
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.urls import reverse
+
 from contests.admin.overview.matter import Line
-from contests.models import Activity
+from contests.models import Activity, PointsCorrection
+from contests.standings.points import format_points
+from judging.models import Rejudging, RejudgingItem, RejudgingState
+from judging.text import many
+
+NAMED_TEAMS = 3
 
 
-def points_matters(contest: Activity, now: datetime) -> Iterator[Line]:
-    yield from ()
+def points_matters(contest: Activity, _now: datetime) -> Iterator[Line]:
+    """Yield a line for each such problem, until the jury has rejudged it or published the results again."""
+    corrections = PointsCorrection.objects.filter(assignment__round__activity=contest, changes__isnull=False)
+    for correction in corrections.select_related("assignment").order_by("assignment"):
+        if _is_settled(contest, correction):
+            continue
+        letter = correction.assignment.slug
+        advice = "Rejudge it, so that all subtasks combine."
+        if contest.publications.exists():
+            advice += " The published results have the old points: publish them again."
+        yield Line(
+            matter=f"corrected {correction.assignment_id}",
+            bold=f"The upgrade corrected points on {letter}.",
+            rest=f"{_changes(contest, correction)} {advice}",
+            button=f"Rejudge {letter}",
+            address=reverse("jury_submissions", args=[contest.slug], query={"problem": letter}),
+            red=False,
+            icon="replay",
+        )
+
+
+def _is_settled(contest: Activity, correction: PointsCorrection) -> bool:
+    if contest.publications.exists():
+        return contest.publications.filter(at__gt=correction.created_at).exists()
+    rejudgings = Rejudging.objects.filter(state__in=(RejudgingState.DONE, RejudgingState.APPLIED), created_at__gt=correction.created_at)
+    return RejudgingItem.objects.filter(rejudging__in=rejudgings, submission__lane=correction.assignment.lane_id).exists()
+
+
+def _changes(contest: Activity, correction: PointsCorrection) -> str:
+    """Return the first changes in words, and how many others there are."""
+    changes = correction.changes or []
+    first = changes[:NAMED_TEAMS]
+    teams = contest.participants.filter(id__in=[change["team"] for change in first])
+    names = {str(team.id): team.name for team in teams}
+    words = []
+    for change in first:
+        name = names.get(change["team"], "An erased team")
+        words.append(f"{name} from {format_points(change['before'])} to {format_points(change['after'])}")
+    if len(changes) > len(first):
+        words.append(f"and {many(len(changes) - len(first), 'more team')}")
+    return f"{', '.join(words)}."

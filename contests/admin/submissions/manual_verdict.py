@@ -13,7 +13,7 @@ from contests.access import EVERYTHING
 from contests.admin.shared.actions import Reason
 from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
-from contests.scoreboard.facts import present_versions
+from contests.scoreboard.facts import present_points
 from contests.scoreboard.submissions import points_of
 from contests.site.submissions import VERDICTS
 from contests.standings.compute import ACCEPTED, FREE, Scoring
@@ -49,7 +49,7 @@ class SetVerdict(Reason):
         board = board_of(self.row.lane.assignment.round.activity, EVERYTHING, now=database_now())
         lane = str(self.row.lane_id)
         self.problem = board.problems[lane]
-        self.version = present_versions([lane])[lane]
+        self.version = present_points([self.row.lane.assignment])[lane]
         self.subtasks = self._subtask_points() if board.scoring is Scoring.SUBTASKS else []
         self.fields["points"].help_text = self._help()
         if not board.has_points:

@@ -1,0 +1,218 @@
+"""Points in a contest with real packages: no cell exceeds its problem, whatever is replaced, reported or set by hand."""
+
+import csv
+import io
+import json
+
+import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from contests import publishing
+from contests.access import EVERYTHING
+from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection
+from contests.pools.routing import configure
+from contests.publishing.corrections import compare_points
+from contests.publishing.results import results
+from contests.publishing.standings import as_version_2, basis_of
+from contests.scoreboard.board import board_of
+from contests.scoreboard.worth import problems_of
+from contests.standings.compute import Scoring
+from contests.standings.published import table_of
+from contests.submissions.submit import submit
+from judging import queue, rejudging
+from judging.models import Submission
+from judging.queue import SourceFile
+from runners.database import database_now
+from tests import factories
+from tests.support.contests import logged_in
+from tests.support.dropping import archive, drop
+from tests.support.reading import words
+
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+
+PASS_FAIL = {
+    "problem.yaml": "problem_format_version: 2025-09\nname: Sum\nlimits: {time_limit: 1}\n",
+    "data/secret/1.in": "1\n",
+    "data/secret/1.ans": "1\n",
+}
+
+
+def with_subtasks(**points):
+    """Return a package with a subtask for each keyword, whose one test is that word."""
+    files = {"problem.yaml": PASS_FAIL["problem.yaml"] + "type: scoring\n"}
+    files["data/secret/test_group.yaml"] = f"max_score: {sum(points.values())}\n"
+    for number, (word, each) in enumerate(points.items(), start=1):
+        files[f"data/secret/g{number}/test_group.yaml"] = f"max_score: {each}\nscore_aggregation: pass-fail\n"
+        files[f"data/secret/g{number}/1.in"] = files[f"data/secret/g{number}/1.ans"] = f"{word}\n"
+    return files
+
+
+class Olympiad:
+    def __init__(self, files):
+        self.contest = factories.ActivityFactory(slug="olympiad", scoring=Scoring.SUBTASKS)
+        self.jury = logged_in(factories.UserFactory(superuser=True))
+        drop(self.jury, self.contest, sum=files)
+        self.box = factories.box(problem_types=["icpc@1"])
+        self.otters, self.voles = (factories.ParticipantFactory(activity=self.contest, name=name) for name in ("Otters", "Voles"))
+
+    @property
+    def problem(self):
+        return Assignment.objects.get()
+
+    def replace(self, files):
+        fields = {"package": SimpleUploadedFile("sum.zip", archive(files)), "reason": "New tests"}
+        assert self.jury.post(f"/admin/contests/assignment/{self.problem.id}/replace/", fields).status_code == 302
+
+    def scores(self, team, *subtasks, score=None, most=100):
+        file = factories.stored_file(b"print(1)\n")
+        sent = submit(team, self.problem, files=(SourceFile("source", "a.py", file.id, file.sha256),), props="", key=None)
+        self.report(*subtasks, score=score, most=most)
+        return Submission.objects.get(id=sent.submission)
+
+    def report(self, *subtasks, score=None, most=100):
+        score = sum(subtasks) if score is None else score
+        verdict = "Accepted" if score == most else "Partial"
+        report = queue.Report(verdict=verdict, score=score, max_score=most, props=json.dumps({"groupScores": subtasks}))
+        job = factories.claimed(self.box)
+        queue.report(job.row.id, report, token=job.row.token, runner=self.box.id)
+
+    def set_verdict(self, sent, verdict, points=""):
+        fields = {"verdict": verdict, "points": points, "reason": "Appeal"}
+        return self.jury.post(f"/admin/judging/submission/{sent.id}/set-verdict/", fields)
+
+    @property
+    def board(self):
+        return board_of(Activity.objects.get(), EVERYTHING, now=database_now())
+
+    @property
+    def points(self):
+        """Return each team's points, which the live board, the table and a document must agree on."""
+        live = {row.team.name: row.score for row in self.board.rows}
+        contest = Activity.objects.get()
+        assert {row["name"]: float(row["score"]) for row in table_of(basis_of(contest, results(contest)))} == live
+        table = self.jury.get("/admin/contest/olympiad/results.csv").getvalue().decode("utf-8-sig")
+        rows = list(csv.reader(io.StringIO(table)))
+        assert all(any(name in row and f"{score:g}" in row for row in rows) for name, score in live.items())
+        return live
+
+    @property
+    def overview(self):
+        return words(self.jury.get("/admin/contest/olympiad/"))
+
+
+def test_subtasks_of_a_replaced_package_add_up_only_where_they_are_the_same():
+    olympiad = Olympiad(with_subtasks(small=40, large=60))
+    olympiad.scores(olympiad.otters, 40, 60)
+    olympiad.scores(olympiad.voles, 0, 60)
+
+    olympiad.replace(with_subtasks(tiny=20, medium=20, large=60))
+    olympiad.scores(olympiad.otters, 20, 20, 60)
+    olympiad.scores(olympiad.voles, 20, 0, 0)
+
+    assert olympiad.points == {"Otters": 100, "Voles": 80}
+
+
+def test_corrected_tests_keep_their_subtasks_and_swapped_ones_follow_their_tests():
+    olympiad = Olympiad(with_subtasks(small=50, large=50))
+    olympiad.scores(olympiad.otters, 50, 0)
+    olympiad.scores(olympiad.voles, 50, 0)
+
+    olympiad.replace(with_subtasks(large=50, small=50))
+    olympiad.scores(olympiad.otters, 0, 50)
+    olympiad.replace(with_subtasks(larger=50, smaller=50))
+    olympiad.scores(olympiad.voles, 50, 0)
+
+    assert olympiad.points == {"Otters": 50, "Voles": 100}
+
+
+def test_results_shrink_with_a_problem_before_anything_is_rejudged():
+    olympiad = Olympiad(with_subtasks(small=40, large=60))
+    olympiad.scores(olympiad.otters, 40, 60)
+    olympiad.scores(olympiad.voles, 40, 0)
+    assert olympiad.points == {"Otters": 100, "Voles": 40}
+
+    olympiad.replace(with_subtasks(small=4, large=6))
+
+    assert olympiad.points == {"Otters": 10, "Voles": 4}
+    assert [problem.worth for problem in problems_of([olympiad.problem]).values()] == [10]
+
+
+def test_points_by_hand_follow_the_points_of_a_pass_fail_problem():
+    olympiad = Olympiad(PASS_FAIL)
+    olympiad.set_verdict(olympiad.scores(olympiad.otters, 0, most=1), "Partial", "25")
+    olympiad.set_verdict(olympiad.scores(olympiad.voles, 0, most=1), "Accepted")
+
+    for points in (10, 400):
+        Assignment.objects.update(points=points)
+        assert olympiad.points == {"Voles": points, "Otters": points / 4}
+
+
+def test_points_by_hand_are_checked_against_the_subtasks_before_anything_is_judged():
+    olympiad = Olympiad(with_subtasks(small=20, large=40))
+    sent = olympiad.scores(olympiad.otters, score=0, most=60)
+
+    assert "Subtask 1 gives at most 20 points" in words(olympiad.set_verdict(sent, "Partial", "40+0"))
+    assert "This problem gives at most 60 points" in words(olympiad.set_verdict(sent, "Partial", "61"))
+    assert not ManualVerdict.objects.exists()
+    olympiad.set_verdict(sent, "Partial", "20+0")
+    olympiad.scores(olympiad.otters, 0, 40, most=60)
+    olympiad.scores(olympiad.voles, 20, 40, most=60)
+
+    assert olympiad.points == {"Otters": 60, "Voles": 60}
+    assert list(olympiad.board.table.first.values()) == [str(olympiad.otters.id)]
+
+
+def test_a_problem_without_a_highest_score_says_so_and_bounds_nothing():
+    settings = {"problem.yaml": PASS_FAIL["problem.yaml"] + "type: scoring\n", "data/secret/test_group.yaml": "max_score: unbounded\n"}
+    olympiad = Olympiad(PASS_FAIL | settings | {"output_validator/check.py": "raise SystemExit(42)\n"})
+    olympiad.scores(olympiad.otters, 1234, most=None)
+    sent = olympiad.scores(olympiad.voles, 5, most=None)
+
+    assert "no highest score. Say how many" in words(olympiad.set_verdict(sent, "Accepted"))
+    olympiad.set_verdict(sent, "Accepted", "5000")
+
+    assert olympiad.points == {"Voles": 5000, "Otters": 1234}
+    assert [balloon.points for balloon in olympiad.board.balloons] == [None]
+    assert olympiad.board.table.first == {}
+
+
+def test_a_contests_own_groups_replace_the_facts():
+    olympiad = Olympiad(with_subtasks(small=40, large=60))
+    olympiad.scores(olympiad.otters, 100, 0, most=200)
+    olympiad.scores(olympiad.otters, 0, 100, most=200)
+    assert olympiad.points["Otters"] == 50
+
+    configure(olympiad.problem, config='{"groups":[{"group":1,"points":100},{"group":2,"points":100}]}')
+
+    assert olympiad.points["Otters"] == 200
+
+
+def test_the_overview_names_points_that_an_upgrade_changed_until_they_are_rejudged():
+    olympiad = Olympiad(with_subtasks(small=30, large=70))
+    sent = olympiad.scores(olympiad.otters, 30, 70, 70, score=100)
+    olympiad.scores(olympiad.voles, 30, 0)
+    PointsCorrection.objects.create(assignment=olympiad.problem)
+
+    assert compare_points() == [olympiad.contest]
+    assert "The upgrade corrected points on A. Otters from 170 to 100. Rejudge" in olympiad.overview
+
+    rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted(reason="Upgrade", aside=False))
+    while queue.work_off():
+        pass
+    assert "The upgrade corrected" not in olympiad.overview
+    assert compare_points() == []
+
+
+def test_results_of_version_2_are_superseded_only_if_the_rule_moves_a_team(monkeypatch, settings):
+    settings.PUBLISH_PROVED = False
+    olympiad = Olympiad(with_subtasks(small=30, large=70))
+    olympiad.scores(olympiad.otters, 30, 70, 70, score=100)
+
+    def publish_as_released():
+        with monkeypatch.context() as patch:
+            patch.setitem(publishing.publish.__globals__, "basis_of", lambda *given: as_version_2(basis_of(*given)))
+            return publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=list(publishing.Override))
+
+    assert publishing.superseded(publish_as_released()) == ""
+    olympiad.scores(olympiad.voles, 30, 70)
+    assert publishing.superseded(publish_as_released()) == "superseded by changes since"
