@@ -16,12 +16,13 @@ from django.db.models import Prefetch, Q, QuerySet
 
 from contests.access import Role, access_to, has_ended
 from contests.errors import EnrolmentClosed
-from contests.models import Activity, Assignment, Operator, Participant, manual_verdict_of, options_of
+from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Operator, Participant, SubmissionKind, options_of
+from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
 from contests.standings.timetable import Timetable
 from judging.errors import NotFound
-from judging.models import Delivery, Job, Submission
-from judging.models.counting import Counting, CountingAttempt, on_hold
+from judging.models import Delivery, Job, Result, Submission
+from judging.models.counting import on_hold
 from judging.rules.states import OPEN
 from judging.transactions import sign
 from runners.database import database_now
@@ -58,27 +59,27 @@ def known_to(user: Any) -> Q:
 
 
 PAGE = 100
-LATE = Q(late=True, excluded_at__isnull=False)
 
 
-def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -> QuerySet[Submission]:
-    """Return the activity's submissions, newest first, with their attempts and the one that counts; of everybody when `author` is None.
+def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -> ContestSubmissionQuerySet:
+    """Return the activity's submissions, newest first, with their attempts and files; of every team when `author` is None.
 
     `evidence` brings the deliveries and who held them, and the attempts whose results are on hold: operators see those.
     """
+    found = activity.submissions.all() if author is None else activity.submissions.filter(team=author)
+    found = found.existing().select_related("submission", "assignment", "manual_verdict")
     jobs = Job.objects.select_related("result").annotate(aside=on_hold()).order_by("-attempt")
     withheld = [] if evidence else _contested_lanes(activity, author)
-    if not evidence:
-        jobs = jobs.filter(aside=False).exclude(submission__in=Submission.objects.filter(LATE, author=author, lane__in=withheld))
-    else:
+    if evidence:
         held = Delivery.objects.select_related("runner").order_by("fence")
         jobs = jobs.prefetch_related(Prefetch("delivery_set", queryset=held))
+        found = found.select_related("team__disqualification")
+    else:
+        hidden = ContestSubmission.objects.filter(team=author, lane__in=withheld, kind__in=AFTER_THE_END)
+        jobs = jobs.filter(aside=False).exclude(submission__in=hidden.values("id"))
     return (
-        sent_to(activity, author=author)
-        .filter(deleted_at=None)
-        .annotate(counting=Counting("id"), contested=Q(lane__in=withheld))
-        .select_related("manual_verdict", "lane__assignment__round__activity__options")
-        .prefetch_related(Prefetch("jobs", queryset=jobs), "files__file")
+        found.annotate(contested=Q(lane__in=withheld))
+        .prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
         .order_by("-created_at", "-id")
     )
 
@@ -98,14 +99,11 @@ def _contested_lanes(activity: Activity, team: UUID | None) -> list[UUID]:
     return list(tasks.values_list("lane", flat=True))
 
 
-def is_practice(submission: Submission) -> bool:
-    """Return True if it came after its team's end, does not count, and its contest allows practice."""
-    return bool(submission.late and submission.excluded_at) and options_of(submission.lane.assignment.round.activity).practice_after_end
-
-
-def shows_verdict(submission: Submission) -> bool:
+def shows_verdict(sent: ContestSubmission) -> bool:
     """Return True if it counts, or is practice whose verdict gives no advantage, as `submissions_in` read it."""
-    return submission.excluded_at is None or (is_practice(submission) and not getattr(submission, "contested", True))
+    if sent.kind == SubmissionKind.PRACTICE:
+        return not getattr(sent, "contested", True)
+    return sent.submission.excluded_at is None
 
 
 def sent_to(activity: Activity, *, author: UUID | None) -> QuerySet[Submission]:
@@ -114,7 +112,7 @@ def sent_to(activity: Activity, *, author: UUID | None) -> QuerySet[Submission]:
     return found if author is None else found.filter(author=author)
 
 
-def one_of(submissions: QuerySet[Submission], submission: UUID) -> Submission:
+def one_of(submissions: ContestSubmissionQuerySet, submission: UUID) -> ContestSubmission:
     """This one among those that may be seen. Raises NotFound: foreign, unknown and deleted are one answer."""
     found = submissions.filter(id=submission).first()
     if found is None:
@@ -122,16 +120,17 @@ def one_of(submissions: QuerySet[Submission], submission: UUID) -> Submission:
     return found
 
 
-def page_before(submissions: QuerySet[Submission], before: UUID | None, *, among: QuerySet[Submission] | None = None) -> list[Submission]:
+def page_before(
+    submissions: ContestSubmissionQuerySet, before: UUID | None, *, among: ContestSubmissionQuerySet
+) -> list[ContestSubmission]:
     """Return the next PAGE, older than the one named. Raises NotFound when that one is not `among` those that the reader may know.
 
-    None means the list itself. Where a submission can leave the list before the reader asks for the next page, `among` still has it.
+    Where a submission can leave the list before the reader asks for the next page, `among` still has it.
     """
-    if before is None:
-        return list(submissions[:PAGE])
-    last = one_of(submissions if among is None else among, before)
-    older = Q(created_at__lt=last.created_at) | Q(created_at=last.created_at, id__lt=last.id)
-    return list(submissions.filter(older)[:PAGE])
+    if before is not None:
+        last = one_of(among.only("created_at", "contest"), before)
+        submissions = submissions.filter(Q(created_at__lt=last.created_at) | Q(created_at=last.created_at, id__lt=last.id))
+    return list(submissions.newest(PAGE))
 
 
 def is_aside(job: Job) -> bool:
@@ -139,10 +138,14 @@ def is_aside(job: Job) -> bool:
     return bool(getattr(job, "aside", False))
 
 
-def counting_job(submission: Submission) -> Job | None:
-    """Return the attempt that counts, with its result, as `submissions_in` read it; None once its row was removed."""
-    attempt: CountingAttempt | None = getattr(submission, "counting", None)
-    return next((job for job in submission.jobs.all() if attempt and job.id == attempt.job), None)
+def counting_job(sent: ContestSubmission) -> Job | None:
+    """Return the runners' attempt that counts, among those that `submissions_in` read; None if the reader may not see it."""
+    return next((job for job in sent.submission.jobs.all() if job.id == sent.job_id), None)
+
+
+def counting_result(sent: ContestSubmission) -> Result | None:
+    """Return the report whose verdict counts, without a query; None if the jury set the verdict, or there is none."""
+    return getattr(counting_job(sent), "result", None) if sent.result_id else None
 
 
 def unjudgeable_because(job: Job | None) -> str | None:
@@ -151,9 +154,9 @@ def unjudgeable_because(job: Job | None) -> str | None:
     return result.failure_reason if result and not result.verdict and not result.infrastructure_failure else None
 
 
-def is_open(submission: Submission) -> bool:
+def is_open(sent: ContestSubmission) -> bool:
     """Return whether anything of it is still to be judged. A verdict that the jury set by hand ends the wait."""
-    return not manual_verdict_of(submission) and any(job.state in OPEN and not is_aside(job) for job in submission.jobs.all())
+    return not sent.by_hand and any(job.state in OPEN and not is_aside(job) for job in sent.submission.jobs.all())
 
 
 @dataclass(frozen=True, slots=True)
@@ -168,7 +171,7 @@ class Seen:
 
 def activity_of(slug: str) -> Activity:
     """Return the activity of this name. The caller must check that the reader may see it. Raises NotFound."""
-    return _one(Activity.objects.filter(slug=slug))
+    return _one(Activity.objects.filter(slug=slug).select_related("options"))
 
 
 def enrolled_in(user: User) -> set[UUID]:

@@ -7,8 +7,7 @@ the jury's own submissions, gets one.
 
 from uuid import UUID
 
-from django.db.models import OuterRef, Q, Subquery
-from django.db.models.functions import Coalesce
+from django.db.models import Q
 from django.http import HttpResponse, HttpResponseBase
 from rest_framework.request import Request
 
@@ -18,7 +17,7 @@ from judging.api.base import RunnerView, caller, document, path_id
 from judging.api.files import sent
 from judging.api.openapi import AUTHENTICATED, BYTES, NOT_MODIFIED, described
 from judging.api.responses import Document, Sha256
-from judging.models import ProblemVersion, StoredFile
+from judging.models import StoredFile, present_versions
 from judging.notify import Concerns, announce
 from runners.models import Runner
 from runners.registration import note_second_generation
@@ -72,9 +71,7 @@ def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:
     mine = Q(
         lane__problem_type__in=runner.problem_types, lane__pools__overlap=list(runner.pools), lane__external=False, lane__paused_at=None
     )
-    newest = ProblemVersion.objects.filter(problem=OuterRef("problem")).order_by("-number").values("id")[:1]
     assignments = Assignment.objects.filter(mine, *(started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__")))
     latest = assignments.order_by("-round__activity__created_at", "round__position", "position")
-    used = latest.values_list(Coalesce("version", Subquery(newest)), flat=True)[:MOST]
-    versions = ProblemVersion.objects.filter(package__isnull=False).select_related("package", "problem").in_bulk(used)
-    return [(found.problem.problem_type, found.package) for found in versions.values() if found.package]
+    versions = {version.id: version for version in present_versions(latest[:MOST]).values()}
+    return [(version.problem.problem_type, version.package) for version in versions.values() if version.package]

@@ -5,11 +5,12 @@ from typing import Any
 from rest_framework import serializers
 
 from contests.api.responses import Document, Instant
-from contests.models import ManualVerdict, manual_verdict_of
+from contests.models import ContestSubmission
+from contests.standings.points import Problem
 from contests.submissions.simplified import SIMPLIFIED
-from contests.visibility import is_aside, shows_verdict, unjudgeable_because
-from judging.models import Job, Result, Submission
-from judging.models.counting import CountingAttempt
+from contests.visibility import counting_job, is_aside, shows_verdict, unjudgeable_because
+from judging.models import Job, Result
+from judging.rules.states import JobState
 
 
 class DeliveryDocument(Document):
@@ -32,7 +33,7 @@ class Judged:
 
     context: Any
 
-    def judged(self, instance: Any) -> Result | CountingAttempt | ManualVerdict | None:
+    def judged(self, instance: Any) -> Result | ContestSubmission | None:
         """Return the result with the verdict and the scores; None without a verdict that counts."""
         raise NotImplementedError
 
@@ -100,8 +101,10 @@ class SubmissionDocument(Judged, Document):
     verdict = serializers.SerializerMethodField()
     score = serializers.SerializerMethodField()
     maxScore = serializers.SerializerMethodField()
-    activity = serializers.CharField(source="lane.assignment.round.activity.slug")
-    problem = serializers.CharField(source="lane.assignment.slug")
+    points = serializers.SerializerMethodField()
+    maxPoints = serializers.SerializerMethodField()
+    activity = serializers.CharField(source="contest.slug")
+    problem = serializers.CharField(source="assignment.slug")
     fileName = serializers.SerializerMethodField()
     createdAt = Instant(source="created_at")
     late = serializers.SerializerMethodField()
@@ -110,46 +113,57 @@ class SubmissionDocument(Judged, Document):
     reason = serializers.SerializerMethodField()
     queuePlace = serializers.SerializerMethodField()
     expectedSeconds = serializers.SerializerMethodField()
-    attempts = AttemptDocument(source="jobs", many=True)
+    attempts = AttemptDocument(source="submission.jobs", many=True)
 
-    def get_state(self, submission: Any) -> str | None:
+    def get_state(self, sent: ContestSubmission) -> str | None:
         """Return the state of the attempt that counts."""
-        return "completed" if manual_verdict_of(submission) else getattr(submission.counting, "state", None)
+        return JobState.COMPLETED.value if sent.by_hand else sent.state
 
-    def judged(self, instance: Any) -> CountingAttempt | ManualVerdict | None:
-        """Return the attempt that counts; an excluded submission has no verdict unless it is practice."""
-        return (manual_verdict_of(instance) or instance.counting) if shows_verdict(instance) else None
+    def judged(self, instance: ContestSubmission) -> ContestSubmission | None:
+        """Return the submission itself; an excluded one has no verdict unless it is practice."""
+        return instance if shows_verdict(instance) else None
 
-    def get_byHand(self, submission: Submission) -> bool | None:  # noqa: N802 - named by the member
+    def get_points(self, sent: ContestSubmission) -> float | None:
+        """Present where points decide the ranking: what the score gives now."""
+        problem = self._problem(sent)
+        return None if problem is None else sent.points(problem)
+
+    def get_maxPoints(self, sent: ContestSubmission) -> float | None:  # noqa: N802 - named by the member
+        """Beside `points`: what the problem gives. Absent if it has no highest score."""
+        problem = self._problem(sent)
+        return None if problem is None else problem.worth
+
+    def _problem(self, sent: ContestSubmission) -> Problem | None:
+        problem: Problem | None = self.context.get("problems", {}).get(sent.lane_id)
+        return problem if sent.score is not None and shows_verdict(sent) else None
+
+    def get_byHand(self, sent: ContestSubmission) -> bool | None:  # noqa: N802 - named by the member
         """Present when the jury set the verdict and the score by hand. The attempts keep what the runners reported."""
-        return True if manual_verdict_of(submission) else None
+        return True if sent.by_hand else None
 
-    def get_late(self, submission: Submission) -> bool | None:
+    def get_late(self, sent: ContestSubmission) -> bool | None:
         """Present when it arrived after the end: it is excluded until the jury lets it count."""
-        return True if submission.late else None
+        return True if sent.late else None
 
-    def get_excluded(self, submission: Submission) -> bool | None:
+    def get_excluded(self, sent: ContestSubmission) -> bool | None:
         """Present while the whole submission does not count, by an operator's decision or because it came too late."""
-        return True if submission.excluded_at else None
+        return True if sent.submission.excluded_at else None
 
-    def get_reason(self, submission: Any) -> str | None:
+    def get_reason(self, sent: ContestSubmission) -> str | None:
         """Present when the attempt that counts can never be judged, or the jury set the verdict: a sentence for the author."""
-        if manual := manual_verdict_of(submission):
-            return manual.reason
-        counting = submission.counting.job if submission.counting else None
-        return unjudgeable_because(next((job for job in submission.jobs.all() if job.id == counting), None))
+        return sent.manual_verdict.reason if sent.manual_verdict else unjudgeable_because(counting_job(sent))
 
-    def get_queuePlace(self, submission: Submission) -> int | None:  # noqa: N802 - named by the member
+    def get_queuePlace(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
         """While it waits: 1 is judged next. Lists do not tell."""
         return getattr(self.context.get("waiting"), "place", None)
 
-    def get_expectedSeconds(self, submission: Submission) -> int | None:  # noqa: N802 - named by the member
+    def get_expectedSeconds(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
         """While it waits: about how long until its verdict, if anything was judged lately."""
         return getattr(self.context.get("waiting"), "seconds", None)
 
-    def get_fileName(self, submission: Submission) -> str | None:  # noqa: N802 - named by the member
+    def get_fileName(self, sent: ContestSubmission) -> str | None:  # noqa: N802 - named by the member
         """The source's name."""
-        return next((file.file_name for file in submission.files.all()), None)
+        return next((file.file_name for file in sent.submission.files.all()), None)
 
 
 class SubmissionList(Document):

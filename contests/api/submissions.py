@@ -4,7 +4,6 @@ from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
-from django.db.models import QuerySet
 from django.urls import reverse
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
@@ -16,13 +15,14 @@ from contests.api.new_submission import sent
 from contests.api.requests import Program
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
-from contests.models import Activity, options_of
-from contests.standings import Scoring
+from contests.models import Activity, ContestSubmission, options_of
+from contests.models.submissions import ContestSubmissionQuerySet
+from contests.scoreboard.worth import problems_of
+from contests.standings.compute import POINTS
 from contests.submissions import submit
 from contests.submissions.sources import store_sources
-from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, sent_to, submissions_in
+from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, submissions_in
 from judging.errors import MalformedRequest, NotFound
-from judging.models import Submission
 from judging.notify import Poll
 from judging.queue.place_in_queue import waiting
 from judging.rules.states import JobState
@@ -68,9 +68,10 @@ class Submissions(PeopleView):
         author = None if evidence else submit.participant_of(account(request).pk, slug).id
         activity = activity_of(slug)
         found = submissions_in(activity, author=author, evidence=evidence)
-        rows = page_before(found, _before(request), among=sent_to(activity, author=author))
+        known = activity.submissions.all() if evidence else activity.submissions.filter(team=author)
+        rows = page_before(found, _before(request), among=known)
         page = {"submissions": rows, "before": rows[-1].id if len(rows) == PAGE else None}
-        return Response(SubmissionList(page, context=_context(activity, evidence=evidence)).data)
+        return Response(SubmissionList(page, context=_context(activity, rows, evidence=evidence)).data)
 
     @extend_schema(responses=SubmissionDocument, parameters=[WAIT])
     def retrieve(self, request: Request, slug: str, submission: UUID) -> Response:
@@ -84,20 +85,23 @@ class Submissions(PeopleView):
         return Response(_told(found, evidence=evidence))
 
 
-def _told(found: Submission, *, evidence: bool) -> Any:
+def _told(sent: ContestSubmission, *, evidence: bool) -> Any:
     """Return the document of one submission, with its place in the queue while an attempt waits that the reader may see."""
-    queued = next((job for job in found.jobs.all() if job.state == JobState.QUEUED), None)
-    context = _context(found.lane.assignment.round.activity, evidence=evidence)
-    return SubmissionDocument(found, context=context | {"waiting": waiting(queued) if queued else None}).data
+    queued = next((job for job in sent.submission.jobs.all() if job.state == JobState.QUEUED), None)
+    context = _context(sent.contest, [sent], evidence=evidence)
+    return SubmissionDocument(sent, context=context | {"waiting": waiting(queued) if queued else None}).data
 
 
-def _context(activity: Activity, *, evidence: bool) -> dict[str, Any]:
-    """Return which members the reader's documents have."""
+def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: bool) -> dict[str, Any]:
+    """Return which members the reader's documents have, and what the problems are worth where points decide."""
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
+    has_points = activity.scoring in POINTS
+    scored = {sent.assignment for sent in rows if sent.score is not None}
     return {
         "evidence": evidence,
         "simplified": not evidence and options_of(activity).simplified_verdicts,
-        "scores": allowed.subtasks or activity.scoring not in (Scoring.ICPC, Scoring.POINTS_AND_TIME),
+        "scores": allowed.subtasks or has_points,
+        "problems": problems_of(scored) if has_points and scored else {},
     }
 
 
@@ -109,7 +113,7 @@ def _operates(request: Request, slug: str) -> bool:
     return only is None or Activity.objects.filter(slug=slug, organization=only).exists()
 
 
-def _readable(request: Request, slug: str, *, evidence: bool) -> QuerySet[Submission]:
+def _readable(request: Request, slug: str, *, evidence: bool) -> ContestSubmissionQuerySet:
     try:
         author = None if evidence else submit.participant_of(account(request).pk, slug).id
     except NotEnrolled:

@@ -1,7 +1,8 @@
 """A contest's submissions, each with the verdict that counts. Read them here: the queue's rows know no team and no jury."""
 
-from typing import Self
+from typing import Any, Self
 
+from django.contrib.postgres.expressions import ArraySubquery
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
@@ -31,6 +32,15 @@ class SubmissionKind(models.TextChoices):
 AFTER_THE_END = (SubmissionKind.PRACTICE, SubmissionKind.TOO_LATE)
 
 
+class _InArray(models.Lookup):  # type: ignore[type-arg]
+    """Unlike IN with a subquery, this is no join: it narrows the table down first, however many others are joined."""
+
+    def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
+        value, value_params = self.process_lhs(compiler, connection)
+        array, array_params = self.process_rhs(compiler, connection)
+        return f"{value} = ANY ({array})", (*value_params, *array_params)
+
+
 class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
     """Only the columns that a query names are computed. To read many rows, name them with `values` or `only`."""
 
@@ -42,12 +52,18 @@ class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
         """Keep those that the ranking gets."""
         return self.filter(kind=SubmissionKind.COUNTING)
 
+    def set_by_hand(self) -> Self:
+        """Keep those whose verdict the jury set. Asked in this way, PostgreSQL begins with those few."""
+        return self.filter(manual_verdict__isnull=False)
+
     def newest(self, count: int) -> Self:
-        """Keep the newest few. A slice would find the verdict of every row before it sorts them."""
+        """Keep the newest few. Call it last. A slice would find the verdict of every row before it sorts them."""
         ordered = self.order_by("-created_at", "-id")
-        unfiltered = ordered.all()
-        unfiltered.query.clear_where()  # type: ignore[attr-defined]
-        return unfiltered.filter(id__in=ordered.values("id")[:count])
+        ids = ArraySubquery(ordered.values("id")[:count])
+        # The conditions choose the ids. Asked again of those few, they could only mislead the planner.
+        chosen = ordered.all()
+        chosen.query.clear_where()
+        return chosen.filter(_InArray(models.F("id"), ids))
 
 
 class ContestSubmission(models.Model):

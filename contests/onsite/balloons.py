@@ -59,9 +59,9 @@ def balloons_of(contest: Activity, *, now: datetime) -> list[Due]:
 
 def _accepted_by_hand(contest: Activity, now: datetime) -> set[tuple[str, str]]:
     """Return the teams and problems with a submission that the jury accepted by hand, unless the freeze hides it."""
-    found = contest.manual_verdicts.filter(verdict=ACCEPTED, submission__deleted_at=None, submission__excluded_at=None)
-    shown = found.filter(submission__created_at__lt=held_since(contest, now=now) or now)
-    return {(str(team), str(problem)) for team, problem in shown.values_list("submission__author", "submission__lane")}
+    found = contest.submissions.counting().set_by_hand().filter(verdict=ACCEPTED)
+    shown = found.filter(created_at__lt=held_since(contest, now=now) or now)
+    return {(str(team), str(problem)) for team, problem in shown.values_list("team", "lane")}
 
 
 def waiting(contest: Activity, *, now: datetime) -> list[timedelta]:

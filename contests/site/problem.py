@@ -171,7 +171,7 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str])
     """Return what only a team sees: its state in the strip of letters, its tries, the form."""
     if viewer.team is None:
         return {"tasks": tasks(board, None)}
-    sent = submissions_in(viewer.contest, author=viewer.team.id, evidence=False).filter(lane=task.lane_id)[:SHOWN]
+    sent = submissions_in(viewer.contest, author=viewer.team.id, evidence=False).filter(lane=task.lane_id).newest(SHOWN)
     latest = entries(viewer, sent, board)
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),

@@ -10,23 +10,26 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
 from contests.access import feedback_for
-from contests.models import Activity, Participant, options_of
+from contests.models import Activity, ContestSubmission, options_of
+from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.offered import ANSWERS
 from contests.scoreboard.board import board_of
 from contests.site.clarifications import unread
 from contests.site.refusals import LoginNeeded
 from contests.site.sample_runs import sample_runs
 from contests.site.submissions import entries, refresh_every
-from contests.site.viewer import Viewer, viewer_of
+from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.standings.compute import ACCEPTED
+from contests.standings.points import Problem
 from contests.submissions.details import Details, Test, details_of
 from contests.submissions.simplified import team_verdict
-from contests.visibility import PAGE, counting_job, one_of, page_before, sent_to, submissions_in
+from contests.submissions.subtask_points import in_points
+from contests.visibility import PAGE, counting_job, one_of, page_before, shows_verdict, submissions_in
 from judging import files
 from judging.files.file_responses import saved
 from judging.files.source_text import decode, is_binary
 from judging.json_documents import read_object
-from judging.models import Job, Submission, SubmissionFile
+from judging.models import SubmissionFile
 
 MOST = 256 * 1024
 SKIPPED = "Skipped"
@@ -48,7 +51,7 @@ def listed(request: HttpRequest, slug: str) -> HttpResponse:
     """List everything the team sent, newest first."""
     viewer = _team(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
-    everything = sent_to(viewer.contest, author=viewer.team.id if viewer.team else None)
+    everything = viewer.contest.submissions.filter(team=viewer.team)
     rows = page_before(_sent(viewer), _id(request.GET.get("before")), among=everything)
     shown = entries(viewer, rows, board)
     context = {
@@ -66,12 +69,12 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
     """Show one submission: the compiler's words, the tests, the source. Raises Http404 while its problem is locked."""
     viewer = _team(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
-    found = one_of(_sent(viewer), submission)
+    found = one_of(_sent(viewer).select_related("lane"), submission)
     shown = entries(viewer, [found], board)
     if not shown:
         raise Http404
-    job = counting_job(found)
-    feedback = _feedback(viewer, job, found.lane.config, has_points=board.has_points) if job else {}
+    problem = own_board(viewer, board).problems[str(found.lane_id)] if board.has_points else None
+    feedback = _feedback(viewer, found, problem)
     context = {"entry": shown[0], "programs": _programs(found), "tab": "contest", **feedback, **unread(viewer)}
     return render(request, "site/submission.html", context)
 
@@ -81,31 +84,32 @@ def by_number(request: HttpRequest, number: int) -> HttpResponse:
     """Lead from the link that DOMjudge's submit client prints to the team's own submission. Raises LoginNeeded, Http404."""
     if not request.user.is_authenticated:
         raise LoginNeeded
-    teams = Participant.objects.filter(user=request.user.pk)
-    found = get_object_or_404(Submission, number=number, author__in=teams.values("id"))
-    return redirect("submission_page", teams.get(id=str(found.author)).activity.slug, found.id)
+    own = ContestSubmission.objects.filter(team__user=request.user.pk).values_list("contest__slug", "id")
+    return redirect("submission_page", *get_object_or_404(own, number=number))
 
 
-def _feedback(viewer: Viewer, job: Job, config: str, *, has_points: bool) -> dict[str, Any]:
-    """Return as much of the runner's report as the team may read."""
-    result = getattr(job, "result", None)
-    if result is None or job.voided_at:
-        return {}
+def _feedback(viewer: Viewer, sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
+    """Return as much of the runner's report as the team may read. `problem` is None where points do not decide."""
     allowed = feedback_for(options_of(viewer.contest).feedback, viewer.role)
-    props, details = read_object(result.props), _for_team(viewer.contest, details_of(job))
-    compilation = props.get("compilation")
+    job = None if sent.voided else counting_job(sent)
+    result = getattr(job, "result", None)
+    report = read_object(result.props) if result else {}
+    details = _for_team(viewer.contest, details_of(job)) if job and result else Details()
+    compilation = report.get("compilation")
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
-    tests = _shown(readable, None if has_points else props.get("failedTest"))
+    tests = _shown(readable, None if problem else report.get("failedTest"))
     failed = [test for test in tests if test.status != ACCEPTED]
-    runs = sample_runs(job, config) if failed else {}
+    runs = sample_runs(job, sent.lane.config) if job and failed else {}
+    with_points = in_points(details.subtasks, sent, problem) if problem and shows_verdict(sent) else ()
+    subtasks = with_points or details.subtasks
     # Without points the list of tests says all, and a single subtask only repeats the verdict.
-    shows_subtasks = allowed.subtasks and len(details.subtasks) > 1 and (has_points or not allowed.tests)
+    shows_subtasks = allowed.subtasks and len(subtasks) > 1 and (problem is not None or not allowed.tests)
     return {
         "compiler": str(compilation.get("log") or "") if isinstance(compilation, dict) else "",
-        "subtasks": details.subtasks if shows_subtasks else (),
-        "has_points": has_points,
+        "subtasks": subtasks if shows_subtasks else (),
+        "has_points": bool(with_points),
         "tests": tests,
-        "tests_by_subtask": shows_subtasks and allowed.tests,
+        "tests_by_subtask": shows_subtasks and allowed.tests and len(details.subtasks) > 1,
         "runs": [(test, runs[test.no]) for test in failed if test.no in runs],
     }
 
@@ -118,7 +122,7 @@ def _for_team(contest: Activity, details: Details) -> Details:
 @require_safe
 def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseBase:
     """Return a whole file as the team sent it, by default the main one. Raises Http404 for another team's."""
-    sent = one_of(_sent(_team(request, slug)), submission).files.select_related("file")
+    sent = one_of(_sent(_team(request, slug)), submission).submission.files.select_related("file")
     kept = next((file for file in sent if request.GET.get("file") in {None, file.file_name}), None)
     if kept is None:
         raise Http404
@@ -132,12 +136,12 @@ def program_of(viewer: Viewer, submission: str) -> tuple[str, str]:
     program = next(iter(_programs(found)), None) if found else None
     if found is None or program is None or not program.can_edit:
         raise Http404
-    return program.text, _language(found)
+    return program.text, found.language
 
 
-def _programs(found: Submission) -> list[Program]:
+def _programs(found: ContestSubmission) -> list[Program]:
     """Return the files as far as a page shows them. An archive of answers has no text."""
-    sources = [] if _language(found) == ANSWERS.id else list(found.files.select_related("file"))
+    sources = [] if found.language == ANSWERS.id else list(found.submission.files.select_related("file"))
     return [_program(source, is_alone=len(sources) == 1) for source in sources]
 
 
@@ -152,10 +156,6 @@ def _program(source: SubmissionFile, *, is_alone: bool) -> Program:
     return Program(source.file_name, text, is_cut, can_edit=is_alone and is_exact)
 
 
-def _language(found: Submission) -> str:
-    return str(read_object(found.props).get("language") or "")
-
-
 def _team(request: HttpRequest, slug: str) -> Viewer:
     viewer = viewer_of(request, slug)
     if viewer.team is None:
@@ -163,7 +163,7 @@ def _team(request: HttpRequest, slug: str) -> Viewer:
     return viewer
 
 
-def _sent(viewer: Viewer) -> Any:
+def _sent(viewer: Viewer) -> ContestSubmissionQuerySet:
     assert viewer.team is not None
     return submissions_in(viewer.contest, author=viewer.team.id, evidence=False)
 

@@ -13,18 +13,20 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_noop, ngettext
 
 from contests.access import Feedback, Role, feedback_for
-from contests.models import Activity, ManualVerdict, manual_verdict_of, options_of
+from contests.models import AFTER_THE_END, Activity, ContestSubmission, SubmissionKind, options_of
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
+from contests.site.cells import points_in_words
 from contests.site.languages import name_of
 from contests.site.viewer import Viewer, own_board
-from contests.standings.compute import ACCEPTED, FREE, MINUTE, PASS_FAIL
+from contests.standings.compute import ACCEPTED, FREE, MINUTE
 from contests.standings.compute import Submission as Sent
+from contests.standings.points import Problem, format_points
 from contests.submissions.details import MAX_REASON
 from contests.submissions.simplified import team_verdict
-from contests.visibility import counting_job, is_practice, shows_verdict, unjudgeable_because
+from contests.visibility import counting_job, counting_result, shows_verdict, unjudgeable_because
 from judging.json_documents import read_object
-from judging.models import Job, Result, Submission
+from judging.models import Job
 from judging.queue.place_in_queue import MOST_AHEAD, waiting
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
@@ -70,22 +72,22 @@ class Entry:
         return self.mark == "check" and not self.is_practice
 
 
-def entries(viewer: Viewer, submissions: Iterable[Submission], board: Board) -> list[Entry]:
+def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Board) -> list[Entry]:
     """Return the submissions as their team reads them. `board` is the scoreboard that the team may see."""
     balloons = {balloon.id: balloon for balloon in board.balloons}
     whole = own_board(viewer, board)
-    shown = [submission for submission in submissions if str(submission.lane_id) in balloons]
+    shown = [sent for sent in submissions if str(sent.lane_id) in balloons]
     following = _prepared(shown)
-    found = [(one, _entry(viewer.contest, one, balloons[str(one.lane_id)], board, whole, following=following)) for one in shown]
-    return [_late(viewer, one, entry) if one.late and one.excluded_at else entry for one, entry in found]
+    found = [(sent, _entry(viewer.contest, sent, balloons[str(sent.lane_id)], board, whole, following=following)) for sent in shown]
+    return [_late(viewer, sent, entry) if sent.kind in AFTER_THE_END else entry for sent, entry in found]
 
 
-def _prepared(shown: Iterable[Submission]) -> Job | None:
+def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
     """Read how far the held jobs are, all at once, and return the queued one that is judged first.
 
     Only that one tells its place in line: each place costs a query, and a team can have a hundred submissions that wait.
     """
-    jobs = [job for one in shown if shows_verdict(one) and (job := counting_job(one))]
+    jobs = [job for sent in shown if shows_verdict(sent) and (job := counting_job(sent))]
     prefetch_related_objects([job for job in jobs if job.state == JobState.RUNNING], "delivery_set")
     return min((job for job in jobs if job.state == JobState.QUEUED), key=lambda job: (job.priority, job.place), default=None)
 
@@ -95,45 +97,42 @@ def refresh_every(shown: Iterable[Entry]) -> str:
     return "every 2s" if any(entry.is_open for entry in shown) else "every 30s"
 
 
-def _entry(contest: Activity, submission: Submission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
-    job = counting_job(submission)
-    result: Result | None = getattr(job, "result", None) if job and job.voided_at is None else None
-    said = read_object(result.props) if result else {}
-    language = name_of(str(said.get("language") or read_object(submission.props).get("language") or ""))
-    file = next((file.file_name for file in submission.files.all()), "")
-    start: dict[str, Any] = {"id": submission.id, "balloon": balloon, "sent_at": submission.created_at}
-    if not shows_verdict(submission):
-        return Entry(**start, mark="cross", title=_("Not counted"), notes=(_("The jury: “%s”") % submission.excluded_reason,))
-    if not submission.excluded_at and (side := outside_time(submission, board.rules, board.start)):
+def _entry(contest: Activity, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
+    start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
+    if not shows_verdict(sent):
+        return Entry(**start, mark="cross", title=_("Not counted"), notes=(_("The jury: “%s”") % sent.submission.excluded_reason,))
+    if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent.submission, board.rules, board.start)):
         return _outside(side, start)
-    if manual := manual_verdict_of(submission):
-        return _set_by_hand(contest, manual, start, board, language)
-    if result is None or not result.verdict:
-        return _unjudged(contest, job, start, _some(language, file), following)
-    before = _before(contest, submission, result)
-    points = _points(result, balloon) if board.has_points else ""
-    if result.verdict == ACCEPTED:
-        return Entry(**start, mark="check", title=_("Accepted"), notes=_some(points, language, *_counts(submission, board, whole), before))
+    if sent.verdict is None:
+        return _unjudged(contest, sent, start, following)
+    result = counting_result(sent)
+    report = read_object(result.props) if result else {}
+    # The runner names the language that it used, where the team named only its family.
+    language = name_of(str(report.get("language") or sent.language))
+    points = _points(sent, whole.problems[balloon.id]) if board.has_points else ()
+    mark = "half" if points and sent.score else "cross"
+    start |= {"mark": "check" if sent.verdict == ACCEPTED else mark, "title": _verdict(contest, sent.verdict)}
+    # A part of the points can be the one that completes a problem.
+    counts = _counts(sent, board, whole) if sent.verdict == ACCEPTED or (points and sent.score) else ()
+    if sent.manual_verdict:
+        return Entry(**start, notes=_some(*points, language, *counts, _("Set by the jury: “%s”") % sent.manual_verdict.reason))
+    before = _before(contest, sent)
+    if sent.verdict == ACCEPTED:
+        return Entry(**start, notes=_some(*points, language, *counts, before))
     needs_reason = not points or options_of(contest).feedback == Feedback.FIRST_FAILED
-    notes = _some(points, _reason(contest, result, said) if needs_reason else "", language, before)
-    link = _("What the compiler said") if result.verdict in FREE else _("Details")
-    return Entry(
-        **start, mark="half" if points and result.score else "cross", title=_verdict(contest, result.verdict), notes=notes, link=link
-    )
+    reason = _reason(contest, sent.verdict, report) if needs_reason else ""
+    link = _("What the compiler said") if sent.verdict in FREE else _("Details")
+    return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)
 
 
-def _set_by_hand(contest: Activity, manual: ManualVerdict, start: dict[str, Any], board: Board, language: str) -> Entry:
-    numbers = {"points": f"{manual.score:g}", "most": f"{manual.max_score:g}"}
-    points = _("%(points)s of %(most)s points") % numbers if board.has_points else ""
-    mark = "check" if manual.verdict == ACCEPTED else "half" if points and manual.score else "cross"
-    notes = _some(points, language, _("Set by the jury: “%s”") % manual.reason)
-    return Entry(**start, mark=mark, title=_verdict(contest, manual.verdict), notes=notes)
-
-
-def _unjudged(contest: Activity, job: Job | None, start: dict[str, Any], notes: tuple[str, ...], following: Job | None) -> Entry:
-    if job is None or job.state == JobState.QUEUED:
+def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], following: Job | None) -> Entry:
+    # The job was read a moment after the submission and may have a verdict by now, so the submission's state decides.
+    job = counting_job(sent)
+    file = next((file.file_name for file in sent.submission.files.all()), "")
+    notes = _some(name_of(sent.language), file)
+    if job is None or sent.state == JobState.QUEUED:
         return Entry(**start, mark="wait", title=_queued(job if job == following else None), notes=notes)
-    if job.state == JobState.RUNNING:
+    if sent.state == JobState.RUNNING:
         return Entry(**start, mark="wait", title=_judging(contest, job), notes=notes)
     if reason := unjudgeable_because(job):
         return Entry(**start, mark="cross", title=_("Could not be judged"), notes=(reason,))
@@ -153,6 +152,8 @@ def _names_tests(contest: Activity) -> bool:
 
 
 def _verdict(contest: Activity, word: str) -> str:
+    if word == ACCEPTED:
+        return _("Accepted")
     return _("Not allowed for this problem") if word == Verdict.POLICY_VIOLATION else _(team_verdict(contest, word))
 
 
@@ -161,29 +162,31 @@ def _judging(contest: Activity, job: Job) -> str:
     return _("Judging, test %(test)d of %(tests)d") % {"test": at[0], "tests": at[1]} if at else _("Judging")
 
 
-def _points(result: Result, balloon: Balloon) -> str:
-    """Return the points of one submission; nothing when its runner told none."""
-    if result.score is None:
-        return ""
-    if result.max_score is None:
-        return _("%(points)s points") % {"points": f"{result.score:g}"}
-    factor = balloon.points if result.max_score == PASS_FAIL else 1
-    return _("%(points)s of %(most)s points") % {"points": f"{result.score * factor:g}", "most": f"{result.max_score * factor:g}"}
+def _points(sent: ContestSubmission, problem: Problem) -> tuple[str, ...]:
+    """Return the points that one submission gives; nothing when its runner told none."""
+    points = sent.points(problem)
+    if points is None:
+        return ()
+    if problem.worth is None:
+        return points_in_words(points), _("no highest score")
+    return (_("%(points)s of %(most)s points") % {"points": format_points(points), "most": format_points(problem.worth)},)
 
 
-def _before(contest: Activity, submission: Submission, counting: Result) -> str:
+def _before(contest: Activity, sent: ContestSubmission) -> str:
     """Return the verdict that a rejudge has changed; nothing when there was no other."""
-    results = [job.result for job in submission.jobs.all() if job.attempt < counting.attempt and hasattr(job, "result")]
-    before = _verdict(contest, next((result.verdict for result in results if result.verdict), counting.verdict))
-    return "" if before == _verdict(contest, counting.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
+    assert sent.attempt is not None
+    assert sent.verdict is not None
+    results = [job.result for job in sent.submission.jobs.all() if job.attempt < sent.attempt and hasattr(job, "result")]
+    before = _verdict(contest, next((result.verdict for result in results if result.verdict), sent.verdict))
+    return "" if before == _verdict(contest, sent.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
 
 
-def _late(viewer: Viewer, submission: Submission, entry: Entry) -> Entry:
+def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:
     """Return the entry of a submission that came after the team's end and does not count."""
-    if not is_practice(submission):
-        end = viewer.timetable.window(viewer.timetable.part(submission.lane.assignment.round_id), str(submission.author)).end
-        return replace(entry, mark="clock", title=_("Too late"), notes=(_lateness(end, submission.created_at),))
-    if shows_verdict(submission):
+    if sent.kind == SubmissionKind.TOO_LATE:
+        end = viewer.timetable.window(viewer.timetable.part(sent.part_id), str(sent.team_id)).end
+        return replace(entry, mark="clock", title=_("Too late"), notes=(_lateness(end, sent.created_at),))
+    if shows_verdict(sent):
         return replace(entry, notes=(_("Practice, not counted"), *entry.notes), is_practice=True)
     return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(_("The verdict is shown when all teams have finished."),))
 
@@ -202,21 +205,21 @@ def _lateness(end: datetime | None, at: datetime) -> str:
     return _("Arrived %(length)s after the end. Kept, not counted.") % {"length": length}
 
 
-def _reason(contest: Activity, result: Result, said: dict[str, Any]) -> str:
+def _reason(contest: Activity, verdict: str, report: dict[str, Any]) -> str:
     """Return the test that failed, or that a compilation error costs nothing."""
-    if result.verdict in FREE:
+    if verdict in FREE:
         return "" if contest.compile_errors_cost else _("Not counted")
-    if result.verdict == Verdict.POLICY_VIOLATION:
-        return str(said.get("reason") or "")[:MAX_REASON]
-    test, tests = said.get("failedTest"), said.get("tests")
+    if verdict == Verdict.POLICY_VIOLATION:
+        return str(report.get("reason") or "")[:MAX_REASON]
+    test, tests = report.get("failedTest"), report.get("tests")
     return _("Test %(test)s of %(tests)s") % {"test": test, "tests": tests} if test and tests and _names_tests(contest) else ""
 
 
-def _counts(submission: Submission, board: Board, whole: Board) -> tuple[str, ...]:
+def _counts(sent: ContestSubmission, board: Board, whole: Board) -> tuple[str, ...]:
     """Return the minute, if this submission counts and time decides, and whether the team was the first."""
-    problem = str(submission.lane_id)
-    at = board.rules.played_by(Sent(str(submission.author), problem, submission.created_at - board.start))
-    row = whole.row_of(submission.author) if submission.author else None
+    problem = str(sent.lane_id)
+    at = board.rules.played_by(Sent(str(sent.team_id), problem, sent.created_at - board.start))
+    row = whole.row_of(sent.team_id) if sent.team_id else None
     if row is None or row.cells[problem].at != at:
         return ()
     first = board.table.first.get(problem) == row.team.id

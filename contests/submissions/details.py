@@ -1,11 +1,13 @@
 """Read the tests and subtasks of a judged attempt. They come from a runner: what cannot be read is left out."""
 
+import math
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
+from contests.standings.points import TOLERANCE
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, StoredFile
@@ -59,7 +61,8 @@ def read_details(file: StoredFile) -> Details:
         document = read_object(stream.read(MAX_BYTES).decode(errors="replace"))
     groups = {str(group.get("group")): group for group in _objects(document.get("groups"))}
     samples = {"sample", *(name for name, group in groups.items() if group.get("examples"))}
-    numbers = _numbers([name for name, group in groups.items() if name not in samples or _has_points(name, group)])
+    adds_up = _adds_up(groups.values(), document.get("score"))
+    numbers = _numbers([name for name, group in groups.items() if name not in samples or _has_points(name, group, adds_up=adds_up)])
     return Details(tuple(_tests(document, samples, numbers)), tuple(_subtasks(groups, numbers)))
 
 
@@ -68,9 +71,16 @@ def tests_of(job: Job) -> list[Test]:
     return list(details_of(job).tests)
 
 
-def _has_points(name: str, group: dict[str, Any]) -> bool:
-    """Return True for samples whose points count. An ICPC package grades its folder `sample` without adding it."""
-    return name.isdecimal() and bool(group.get("maxScore"))
+def _has_points(name: str, group: dict[str, Any], *, adds_up: bool) -> bool:
+    """Return True for samples whose points count. An older runner grades an ICPC package's folder `sample` even if it does not add it."""
+    return bool(group.get("maxScore") or group.get("score")) and (name.isdecimal() or adds_up)
+
+
+def _adds_up(groups: Iterable[dict[str, Any]], score: Any) -> bool:
+    """Return True if the points of all groups together are the score."""
+    with suppress(*UNREADABLE):
+        return math.isclose(sum(float(group["score"]) for group in groups), float(score), abs_tol=TOLERANCE)
+    return False
 
 
 def _numbers(names: list[str]) -> dict[str, int]:

@@ -19,7 +19,7 @@ from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
-from judging.models import ProblemVersion
+from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile
 from runners.database import database_now
 
@@ -159,9 +159,8 @@ def _as_sent_before(participant: Participant, assignment: Assignment, key: str |
 
 def participant_of(user_id: int, activity_slug: str) -> Participant:
     """The account's place in an activity. Raises NotEnrolled where it may join, NotFound for any other as for an unknown one."""
-    participant = (
-        Participant.objects.filter(activity__slug=activity_slug, user_id=user_id).select_related("disqualification", "activity").first()
-    )
+    found = Participant.objects.filter(activity__slug=activity_slug, user_id=user_id)
+    participant = found.select_related("disqualification", "activity__options").first()
     if participant is not None:
         return participant
     raise NotEnrolled if Activity.objects.filter(slug=activity_slug, enrolment_open=True).exists() else NotFound
@@ -189,14 +188,11 @@ def takes_submissions(activity: Activity) -> bool:
 
 
 def _version(assignment: Assignment) -> UUID:
-    """The pinned version, else the problem's newest. Raises ProblemUnknown when it has none."""
-    if assignment.version_id is not None:
-        return assignment.version_id
-    newest = ProblemVersion.objects.filter(problem=assignment.problem_id).order_by("-number")
-    version = newest.values_list("id", flat=True).first()
+    """Raises ProblemUnknown when the problem has no version."""
+    version = present_version(assignment)
     if version is None:
         raise ProblemUnknown
-    return version
+    return version.id
 
 
 def _thread_key(participant: Participant, assignment: Assignment) -> str | None:

@@ -13,16 +13,16 @@ from django.utils.html import conditional_escape
 from contests.access import has_ended
 from contests.admin.overview.conversions import conversion_matters
 from contests.admin.overview.matter import Line
-from contests.admin.overview.packages import failed_trials, not_rejudged
+from contests.admin.overview.packages import Versions, failed_trials, not_rejudged
 from contests.admin.overview.points import points_matters
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.shared.senders import sender
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
-from contests.models import Activity, Assignment, Clarification, Participant
+from contests.models import Activity, Assignment, Clarification, ContestSubmission, Participant, SubmissionKind
 from contests.onsite import balloons, printing
-from contests.problems.packages import newest_version
-from contests.problems.statements import statement_of
+from contests.problems.limits import limits_of
 from contests.publishing import held_rejudgings
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.languages import missing
@@ -31,9 +31,7 @@ from judging.files.blobs import storage
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import URGENT, Obstacle, strength
-from judging.json_documents import read_object
-from judging.models import Delivery, Installation, Job, RejudgingItem, RejudgingState, Submission, Thread
-from judging.models.counting import Counting
+from judging.models import Delivery, Installation, Job, ProblemVersion, RejudgingItem, RejudgingState, Thread, present_versions
 from judging.queue.unfit import unfit_lanes
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
@@ -52,9 +50,10 @@ LONG = timedelta(minutes=10)
 
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
+    versions = _versions(contest)
     stuck = [*_unjudgeable(contest), *_unfit(contest)]
-    found = [*_silent(contest, now), *stuck, *_without_limit(contest, now), *_errors(contest), *_unsolved(contest, board)]
-    found += [*_packages(contest), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
+    found = [*_silent(contest, now), *stuck, *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
+    found += [*_packages(contest, versions), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
         found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
@@ -74,15 +73,13 @@ def serves(contest: Activity) -> Q:
 
 def _silent(contest: Activity, now: datetime) -> Iterator[Line]:
     """Machines that judge something of this contest and do not answer."""
-    held = Job.objects.filter(state=JobState.RUNNING, **_jobs(contest)).select_related("runner", "submission", "lane__assignment")
-    names = dict(Participant.objects.filter(activity=contest).values_list("id", "name"))
-    for job in held.order_by("lease_until"):
+    held = Job.objects.filter(state=JobState.RUNNING, **_jobs(contest)).select_related("runner", "lane__assignment")
+    for job in held.annotate(sender=sender("submission_id")).order_by("lease_until"):
         if job.runner is None or not is_silent(job.runner, now=now, granted=job.granted):
             continue
-        team = names.get(job.submission.author, "the jury") if job.submission.author else "the jury"
         seen, name = job.runner.last_seen_at, job.runner.name
         silent = f"{name} has not answered for {length(now - seen)}." if seen else f"{name} never answered."
-        what = f"It is judging {team}'s {job.lane.assignment.slug}. "
+        what = f"It is judging {job.sender}'s {job.lane.assignment.slug}. "
         address = reverse("admin:runners_runner_change", args=[job.runner_id])
         yield Line(
             f"machine {job.runner_id}",
@@ -129,13 +126,11 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
 def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
     """Return what a lost machine was judging when it was last heard, and whether submissions wait for a machine."""
     taken = Delivery.objects.filter(runner=runner, failure=LEASE_RAN_OUT, ended_at__gt=runner.last_seen_at).order_by("-ended_at")
-    delivery = taken.select_related("job__submission").first()
-    if delivery is None:
+    submission = taken.values_list("job__submission", flat=True).first()
+    if submission is None:
         return "It was judging nothing." + (" Submissions wait for a machine." if waits else " No team waits because of it.")
-    task = Assignment.objects.filter(lane=delivery.job.lane_id, round__activity=contest).first()
-    author = delivery.job.submission.author
-    team = Participant.objects.filter(activity=contest, id=author).first() if author else None
-    what = f"{team.name if team else 'the jury'}'s {task.slug}" if task else "a submission of another contest"
+    found = contest.submissions.filter(id=submission).values_list("team__name", "assignment__slug").first()
+    what = f"{found[0] or 'the jury'}'s {found[1]}" if found else "a submission of another contest"
     return f"It was judging {what}, which was taken from it." + (" Submissions wait for a machine." if waits else "")
 
 
@@ -174,35 +169,40 @@ def _unfit(contest: Activity) -> Iterator[Line]:
 def _languages(contest: Activity) -> Iterator[Line]:
     """Yield a line about languages that teams have used and that no machine can judge, as when the only machine for them was removed."""
     lacking = missing(contest)
-    sent = Submission.objects.filter(lane__assignment__round__activity=contest, deleted_at=None).exclude(author=None).order_by()
-    used = {str(read_object(props).get("language")) for props in sent.values_list("props", flat=True).distinct()} if lacking else set()
+    sent = contest.submissions.existing().exclude(team=None)
+    used = set(sent.values_list("language", flat=True).distinct()) if lacking else set()
     if names := ", ".join(language.title for language in lacking if any(language.is_called(name) for name in used)):
         address = reverse("admin:runners_runner_changelist")
         rest = "Teams have sent such programs."
         yield Line("languages", f"No machine can judge {names}.", rest, "Open judging machines", address, red=False)
 
 
-def _without_limit(contest: Activity, now: datetime) -> Iterator[Line]:
+def _versions(contest: Activity) -> Versions:
+    """Return the version that judges each problem now."""
+    tasks = list(assignments_of(contest).select_related("lane"))
+    present = present_versions(tasks)
+    return {task: present[task.id] for task in tasks if task.id in present}
+
+
+def _without_limit(contest: Activity, versions: Versions, now: datetime) -> Iterator[Line]:
     """Problems of a running contest whose every submission would be a judge error."""
     if has_ended(contest, at=now):
         return
-    if letters := ", ".join(task.slug for task in assignments_of(contest).select_related("lane") if _needs_limit(task)):
+    if letters := ", ".join(task.slug for task, version in versions.items() if _needs_limit(task, version)):
         rest = "Nothing is judged without one. Set it, then rejudge what teams have sent."
         yield Line("time limits", f"No time limit for {letters}.", rest, "Open problems", reverse("jury_problems", args=[contest.slug]))
 
 
-def _needs_limit(task: Assignment) -> bool:
-    version = newest_version(task)
+def _needs_limit(task: Assignment, version: ProblemVersion) -> bool:
     try:
         with storage():
-            return version is not None and statement_of(version, task.lane.config).needs_limit
+            return limits_of(version, task.lane.config).needs_time_limit
     except StorageUnavailable:  # the overview must open while the storage is away
         return False
 
 
-def _packages(contest: Activity) -> Iterator[Line]:
+def _packages(contest: Activity, versions: Versions) -> Iterator[Line]:
     """Yield the problems whose jury solutions failed, and those with verdicts from a package that was replaced."""
-    versions = {task: version for task in assignments_of(contest).select_related("lane") if (version := newest_version(task))}
     for task, trial, tally in failed_trials(versions):
         what = "got another verdict than expected" if tally.broken else "could not be judged"
         rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
@@ -217,19 +217,20 @@ def _packages(contest: Activity) -> Iterator[Line]:
 
 def _errors(contest: Activity) -> Iterator[Line]:
     """Submissions that were given up without a verdict."""
-    failed = Job.objects.filter(state=JobState.FAILED, submission__deleted_at=None, submission__excluded_at=None, **_jobs(contest))
-    unjudged = failed.annotate(counting=Counting("submission_id")).filter(counting__state=JobState.FAILED, submission__manual_verdict=None)
-    newest = unjudged.select_related("lane__assignment", "submission").order_by("finished_at")
-    by_problem: dict[str, list[Job]] = defaultdict(list)
-    for job in newest[:200]:
-        by_problem[job.lane.assignment.slug].append(job)
-    for letter, jobs in by_problem.items():
-        first = jobs[0]
-        team = Participant.objects.filter(id=first.submission.author).first() if first.submission.author else None
-        waits = f"{team.called if team else 'The jury'} has no verdict." if len(jobs) == 1 else f"{len(jobs)} submissions have no verdict."
-        words = f"{(first.reason or 'no machine could judge it').rstrip('.')}. {waits}"
-        address = reverse("jury_submission", args=[contest.slug, first.submission_id])
-        yield Line(f"error {letter}", f"Judge error on {letter}:", words, f"Open s{first.submission.number}", address, first.finished_at)
+    # Few jobs fail, so those are looked up first.
+    failed = Job.objects.filter(state=JobState.FAILED, **_jobs(contest)).values("submission")
+    wanted = contest.submissions.filter(id__in=failed, kind__in=(SubmissionKind.COUNTING, SubmissionKind.JURY))
+    unjudged = wanted.filter(verdict=None, state=JobState.FAILED).select_related("assignment", "team", "job")
+    by_problem: dict[str, list[ContestSubmission]] = defaultdict(list)
+    for sent in unjudged.order_by("job__finished_at")[:200]:
+        by_problem[sent.assignment.slug].append(sent)
+    for letter, (first, *others) in by_problem.items():
+        assert first.job is not None
+        who = first.team.called if first.team else "The jury"
+        waits = f"{len(others) + 1} submissions have no verdict." if others else f"{who} has no verdict."
+        words = f"{(first.job.reason or 'no machine could judge it').rstrip('.')}. {waits}"
+        address = reverse("jury_submission", args=[contest.slug, first.id])
+        yield Line(f"error {letter}", f"Judge error on {letter}:", words, f"Open {first}", address, first.job.finished_at)
 
 
 def _unsolved(contest: Activity, board: Board) -> Iterator[Line]:
@@ -276,7 +277,8 @@ def _questions(contest: Activity, now: datetime) -> Iterator[Line]:
         bold = "1 clarification waits for an answer," if count == 1 else f"{count} clarifications wait for an answer,"
         address = reverse("admin:contests_clarification_answer", args=[oldest.id])
         waits = f"the oldest for {length(now - oldest.asked_at)}."
-        yield Line("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", answers=True)
+        permission = "contests.answer_clarification"
+        yield Line("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", permission=permission)
 
 
 def _on_hold(contest: Activity) -> Iterator[Line]:

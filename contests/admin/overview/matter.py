@@ -10,7 +10,7 @@ from django.utils.safestring import SafeString
 class Line:
     """One line, red when a team waits because of it. A member of the jury takes it over by the name in `matter`.
 
-    `answers` means that its button opens the dialog which answers a question, instead of a page.
+    With a `permission` its button opens a dialog instead of a page, and only accounts with that permission have it.
     """
 
     matter: str
@@ -21,4 +21,4 @@ class Line:
     since: datetime | None = None
     red: bool = True
     icon: str = "error"
-    answers: bool = False
+    permission: str = ""

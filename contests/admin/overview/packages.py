@@ -4,10 +4,10 @@ from collections.abc import Iterator, Mapping
 
 from django.db.models import Exists, OuterRef
 
-from contests.models import Assignment
+from contests.models import Assignment, ContestSubmission
 from contests.problems import trials
 from judging import verification
-from judging.models import Job, ProblemVersion, Submission, Verification
+from judging.models import Job, ProblemVersion, Verification
 from judging.rules.states import JobState
 from judging.verification import Tally
 
@@ -29,5 +29,5 @@ def not_rejudged(task: Assignment, version: ProblemVersion) -> int:
     """Return how many submissions of teams were given only to other packages than this version's."""
     jobs = Job.objects.filter(submission=OuterRef("id")).exclude(state__in=(JobState.CANCELLED, JobState.SUPERSEDED))
     same = jobs.filter(version__package__sha256=version.package.sha256) if version.package else jobs.filter(version=version)
-    sent = Submission.objects.filter(lane=task.lane_id, deleted_at=None, excluded_at=None).exclude(author=None)
+    sent = ContestSubmission.objects.counting().filter(lane=task.lane_id)
     return sent.filter(Exists(jobs.exclude(version=version)), ~Exists(same)).count()

@@ -12,6 +12,7 @@ from contests.access import EVERYTHING, is_frozen
 from contests.admin.menu import CONTEST
 from contests.admin.overview.attention import LATELY, lines, serves
 from contests.admin.overview.checklist import DONE, WARNING, after_end, allowed, before_start
+from contests.admin.overview.conversions import conversion_matters
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
 from contests.admin.shared import html
@@ -20,7 +21,7 @@ from contests.admin.shared.taken import matter_of, takers
 from contests.admin.submissions.rows import contest_time, rows_of
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
-from contests.models import Activity, Clarification, Participant, options_of
+from contests.models import Activity, Clarification, ContestSubmission, options_of
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import jury_rows
 from contests.site.colors import stylesheet
@@ -65,9 +66,13 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     todo = "problems" if not found["problems"] or found["refused"] else "" if found["teams"] else "teams"
     checks = allowed(before_start(viewer, found["problems"], found["refused"]), request.user)
     left = sum(check.state not in {DONE, WARNING} for check in checks)
-    if viewer.phase != "before":
-        board, taken = board_of(viewer.contest, EVERYTHING, now=viewer.now), takers(viewer.contest, now=viewer.now)
-        found["attention"] = [(line, taken.get(line.matter)) for line in lines(viewer.contest, board, now=viewer.now)]
+    if viewer.phase == "before":
+        # The checks say the rest. A wrong conversion is best mended now.
+        matters = list(conversion_matters(viewer.contest, viewer.now))
+    else:
+        matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now)
+    taken = takers(viewer.contest, now=viewer.now) if matters else {}
+    found["attention"] = [(line, taken.get(line.matter)) for line in matters]
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
 
 
@@ -101,7 +106,7 @@ def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
         "board": seen,
         "lines": jury_rows(contest, seen, range(len(seen.rows))[:TOP]),
         "public": public,
-        "rows": rows_of(contest, sent[:LATEST], board.balloons, now=now),
+        "rows": rows_of(sent.newest(LATEST), board, now=now),
         "sent": sent.count(),
         "open_questions": open_questions.count(),
         "questions": [
@@ -137,17 +142,18 @@ def usual_wait(contest: Activity, *, now: datetime) -> str:
 
 def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     """Return the machines of this contest with their state in a few words and its colour."""
-    running = Job.objects.filter(state=JobState.RUNNING).select_related("submission", "lane__assignment")
+    running = Job.objects.filter(state=JobState.RUNNING)
     approved = queries.with_contact(Runner.objects.filter(serves(viewer.contest), state=RunnerState.APPROVED))
     runners = approved.prefetch_related(Prefetch("held_jobs", running)).order_by("name")[:60]
     held = {runner.id: next(iter(runner.held_jobs.all()), None) for runner in runners}
-    teams = Participant.objects.filter(activity=viewer.contest).in_bulk({job.submission.author for job in held.values() if job})
+    own = viewer.contest.submissions.select_related("team", "assignment").only("contest", "team", "assignment")
+    judged = own.in_bulk({job.submission_id for job in held.values() if job})
     found = []
     for runner in runners:
         job = held[runner.id]
         away = not queries.answers(runner)
         if job:
-            state = ("silent", "alarm") if away else (_judges(job, teams.get(job.submission.author)), "busy")
+            state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id)), "busy")
         else:
             lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
             silent = ("silent", "alarm" if lately else "off")
@@ -156,6 +162,9 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     return found
 
 
-def _judges(job: Job, team: Participant | None) -> str:
+def _judges(sent: ContestSubmission | None) -> str:
     """Return what a machine judges; nothing is told of other contests."""
-    return f"{f'team {team.number}' if team.number else team.name}, {job.lane.assignment.slug}" if team else "judging"
+    if sent is None or sent.team is None:
+        return "judging"
+    team = f"team {sent.team.number}" if sent.team.number else sent.team.name
+    return f"{team}, {sent.assignment.slug}"

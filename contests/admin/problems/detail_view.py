@@ -12,14 +12,13 @@ from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
-from contests.problems.packages import newest_version
+from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
-from judging.models import ProblemVersion, Result, Submission
-from judging.models.counting import Counting
+from judging.models import ProblemVersion
 
 CHANGE_PACKAGES = "judging.add_problemversion"
 LATEST = 20
@@ -38,15 +37,16 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     judged, failing = failing_tests(row.task.lane_id)
     facts = {
         "row": row,
+        "problem": board.problems[row.balloon.id] if board.has_points else None,
         "judged_by": ability([row.task.lane]),
         "config": document(row.task.lane.config),
         "tried": sum(cell.judged > 0 for cell in cells),
         "solved": sum(cell.solved for cell in cells),
         "judged": judged,
         "failing": failing,
-        "current": newest_version(row.task),
+        "current": row.version,
         "versions": ProblemVersion.objects.filter(problem=row.task.problem_id).select_related("package")[:MOST_VERSIONS],
-        "rows": rows_of(viewer.contest, sent[:LATEST], board.balloons, now=viewer.now),
+        "rows": rows_of(sent.newest(LATEST), board, now=viewer.now),
     }
     return shown(request, "operators/problems/detail.html", viewer, f"{row.balloon.letter} {row.balloon.title}", **facts)
 
@@ -77,10 +77,9 @@ class Failing:
 
 def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
     """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
-    tries = Submission.objects.filter(lane=lane, deleted_at=None, excluded_at=None).exclude(author=None).order_by("-created_at")
-    counting = tries.values_list(Counting("id"), flat=True)[:MOST_TRIES]
-    judged = Result.objects.filter(job__in=[one.job for one in counting if one and one.verdict]).order_by("-submission__created_at")
-    told = [(read_object(props).get("failedTest"), sent) for props, sent in judged.values_list("props", "submission")]
+    tries = ContestSubmission.objects.counting().filter(lane=lane).newest(MOST_TRIES)
+    judged = [(sent, props) for sent, verdict, props in tries.values_list("id", "verdict", "result__props") if verdict]
+    told = [(read_object(props).get("failedTest"), sent) for sent, props in judged]
     latest = {test: sent for test, sent in reversed(told) if type(test) is int}
     common = Counter(test for test, _ in told if type(test) is int).most_common(MOST_TESTS)
     return len(told), [Failing(test, count, latest[test]) for test, count in common]

@@ -18,7 +18,7 @@ from contests.admin.shared.base import column
 from contests.admin.shared.bulk_actions import bulk_act, joint_act
 from contests.admin.shared.confirmation import Sworn
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
-from contests.admin.shared.senders import ACTIVITY, author
+from contests.admin.shared.senders import ACTIVITY, sender
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
 from contests.admin.submissions.submission_filters import HeldBy
 from judging import queue
@@ -68,7 +68,7 @@ class JobPages(Prioritising):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
-        return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(now=Clock(), author_name=author("submission__author"))
+        return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(now=Clock(), sender=sender("submission_id"))
 
     from_whom = column("From", "shared/sender_cell")
 

@@ -1,6 +1,7 @@
 """Rejudgings of many: how far each is, what it changes, and whether its results count."""
 
 import hashlib
+from dataclasses import replace
 from functools import cached_property
 from typing import Any
 
@@ -11,6 +12,7 @@ from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
 from contests.admin.rejudgings import views
+from contests.admin.rejudgings.effects import changed_scores
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said, act, actor
 from contests.admin.shared.base import FoundById, WithJuryPage, column
@@ -26,7 +28,8 @@ class Applying(Seen, Reason):
     @cached_property
     def found(self) -> rejudging.Comparison:
         """Return what would change, asked once."""
-        return rejudging.compare(self.row)
+        found = rejudging.compare(self.row)
+        return replace(found, standings=changed_scores(self.row, found))
 
     def mark(self) -> str:
         """A sum over every number that is shown, and over whose verdict changes to what."""
@@ -42,7 +45,7 @@ class Applying(Seen, Reason):
         if found.overtaken:
             yield f"{found.overtaken} {'was' if found.overtaken == 1 else 'were'} judged once more since, which counts instead."
         if found.standings:
-            yield f"{many(len(found.standings), 'best score')} change."
+            yield f"{many(len(found.standings), 'score')} {'changes' if len(found.standings) == 1 else 'change'}."
 
 
 @admin.register(Rejudging)
@@ -63,7 +66,7 @@ class RejudgingPages(WithJuryPage, FoundById):
     made = column("Begun", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        return {"title": f"Rejudging: {row.reason}"[:120], **views.facts_of(request, row)}
+        return {"title": f"Rejudging: {row.reason}"[:120], **views.facts_of(request, row, rejudging.compare(row))}
 
     def jury_page(self, row: Rejudging) -> str:
         slugs = row.items.order_by().values_list("submission__lane__assignment__round__activity__slug", flat=True).distinct()[:2]

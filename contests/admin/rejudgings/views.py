@@ -1,7 +1,7 @@
 """A contest's rejudgings: what each does to the ranking and to verdicts, before it is applied and afterwards."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
 from uuid import UUID
@@ -15,6 +15,7 @@ from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from contests.access import EVERYTHING
+from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
 from contests.admin.shared.actions import Reason, actor, go
 from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page, shown
@@ -22,16 +23,16 @@ from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
-from contests.models import Activity, Assignment, ManualVerdict, Participant
-from contests.scoreboard.board import Balloon, board_of, standings_if
+from contests.models import Activity, Assignment, ContestSubmission, Participant
+from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import penalty_time
 from contests.site.viewer import Viewer
 from contests.standings.compute import Row, Scoring, Standings
 from contests.visibility import organization_of
 from judging import rejudging
 from judging.errors import Refusal
-from judging.models import ItemState, Rejudging, RejudgingState, Result
-from judging.rejudging.compare import CHANGES_NOTHING, NOTHING
+from judging.models import ItemState, Rejudging, RejudgingState, Result, Submission
+from judging.rejudging.compare import CHANGES_NOTHING, NOTHING, Change, Verdict
 from judging.text import many
 
 MOST_ROWS = 300
@@ -144,13 +145,13 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
     if found is None:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
-    old, new = _attempts(found)
-    now = standings_if(viewer.contest, {})
-    is_applied = found.state == RejudgingState.APPLIED
-    before = standings_if(viewer.contest, old) if is_applied else now
-    after = now if is_applied else standings_if(viewer.contest, new)
+    attempts = attempts_around(found)
+    before, after = rankings_around(viewer.contest, found, attempts)
     moves = list(_moves(before, after))
-    facts = facts_of(request, found) | {
+    compared = rejudging.compare(found)
+    if board.has_points:
+        compared = replace(compared, changes=_in_points(compared.changes, attempts, board), standings=list(changed_cells(before, after)))
+    facts = facts_of(request, found, compared) | {
         "moves": [(move, *move.times(board.scoring)) for move in moves[:MOST_ROWS]],
         "changing": sum(move.changes for move in moves),
         "staying": sum(not move.changes for move in moves),
@@ -160,11 +161,29 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
     return shown(request, "operators/rejudgings/detail.html", viewer, f"Rejudging: {found.reason}"[:120], **facts)
 
 
-def facts_of(request: HttpRequest, batch: Rejudging) -> dict[str, Any]:
+def _in_points(changes: list[Change], attempts: tuple[Attempts, Attempts], board: Board) -> list[Change]:
+    """Return the changes with the points that each verdict gives in place of the runners' scores."""
+    jobs = [jobs.get(change.submission.id) for change in changes for jobs in attempts]
+    maxima = dict(Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score"))
+
+    def converted(verdict: Verdict, submission: Submission, jobs: Attempts) -> Verdict:
+        problem = board.problems.get(str(submission.lane_id))
+        if problem is None or verdict.score is None:
+            return verdict
+        return replace(verdict, score=problem.points_for(verdict.score, maxima.get(jobs.get(submission.id))))
+
+    old, new = attempts
+    return [replace(one, old=converted(one.old, one.submission, old), new=converted(one.new, one.submission, new)) for one in changes]
+
+
+def facts_of(request: HttpRequest, batch: Rejudging, found: rejudging.Comparison) -> dict[str, Any]:
     """Return what needs no contest. Unless `is_own`, the reader may not see all of its submissions."""
-    found, progress, names = rejudging.compare(batch), rejudging.progress(batch), actors([batch.by, batch.settled_by])
-    teams = Participant.objects.in_bulk({each.submission.author for each in found.changes})
-    problems = {one.lane_id: one for one in Assignment.objects.filter(lane__in={each.lane for each in found.standings})}
+    progress, names = rejudging.progress(batch), actors([batch.by, batch.settled_by])
+    changed = ContestSubmission.objects.select_related("team").only("team", "by_hand").in_bulk([one.submission.id for one in found.changes])
+    standings = found.standings[:MOST_ROWS]
+    teams = {sent.team_id: sent.team for sent in changed.values()}
+    teams |= Participant.objects.in_bulk({each.author for each in standings} - teams.keys())
+    problems = {one.lane_id: one for one in Assignment.objects.filter(lane__in={each.lane for each in standings})}
     return {
         "rejudging": batch,
         "is_own": organization_of(request.user) in (None, batch.organization),
@@ -175,24 +194,14 @@ def facts_of(request: HttpRequest, batch: Rejudging) -> dict[str, Any]:
         "over": progress.judged + progress.given_up + progress.ended,
         "working": bool(progress.waiting or progress.queued or progress.running),
         "found": found,
-        "overruled": set(
-            ManualVerdict.objects.filter(submission__in=batch.items.values("submission")).values_list("submission", flat=True)
-        ),
+        "counts_already": counts_already(batch),
+        "is_discarded": batch.state in (RejudgingState.CANCELLING, RejudgingState.CANCELLED),
+        "overruled": any(sent.by_hand for sent in changed.values()),
         "verdicts": [(_badge(old), _badge(new), count, changes) for old, new, count, changes in found.rows()],
-        "changes": [(each, teams.get(each.submission.author)) for each in found.changes],
-        "standings": [(each, teams.get(each.author), problems.get(each.lane)) for each in found.standings],
+        "changes": [(each, changed.get(each.submission.id)) for each in found.changes],
+        "standings": [(each, teams.get(each.author), problems.get(each.lane)) for each in standings],
         "skipped": batch.items.filter(state=ItemState.SKIPPED).select_related("submission").order_by("id")[:MOST_ROWS],
     }
-
-
-def _attempts(batch: Rejudging) -> tuple[Mapping[UUID, UUID | None], Mapping[UUID, UUID | None]]:
-    """Return the attempts that count without this rejudging and with it, by submission, where it has a verdict to offer."""
-    chosen = rejudging.last_with_result(batch.id)
-    late = rejudging.overtaken(batch) if batch.state == RejudgingState.OPEN else set()
-    items = {item.id: item for item in batch.items.filter(id__in=chosen.values())}
-    kept = {submission: items[item] for submission, item in chosen.items() if submission not in late}
-    first = dict(batch.items.filter(run=1, job__isnull=False).values_list("submission", "before"))
-    return {each: first.get(each) for each in kept}, {each: item.job for each, item in kept.items()}
 
 
 def _moves(before: Standings, after: Standings) -> Iterator[Move]:

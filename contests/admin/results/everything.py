@@ -15,7 +15,7 @@ from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, safe_name,
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
-from contests.models import Clarification, Publication, TeamProfile, manual_verdict_of
+from contests.models import AFTER_THE_END, Clarification, Publication, SubmissionKind, TeamProfile
 from contests.publishing import newest, ranking_of
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
@@ -33,7 +33,7 @@ def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHt
     contest = viewer.contest
     board = board_of(contest, EVERYTHING, now=viewer.now)
     sent = submissions_in(contest, author=None, evidence=True)[:MOST_SUBMISSIONS]
-    rows = rows_of(contest, sent, board.balloons, now=viewer.now)
+    rows = rows_of(sent, board, now=viewer.now)
     folders = {row.submission.id: safe_name(f"{row.name}-{row.balloon.letter}-{row.team.removeprefix('#')}") for row in rows}
     published = newest(contest)
     texts: dict[str, str | bytes] = {
@@ -68,7 +68,7 @@ def _scoreboard(board: Board) -> str:
 def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str]) -> str:
     table = []
     for row in rows:
-        why, manual = _why_not_counted(row), manual_verdict_of(row.submission)
+        why, manual = _why_not_counted(row), row.submission.manual_verdict
         sent = (folders[row.submission.id], row.at, row.team, row.balloon.letter, row.language, row.state.word)
         table.append((*sent, "no" if why else "yes", why, manual.reason if manual else ""))
     heading = ("folder", "contest time", "team", "problem", "language", "verdict", "counts", "why not", "set by hand because")
@@ -77,12 +77,14 @@ def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str])
 
 def _why_not_counted(row: Row) -> str:
     sent = row.submission
-    if sent.author is None:
+    if sent.kind == SubmissionKind.JURY:
         return "sent by the jury"
     if row.is_disqualified:
         return "the team is disqualified"
-    if sent.excluded_at:
-        return "sent after the end" if sent.late else f"the jury: {sent.excluded_reason}"
+    if sent.kind in AFTER_THE_END:
+        return "sent after the end"
+    if sent.kind == SubmissionKind.NOT_COUNTED:
+        return f"the jury: {sent.submission.excluded_reason}"
     return "sent outside the contest's time" if row.outside else ""
 
 

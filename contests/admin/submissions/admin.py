@@ -5,6 +5,7 @@ from typing import Any
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
+from django.db.models.functions import JSONObject
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, StreamingHttpResponse
 from django.urls import reverse
 from django.utils.html import format_html
@@ -16,21 +17,20 @@ from contests.admin.shared.actions import Reason, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
-from contests.admin.shared.senders import ACTIVITY, author
+from contests.admin.shared.senders import ACTIVITY, in_contest, sender
 from contests.admin.submissions import detail_view
 from contests.admin.submissions.download_zip import zipped
 from contests.admin.submissions.downloads import READ_SOURCE, Downloads
 from contests.admin.submissions.manual_verdict import SetVerdict, can_be_overruled
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
 from contests.admin.submissions.submission_filters import ByParticipant, Counted, JudgedBy, LanguageWord, State, VerdictWord
-from contests.models import Activity, manual_verdict_of
+from contests.models import Activity, ContestSubmission, manual_verdict_of
 from contests.scoreboard.board import rules_of
 from contests.scoreboard.outside_time import outside_time
 from contests.submissions import rulings
 from judging import queue, rejudging
 from judging.errors import Refusal
 from judging.models import Submission
-from judging.models.counting import Counting
 from judging.queue import exclude
 
 
@@ -76,7 +76,8 @@ class SubmissionPages(WithJuryPage, Downloads):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Submission]:
         found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version", f"lane__{ACTIVITY}")
-        return found.select_related("manual_verdict").annotate(counting=Counting("id"), author_name=author("author"))
+        judged = JSONObject(**{name: name for name in ("verdict", "by_hand", "state", "attempt", "voided")})
+        return found.select_related("manual_verdict").annotate(judged=in_contest(judged), sender=sender("id"))
 
     from_whom = column("From", "shared/sender_cell")
     name = label = column("Submission", "submissions/name_cell")
@@ -84,7 +85,9 @@ class SubmissionPages(WithJuryPage, Downloads):
     sent = column("Sent", lambda row: html.moment(row.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        return {"title": f"Submission to {row.lane.problem.slug}", **detail_view.facts_of(request, row, row.author_name or "Somebody")}
+        sent = ContestSubmission.objects.select_related("team", "manual_verdict").get(id=row.id)
+        sent.submission = row
+        return {"title": f"Submission to {row.lane.problem.slug}", **detail_view.facts_of(request, sent)}
 
     def jury_page(self, row: Submission) -> str:
         task = getattr(row.lane, "assignment", None)

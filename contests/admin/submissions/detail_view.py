@@ -18,20 +18,21 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
 from contests.admin.submissions.program import program_of
-from contests.admin.submissions.rows import Row, rows_of
+from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
-from contests.admin.submissions.verdicts import Shown, judged_state_of, state_of, verdict
+from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import history, why
-from contests.models import manual_verdict_of
+from contests.models import ContestSubmission, SubmissionKind
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, FREE, Scoring
-from contests.submissions.details import Test, tests_of
+from contests.standings.points import Problem, format_points
+from contests.submissions.details import Subtask, Test, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
-from contests.visibility import counting_job, one_of, sent_to, submissions_in
+from contests.submissions.subtask_points import in_points
+from contests.visibility import counting_job, one_of, submissions_in
 from judging.files.file_responses import saved_text
-from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission
-from judging.models.counting import Counting
+from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import SKIPPED
 from runners.database import database_now
@@ -45,19 +46,22 @@ ON_HOLD = ("on hold", "info")
 @contest_page("judging.view_submission")
 def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse:
     """Show one submission. `j` and `k` lead on in the list that the reader came from, which the address names."""
-    sent = submissions_in(viewer.contest, author=None, evidence=True)
-    found = one_of(sent_to(viewer.contest, author=None).annotate(counting=Counting("id")), submission)
+    existing = submissions_in(viewer.contest, author=None, evidence=True)
+    related = ("submission__manual_verdict", "submission__lane__problem", "manual_verdict", "team__disqualification")
+    found = one_of(viewer.contest.submissions.select_related(*related), submission)
+    _load_judgings(found)
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
-    row = rows_of(viewer.contest, [found], board.balloons, now=viewer.now)[0]
-    tries = list(sent.filter(author=found.author, lane=found.lane_id)[:MOST_TRIES]) if found.author else []
+    [row] = rows_of([found], board, now=viewer.now)
+    tries = list(existing.filter(team=found.team_id, lane=found.lane_id).newest(MOST_TRIES)) if found.team_id else []
     number = NUMBER.fullmatch(request.GET.get("with", "").strip())
-    other = sent.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
+    other = existing.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
     earlier = next((one for one in tries if one.created_at < found.created_at), None)
-    facts = facts_of(request, found, row.team, earlier=earlier, other=other) | {
+    problem = board.problems[row.balloon.id] if board.has_points else None
+    facts = facts_of(request, found, problem=problem, earlier=earlier and earlier.submission, other=other and other.submission) | {
         "row": row,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
-        "tries": rows_of(viewer.contest, tries, board.balloons, now=viewer.now),
+        "tries": rows_of(tries, board, now=viewer.now),
         "next": _neighbour(narrowed(viewer, request), found, newer=False),
         "previous": _neighbour(narrowed(viewer, request), found, newer=True),
         "worth": _worth(viewer, row),
@@ -65,27 +69,38 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
     return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
 
 
+def _load_judgings(sent: ContestSubmission) -> None:
+    """Read its judgings and files, unless that was done."""
+    jobs = Job.objects.select_related("result__runner", "runner").order_by("-attempt")
+    prefetch_related_objects([sent.submission], Prefetch("jobs", jobs), "files__file")
+
+
 def facts_of(
-    request: HttpRequest, found: Submission, team: str, *, earlier: Submission | None = None, other: Submission | None = None
+    request: HttpRequest,
+    sent: ContestSubmission,
+    *,
+    problem: Problem | None = None,
+    earlier: Submission | None = None,
+    other: Submission | None = None,
 ) -> dict[str, Any]:
     """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
-    jobs = Job.objects.select_related("result__runner", "runner").order_by("-attempt")
-    prefetch_related_objects([found], Prefetch("jobs", jobs), "files__file")
-    job, now = counting_job(found), database_now()
-    judgings = list(_judgings(found, job, now))
+    _load_judgings(sent)
+    found, manual, job, now = sent.submission, sent.manual_verdict, counting_job(sent), database_now()
+    judgings = list(_judgings(sent, problem, now))
     left = Attachment.objects.filter(delivery__job__submission=found).select_related("file", "delivery__job", "delivery__runner")
     attachments = list(left.order_by("-delivery__claimed_at", "name")[:MOST_ATTACHMENTS])
-    manual = manual_verdict_of(found)
     facts = {
+        "sent": sent,
         "submission": found,
-        "state": state_of(found, now=now),
+        "state": state_of(sent, problem, now=now),
         "job": job,
         "judgings": judgings,
         "counting": next((one for one in judgings if one.counts), None),
         "on_hold": next((one for one in judgings if one.hold == ON_HOLD and one.job.state == JobState.COMPLETED), None),
-        "newest": ProblemVersion.objects.filter(problem=found.lane.problem_id).order_by("-number").values_list("number", flat=True).first(),
+        "present": present_version(found.lane),
         "attachments": attachments,
-        **({"manual": manual, "set_by": actors([manual.by])[manual.by].name} if manual else _waiting(request, found, job, team, now)),
+        **_points(sent, problem),
+        **({"manual": manual, "set_by": actors([manual.by])[manual.by].name} if manual else _waiting(request, sent, job, now)),
     }
     if not request.user.has_perm(READ_SOURCE):
         return facts
@@ -107,13 +122,23 @@ def download(request: HttpRequest, viewer: Viewer, submission: UUID, number: int
     return saved_text(found.text, name=f"test-{number}-{part}.txt")
 
 
-def _waiting(request: HttpRequest, submission: Submission, job: Job | None, team: str, now: datetime) -> dict[str, Any]:
+def _points(sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
+    """Return the points that it gives, and those of its subtasks where they add up to them."""
+    points = sent.points(problem) if problem else None
+    if problem is None or points is None:
+        return {}
+    reported = [Subtask(number, "", score, None) for number, score in enumerate(sent.subtasks, start=1)]
+    subtasks = in_points(reported, sent, problem) if len(reported) > 1 else ()
+    return {"points": points_of(points, problem.worth), "subtasks": " + ".join(format_points(subtask.score) for subtask in subtasks)}
+
+
+def _waiting(request: HttpRequest, sent: ContestSubmission, job: Job | None, now: datetime) -> dict[str, Any]:
     """Return why there is no verdict, and what happened so far; nothing once there is one."""
-    if job is None or submission.deleted_at or (getattr(job, "result", None) and job.result.verdict and not job.voided_at):
+    if job is None or sent.kind == SubmissionKind.DELETED or sent.verdict:
         return {}
     found = why(job, now=now)
     cures = [cure for cure in found.cures if request.user.has_perm(cure.permission)]
-    return {"why": found, "cures": cures, "history": list(history(submission, job, team, now=now))}
+    return {"why": found, "cures": cures, "history": list(history(sent.submission, job, sender_of(sent), now=now))}
 
 
 @dataclass(frozen=True, slots=True)
@@ -140,17 +165,20 @@ class Judging:
         return ("not applied" if state == RejudgingState.APPLIED else "discarded"), "off"
 
 
-def _judgings(submission: Submission, counting: Job | None, now: datetime) -> Iterator[Judging]:
-    jobs = {job.id: job for job in submission.jobs.all()}
+def _judgings(sent: ContestSubmission, problem: Problem | None, now: datetime) -> Iterator[Judging]:
+    jobs = {job.id: job for job in sent.submission.jobs.all()}
     versions = dict(ProblemVersion.objects.filter(id__in={job.version_id for job in jobs.values()}).values_list("id", "number"))
     asked = {item.job: item for item in RejudgingItem.objects.filter(job__in=jobs).select_related("rejudging")}
     names = actors(item.rejudging.by for item in asked.values())
     for job in jobs.values():
-        result, item = getattr(job, "result", None), asked.get(job.id)
-        state = verdict(result) if result and result.verdict else judged_state_of(submission, now=now) if job == counting else _ended(job)
+        result, item, counts = getattr(job, "result", None), asked.get(job.id), job.id == sent.job_id
+        if result and result.verdict:
+            state = verdict(result, problem)
+        else:
+            state = judged_state_of(sent, problem, now=now) if counts else _ended(job)
         took = spoken((job.finished_at - job.created_at).total_seconds()) if job.finished_at else ""
         by = names[item.rejudging.by].name if item else ""
-        yield Judging(job, state, versions[job.version_id], job == counting, took, item, by)
+        yield Judging(job, state, versions[job.version_id], counts, took, item, by)
 
 
 def _ended(job: Job) -> Shown:
@@ -160,15 +188,14 @@ def _ended(job: Job) -> Shown:
 
 def _worth(viewer: Viewer, row: Row) -> str:
     """Return what a verdict means for the team's place."""
-    job, contest = counting_job(row.submission), viewer.contest
-    result = manual_verdict_of(row.submission) or (getattr(job, "result", None) if job and not job.voided_at else None)
+    sent, contest = row.submission, viewer.contest
     if row.is_disqualified:
         return "Not counted: the team is disqualified"
-    if row.submission.excluded_at or not result or not result.verdict or not row.submission.author:
+    if sent.kind != SubmissionKind.COUNTING or sent.verdict is None:
         return ""
-    if contest.scoring != Scoring.ICPC or result.verdict == ACCEPTED:
+    if contest.scoring != Scoring.ICPC or sent.verdict == ACCEPTED:
         return "Counts"
-    if result.verdict in FREE and not contest.compile_errors_cost:
+    if sent.verdict in FREE and not contest.compile_errors_cost:
         return "Counts: no penalty"
     return f"Counts: +{contest.penalty_minutes} min penalty if {row.balloon.letter} is solved"
 
@@ -190,7 +217,7 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
     }
 
 
-def _neighbour(listed: QuerySet[Submission], submission: Submission, *, newer: bool) -> UUID | None:
+def _neighbour(listed: QuerySet[ContestSubmission], submission: ContestSubmission, *, newer: bool) -> UUID | None:
     """Return the next submission of a list, for the buttons and the keys j and k."""
     side = "gt" if newer else "lt"
     same = Q(**{"created_at": submission.created_at, f"id__{side}": submission.id})

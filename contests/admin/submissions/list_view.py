@@ -4,7 +4,7 @@ import re
 from urllib.parse import urlencode
 from uuid import UUID
 
-from django.db.models import Q, QuerySet
+from django.db.models import Q
 from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
@@ -12,14 +12,13 @@ from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
 from contests.admin.submissions.rows import rows_of
-from contests.admin.submissions.submission_filters import has_verdict
 from contests.models import Activity, Participant
+from contests.models.submissions import ContestSubmissionQuerySet
 from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
-from contests.visibility import PAGE, page_before, sent_to, submissions_in
-from judging.models import Submission
+from contests.visibility import PAGE, page_before, submissions_in
 from judging.rules.states import OPEN, JobState
 
 NUMBER = re.compile(r"[sS]?([0-9]{1,18})")
@@ -31,14 +30,13 @@ KINDS = {
     "rejected": "Rejected",
     "manual": "Set by hand",
 } | {verdict: verdict for verdict in VERDICTS}
-_UNJUDGED = Q(counting__verdict=None, manual_verdict=None)
 _FILTERS = {
-    "open": Q(counting__state__in=sorted(OPEN)) & _UNJUDGED,
-    "error": Q(counting__state=JobState.FAILED) & _UNJUDGED,
-    "accepted": has_verdict(ACCEPTED),
-    "rejected": ~_UNJUDGED & ~has_verdict(ACCEPTED),
+    "open": Q(verdict=None, state__in=sorted(OPEN)),
+    "error": Q(verdict=None, state=JobState.FAILED),
+    "accepted": Q(verdict=ACCEPTED),
+    "rejected": Q(verdict__isnull=False) & ~Q(verdict=ACCEPTED),
     "manual": Q(manual_verdict__isnull=False),
-} | {verdict: has_verdict(verdict) for verdict in VERDICTS}
+} | {verdict: Q(verdict=verdict) for verdict in VERDICTS}
 
 
 @contest_page("judging.view_submission")
@@ -46,11 +44,11 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """List the submissions of a contest, newest first; the page fetches itself again."""
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     before = request.GET.get("before")
-    found, sent = narrowed(viewer, request), sent_to(viewer.contest, author=None)
+    found, sent = narrowed(viewer, request), viewer.contest.submissions.all()
     rows = page_before(found, UUID(before) if before and _is_id(before) else None, among=sent)
     chosen = filters(request)
     facts = {
-        "rows": rows_of(viewer.contest, rows, board.balloons, now=viewer.now),
+        "rows": rows_of(rows, board, now=viewer.now),
         "balloons": board.balloons,
         "kinds": KINDS.items(),
         "chosen": chosen,
@@ -69,11 +67,11 @@ def filters(request: HttpRequest) -> dict[str, str]:
     return {name: value for name, value in found.items() if value}
 
 
-def narrowed(viewer: Viewer, request: HttpRequest) -> QuerySet[Submission]:
+def narrowed(viewer: Viewer, request: HttpRequest) -> ContestSubmissionQuerySet:
     """Return the submissions that the address asks for, newest first."""
     found, chosen = submissions_in(viewer.contest, author=None, evidence=True), filters(request)
     if letter := chosen.get("problem"):
-        found = found.filter(lane__assignment__slug=letter)
+        found = found.filter(assignment__slug=letter)
     if words := chosen.get("q"):
         found = found.filter(_fits(viewer.contest, words))
     return found.filter(_FILTERS.get(chosen.get("kind", ""), Q()), MoreFilters(chosen, viewer.contest).condition())
@@ -85,7 +83,7 @@ def _fits(contest: Activity, words: str) -> Q:
     if number and not words.isdecimal():
         return Q(number=int(number[1]))
     teams = Participant.objects.filter(Q(name__icontains=words) | Q(user__in=Namesakes([words]).of(words)), activity=contest)
-    return Q(author__in=teams.values("id")) | Q(number=int(number[1]) if number else None)
+    return Q(team__in=teams.values("id")) | Q(number=int(number[1]) if number else None)
 
 
 def _is_id(text: str) -> bool:

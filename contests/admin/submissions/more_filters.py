@@ -9,8 +9,6 @@ from contests.admin.shared.teams_field import TeamsField
 from contests.admin.shared.time_fields import MomentField
 from contests.models import Activity
 from contests.site.languages import name_of
-from contests.visibility import sent_to
-from judging.json_documents import read_object
 from judging.models import Delivery
 from runners.agent.judging.language_table import languages
 
@@ -36,11 +34,12 @@ class MoreFilters(forms.Form):
 
     def _conditions(self) -> Iterator[Q]:
         chosen = self.cleaned_data
-        for name, lookup in (("teams", "author__in"), ("since", "created_at__gte"), ("until", "created_at__lt")):
+        for name, lookup in (("teams", "team__in"), ("since", "created_at__gte"), ("until", "created_at__lt")):
             if chosen[name]:
                 yield Q((lookup, chosen[name]))
         if chosen["machine"]:
             yield Q(id__in=Delivery.objects.filter(runner__name__iexact=chosen["machine"]).values("job__submission"))
         if chosen["language"]:
-            used = sent_to(self.contest, author=None).order_by().values_list("props", flat=True).distinct()
-            yield Q(props__in=[props for props in used if name_of(str(read_object(props).get("language"))) == name_of(chosen["language"])])
+            used = self.contest.submissions.values_list("language", flat=True).distinct()
+            # One language has several names.
+            yield Q(language__in=[name for name in used if name_of(name) == name_of(chosen["language"])])

@@ -15,7 +15,7 @@ from unfold.widgets import (
 )
 
 from contests.admin.shared.actions import Reason, actor
-from contests.models import ManualVerdict
+from contests.models import ContestSubmission
 from judging import rejudging
 from judging.models import Rejudging
 from judging.models.submissions import PRIORITIES
@@ -135,5 +135,5 @@ def _plain(name: str) -> str:
 
 def manual_verdicts_among(submissions: Sequence[UUID]) -> Iterator[str]:
     """Yield a warning if the jury has overruled any of these submissions."""
-    if count := ManualVerdict.objects.filter(submission__in=submissions).count():
+    if count := ContestSubmission.objects.set_by_hand().filter(id__in=submissions).count():
         yield f"This does not change {many(count, 'verdict')} that the jury set by hand."

@@ -4,22 +4,19 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 
-from contests.access import clock_start
 from contests.admin.submissions.verdicts import Shown, state_of
-from contests.models import Activity, Participant, disqualification_of
-from contests.scoreboard.board import Balloon, rules_of
+from contests.models import ContestSubmission, disqualification_of
+from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.languages import name_of
 from contests.standings.compute import Submission as Sent
-from judging.json_documents import read_object
-from judging.models import Submission
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
     """One submission in a list of the jury."""
 
-    submission: Submission
+    submission: ContestSubmission
     name: str
     """Return its name for people, such as s1042."""
     team: str
@@ -32,29 +29,35 @@ class Row:
     outside: Outside | None
 
 
-def rows_of(contest: Activity, submissions: Iterable[Submission], balloons: Iterable[Balloon], *, now: datetime) -> list[Row]:
-    """Return the rows in the order given."""
-    sent = list(submissions)
-    teams = Participant.objects.filter(id__in={one.author for one in sent}).select_related("disqualification")
-    names, disqualified = {team.id: team.called for team in teams}, {team.id for team in teams if disqualification_of(team)}
-    by_lane = {balloon.id: balloon for balloon in balloons}
-    start = clock_start(contest)
-    rules = rules_of(contest, start)
-    return [
-        Row(
-            submission=one,
-            name=f"s{one.number}",
-            team=names[one.author] if one.author in names else "Jury",  # noqa: SIM401
-            balloon=by_lane[str(one.lane_id)],
-            language=name_of(str(read_object(one.props).get("language") or "")),
-            at=contest_time(rules.played_by(Sent(str(one.author), str(one.lane_id), one.created_at - start))),
-            state=state_of(one, now=now),
-            is_disqualified=one.author in disqualified,
-            outside=outside_time(one, rules, start),
+def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: datetime) -> list[Row]:
+    """Return the rows in the order given. `board` is the jury's."""
+    balloons = {balloon.id: balloon for balloon in board.balloons}
+    rows = []
+    for sent in submissions:
+        lane = str(sent.lane_id)
+        if lane not in balloons:
+            continue
+        played = board.rules.played_by(Sent(str(sent.team_id), lane, sent.created_at - board.start))
+        row = Row(
+            submission=sent,
+            name=str(sent),
+            team=sender_of(sent),
+            balloon=balloons[lane],
+            language=name_of(sent.language),
+            at=contest_time(played),
+            state=state_of(sent, board.problems[lane] if board.has_points else None, now=now),
+            is_disqualified=disqualification_of(sent.team) is not None,
+            outside=outside_time(sent.submission, board.rules, board.start),
         )
-        for one in sent
-        if str(one.lane_id) in by_lane
-    ]
+        rows.append(row)
+    return rows
+
+
+def sender_of(sent: ContestSubmission) -> str:
+    """Return the name of the team with its number. Load the team with `select_related`, which allows that it was erased."""
+    if sent.team_id is None:
+        return "Jury"
+    return sent.team.called if sent.team else "An erased team"
 
 
 def contest_time(span: timedelta) -> str:

@@ -7,6 +7,7 @@ import json
 from dataclasses import dataclass
 from typing import Any
 
+from contests.standings.points import format_points
 from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.files.source_text import Piece, legible
@@ -99,5 +100,5 @@ def _number(value: Any) -> str:
     if isinstance(value, bool):
         return ""
     if isinstance(value, float):
-        return f"{value:g}"
+        return format_points(value)
     return f"{value:,}" if isinstance(value, int) else ""

@@ -3,12 +3,14 @@
 from typing import Any
 
 from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models.lookups import Exact
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter, TextFilter
 
 from contests.admin.shared.actors import is_uuid
 from contests.admin.shared.base import FEW
 from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.senders import in_contest
 from contests.models import ManualVerdict, Participant
 from judging.models import Delivery, Job, Result
 from judging.rules.states import OPEN, JobState
@@ -32,7 +34,7 @@ class State(DropdownFilter):
         state = self.value()
         if not state:
             return queryset
-        return _near(queryset, state).filter(counting__state=state)
+        return _near(queryset, state).filter(Exact(in_contest("state"), state))
 
 
 def _near(submissions: QuerySet[Any], state: str) -> QuerySet[Any]:
@@ -46,11 +48,6 @@ def _near(submissions: QuerySet[Any], state: str) -> QuerySet[Any]:
     if len(seen) <= FEW:
         return submissions.filter(id__in={id_ for id_, _ in seen})
     return submissions if state in OPEN else submissions.filter(created_at__lte=seen[0][1])
-
-
-def has_verdict(word: str) -> Q:
-    """Return the condition that this verdict counts, whether a runner reported it or the jury set it."""
-    return Q(manual_verdict=None, counting__verdict=word) | Q(manual_verdict__isnull=False, manual_verdict__verdict=word)
 
 
 class VerdictWord(DropdownFilter):
@@ -74,7 +71,7 @@ class VerdictWord(DropdownFilter):
         reported, manual = (model.objects.filter(verdict=word).values_list("submission", flat=True) for model in (Result, ManualVerdict))
         either = reported.order_by().union(manual, all=True)
         first = list(either[: FEW + 1])
-        return queryset.filter(has_verdict(word), id__in=first if len(first) <= FEW else either)
+        return queryset.filter(Exact(in_contest("verdict"), word), id__in=first if len(first) <= FEW else either)
 
 
 class JudgedBy(SeenSelectFilter):

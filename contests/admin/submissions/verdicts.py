@@ -5,11 +5,12 @@ from datetime import datetime, timedelta
 
 from django.utils.text import Truncator
 
-from contests.models import manual_verdict_of
+from contests.models import ContestSubmission, SubmissionKind
 from contests.standings.compute import ACCEPTED, FREE
-from contests.visibility import counting_job
+from contests.standings.points import Problem, format_points
+from contests.visibility import counting_job, counting_result
 from judging.json_documents import read_object
-from judging.models import Job, Result, Submission
+from judging.models import Job, Result
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
 from runners.silence import is_silent
@@ -34,45 +35,68 @@ class Shown:
     needs_person: bool = False
 
 
-def state_of(submission: Submission, *, now: datetime) -> Shown:
-    """Return what is shown of a submission."""
-    manual = manual_verdict_of(submission)
-    if manual is None:
-        return judged_state_of(submission, now=now)
-    shown = verdict(Result(verdict=manual.verdict))
-    if 0 < manual.score < manual.max_score:
-        return Shown(shown.word, "warn", "gavel", f"{manual.score:g} of {manual.max_score:g}, set by hand")
-    return replace(shown, icon="gavel", more="set by hand")
+def state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime) -> Shown:
+    """Return what is shown of a submission. `problem` is None where points do not decide."""
+    if sent.verdict is None:
+        return judged_state_of(sent, problem, now=now)
+    result = counting_result(sent)
+    part = _part_of_points(sent.score, sent.max_score, problem, by_hand=sent.by_hand)
+    shown = _verdict(sent.verdict, part, result.props if result else "")
+    if sent.by_hand:
+        return replace(shown, icon="gavel", more=f"{part}, set by hand" if part else "set by hand")
+    return shown
 
 
-def judged_state_of(submission: Submission, *, now: datetime) -> Shown:
+def judged_state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime) -> Shown:
     """Return how far the runners are with a submission, whatever the jury set by hand."""
-    job = counting_job(submission)
+    job = counting_job(sent)
     if job is None:
         return Shown("No judging left", "off", "remove")
     result: Result | None = getattr(job, "result", None) if job.voided_at is None else None
     if result is not None and result.verdict:
-        return verdict(result)
+        return verdict(result, problem)
     if job.state == JobState.QUEUED:
         return Shown("Waiting", "info", "hourglass_top", length(now - job.created_at))
     if job.state == JobState.RUNNING:
         return _judging(job, now)
-    if submission.deleted_at:
+    if sent.kind == SubmissionKind.DELETED:
         return Shown("Not judged", "off", "remove")
     return Shown("Judge error", "alarm", "warning", Truncator(job.reason or "").chars(120), needs_person=True)
 
 
-def verdict(result: Result) -> Shown:
-    """Return what a runner said, in the jury's colours: green means solved and nothing else."""
-    word = SHORT.get(result.verdict, result.verdict)
-    if result.verdict == ACCEPTED:
-        return Shown(word, "good", "check")
-    if result.verdict in FREE:
-        return Shown(word, "off", "remove")
-    if result.score and result.max_score:
-        return Shown(word, "warn", "contrast", f"{result.score:g} of {result.max_score:g}")
-    test = read_object(result.props).get("failedTest")
-    return Shown(word, "bad", "close", f"test {test}" if test else "")
+def verdict(result: Result, problem: Problem | None = None) -> Shown:
+    """Return what a runner said, with the points that it gives for a `problem`."""
+    return _verdict(result.verdict, _part_of_points(result.score, result.max_score, problem), result.props)
+
+
+def _verdict(word: str, part_of_points: str, props: str) -> Shown:
+    """Return a verdict in the jury's colours: green means solved and nothing else."""
+    short = SHORT.get(word, word)
+    if word == ACCEPTED:
+        return Shown(short, "good", "check", part_of_points)
+    if word in FREE:
+        return Shown(short, "off", "remove")
+    if part_of_points:
+        return Shown(short, "warn", "contrast", part_of_points)
+    test = read_object(props).get("failedTest")
+    return Shown(short, "bad", "close", f"test {test}" if test else "")
+
+
+def _part_of_points(score: float | None, max_score: float | None, problem: Problem | None, *, by_hand: bool = False) -> str:
+    """Return points in words, unless they are none or all. Without a problem they are the score as it was given."""
+    if not score:
+        return ""
+    if problem is None:
+        return points_of(score, max_score) if max_score and score != max_score else ""
+    points = problem.points_for(score, max_score, by_hand=by_hand)
+    return "" if points == problem.worth else points_of(points, problem.worth)
+
+
+def points_of(points: float, most: float | None) -> str:
+    """Return points with the most that there are, such as “40 of 100”."""
+    if most is None:
+        return f"{format_points(points)} (no highest score)"
+    return f"{format_points(points)} of {format_points(most)}"
 
 
 def _judging(job: Job, now: datetime) -> Shown:

@@ -25,7 +25,6 @@ from contests.schedule.parts import give_extra_time
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound, StillUsed
-from judging.models import Submission
 from judging.text import many
 from judging.transactions import one_transaction, remove_unused
 
@@ -179,7 +178,7 @@ class ParticipantPages(WithJuryPage):
         then="changelist",
     )
     def remove(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        if Submission.objects.filter(author=row.id).exists():
+        if row.submissions.exists():
             raise StillUsed(f"{row.name} stays, because it has sent submissions.")
         remove_unused(row)
         return f"{row.name} was deleted."

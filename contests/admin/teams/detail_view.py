@@ -25,7 +25,7 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     position = board.rows.position_of(str(found.id))
-    sent = submissions_in(viewer.contest, author=found.id, evidence=True)[:MOST_SENT]
+    sent = submissions_in(viewer.contest, author=found.id, evidence=True).newest(MOST_SENT)
     times = viewer.contest.timetable(found.id)
     parts = [part_view(times, part, str(found.id), at=viewer.now) for part in times.parts]
     facts = {
@@ -33,7 +33,7 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
         "team": found,
         "board": board,
         "lines": jury_rows(viewer.contest, board, [] if position is None else [position]),
-        "rows": rows_of(viewer.contest, sent, board.balloons, now=viewer.now),
+        "rows": rows_of(sent, board, now=viewer.now),
         "asked": found.questions.select_related("about"),
     }
     return shown(request, "operators/teams/detail.html", viewer, found.called, **facts)

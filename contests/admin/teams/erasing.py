@@ -2,13 +2,12 @@
 
 from collections.abc import Iterator
 
-from django.db.models import Q
+from django.db.models import Count
 
 from contests import publishing
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Sworn
-from contests.models import Activity, Participant
-from judging.models import Result, Submission
+from contests.models import Activity
 from judging.text import many
 
 
@@ -16,9 +15,8 @@ class Erasing(Sworn):
     """Why, and by whom; `row` is the participant, or the activity that is emptied."""
 
     def effects(self) -> Iterator[object]:
-        live = Submission.objects.filter(_sent(self.row), deleted_at=None)
-        count = live.count()
-        judged = Result.objects.filter(submission__in=live, infrastructure_failure=False).values("submission").distinct().count()
+        numbers = self.row.submissions.existing().aggregate(count=Count("id"), judged=Count("verdict"))
+        count, judged = numbers["count"], numbers["judged"]
         yield f"{many(count, 'submission')} {'is' if count == 1 else 'are'} deleted, {judged} of them with a verdict."
         published = publishing.newest(self.row if isinstance(self.row, Activity) else self.row.activity)
         if published is not None and count:
@@ -33,7 +31,3 @@ class Removing(Reason):
         """Return its title, for the heading."""
         title: str = self.row.title
         return title
-
-
-def _sent(row: Participant | Activity) -> Q:
-    return Q(author=row.id) if isinstance(row, Participant) else Q(lane__assignment__round__activity=row)
