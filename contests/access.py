@@ -8,7 +8,8 @@ from uuid import UUID
 
 from django.db.models import Q, TextChoices
 
-from contests.standings.timetable import Phase, Timetable, Window
+from contests.standings.compute import MINUTE
+from contests.standings.timetable import Part, Phase, Timetable, Window
 from runners.database import Clock
 
 
@@ -57,9 +58,21 @@ def feedback_for(level: str, role: Role) -> FeedbackAccess:
 class Scheduled(Protocol):
     """A contest or one of its rounds."""
 
-    id: UUID
-    opens_at: datetime | None
-    closes_at: datetime | None
+    @property
+    def id(self) -> UUID: ...
+    @property
+    def opens_at(self) -> datetime | None: ...
+    @property
+    def closes_at(self) -> datetime | None: ...
+
+
+class ScheduledPart(Scheduled, Protocol):
+    """A part of a contest."""
+
+    @property
+    def position(self) -> int: ...
+    @property
+    def title(self) -> str: ...
 
 
 def window_of(*parts: Scheduled) -> Window:
@@ -67,17 +80,32 @@ def window_of(*parts: Scheduled) -> Window:
     return Window.shared_by(*(Window(part.opens_at, part.closes_at) for part in parts))
 
 
-class Times(Scheduled, Protocol):
+def part_of(contest: Scheduled, part: ScheduledPart, *, minutes: int | None) -> Part:
+    """Return a part as the timetable has it. `minutes` is the length of each team's window."""
+    is_cancelled = part.opens_at is not None and has_ended(contest, at=part.opens_at)
+    length = minutes * MINUTE if minutes else None
+    return Part(str(part.id), part.position, part.title, window_of(contest, part), length, is_cancelled)
+
+
+class Timed(Scheduled, Protocol):
+    """The times of a contest, stored or planned."""
+
+    @property
+    def created_at(self) -> datetime: ...
+    @property
+    def freeze_at(self) -> datetime | None: ...
+    @property
+    def thaw_at(self) -> datetime | None: ...
+
+    def timetable(self, team: UUID | None = None) -> Timetable:
+        """Read when teams may work."""
+
+
+class Times(Timed, Protocol):
     """The facts of a contest that the rule needs; `contests.models.Activity` has it."""
 
     public: bool
     scoreboard_hidden: bool
-    created_at: datetime
-    freeze_at: datetime | None
-    thaw_at: datetime | None
-
-    def timetable(self, team: UUID | None = None) -> Timetable:
-        """Read when teams may work."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -96,6 +124,8 @@ class Access:
     """True for the jury: statements can be read and printed before their round begins."""
     sealed: frozenset[str] = frozenset()
     """The rounds that have begun, but only for teams that started their windows. This reader learns nothing of them."""
+    cancelled: frozenset[str] = frozenset()
+    """The rounds that never open, because the contest ends first."""
 
     @property
     def statements(self) -> bool:
@@ -109,7 +139,8 @@ class Access:
 
     def shows(self, round_: Scheduled, *, at: datetime) -> bool:
         """Return True when the problems of this round may be read."""
-        return self.early or (self.problems and has_started(round_, at=at) and str(round_.id) not in self.sealed)
+        is_withheld = str(round_.id) in self.sealed or str(round_.id) in self.cancelled
+        return self.early or (self.problems and has_started(round_, at=at) and not is_withheld)
 
     def to_standings(self) -> Self:
         """Return the access that a scoreboard needs. It may hang on a wall, so the jury sees no problem early on it."""
@@ -130,7 +161,7 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
     Without `team`, a team is one that has started no window. A caller that has read the team's `timetable` passes it.
     """
     times = timetable or contest.timetable(team)
-    begun = [part for part in times.parts if part.period.phase(at) is not Phase.COMING]
+    begun = [part for part in times.parts if part.period.phase(at) is not Phase.COMING and not part.is_cancelled]
     sealed = frozenset(part.id for part in begun if role is not Role.HELPER and times.is_sealed(part, str(team), at=at))
     seen = role is not Role.PUBLIC or contest.public
     is_let_in = seen and not 0 < len(sealed) == len(begun)
@@ -141,6 +172,7 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
         frozen_since=contest.freeze_at if is_frozen(contest, at=at, timetable=times) else None,
         early=role is Role.JURY,
         sealed=sealed,
+        cancelled=frozenset(part.id for part in times.parts if part.is_cancelled),
     )
 
 
@@ -173,12 +205,12 @@ def ended_now(path: str = "") -> Q:
     return Q(**{f"{path}closes_at__isnull": False, f"{path}closes_at__lte": Clock()})
 
 
-def clock_start(contest: Times) -> datetime:
+def clock_start(contest: Timed) -> datetime:
     """Return the moment from which contest time counts."""
     return window_of(contest).start or contest.created_at
 
 
-def is_frozen(contest: Times, *, at: datetime, timetable: Timetable | None = None) -> bool:
+def is_frozen(contest: Timed, *, at: datetime, timetable: Timetable | None = None) -> bool:
     """Return True from the freeze on, until the results are shown. The end of the contest does not end the freeze.
 
     Results that are due after the end wait for the last team with extra time.

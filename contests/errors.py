@@ -1,5 +1,6 @@
 """Refusals of the contest itself; the queue's own are in judging.errors."""
 
+from datetime import datetime
 from http import HTTPStatus
 
 from judging.errors import NotFound, Refusal, Unprocessable
@@ -123,6 +124,15 @@ class WindowClosed(Refusal, code="window.closed"):
 
 class SentOutside(Refusal, code="contest.sentOutside"):
     """Submissions that count would be outside their team's time."""
+
+
+class TimesRefused(Refusal, code="contest.times"):
+    """A contest cannot have these times."""
+
+    def __init__(self, text: str, *, field: str | None = None, at: datetime | None = None) -> None:
+        """`field` is the input at fault. With `at`, the text has a `{}`, where a page writes that moment in its reader's zone."""
+        super().__init__(text.format(f"{at:%Y-%m-%d %H:%M %Z}") if at else text)
+        self.text, self.field, self.at = text, field, at
 
 
 class ExtraTimeRuns(Refusal, code="contest.extraTimeRuns"):

@@ -18,6 +18,8 @@ from contests.demo.seed import TEAM, Part, make_problem
 from contests.demo.solutions import Solution
 from contests.models import Activity, Assignment, Organization, Participant, Round
 from contests.pools.routing import assign
+from contests.schedule.contest_changes import FollowTimes
+from contests.schedule.store import create_contest
 from runners.database import database_now
 
 TITLE = "Northern Lakes Collegiate"
@@ -87,17 +89,14 @@ def seed() -> Activity:
 def _begun() -> Activity:
     now = database_now().replace(microsecond=0)
     number = Activity.objects.filter(slug__startswith="lakes-", demo=True).count() + 1
-    contest = Activity.objects.create(
+    contest = Activity(
         organization=Organization.objects.get(slug="demo"),
         slug=f"lakes-{number}",
         title=TITLE if number == 1 else f"{TITLE}, round {number}",
-        opens_at=now,
-        closes_at=now + DURATION,
-        freeze_at=now + FREEZE,
-        thaw_at=now + AWARDS,
         demo=True,
         printing=True,
     )
+    create_contest(contest, FollowTimes(now, now + DURATION, now + FREEZE, now + AWARDS))
     round_ = Round.objects.create(activity=contest, title="Final")
     for place, part in enumerate(PARTS, start=1):
         task = assign(round_, make_problem(contest.organization, part, folder="lakes"), slug=part.letter)

@@ -1,8 +1,8 @@
 """Import a contest of another contest system: its times, problems and teams."""
 
 from collections.abc import Iterator
+from dataclasses import replace
 from datetime import timedelta
-from typing import Any
 from uuid import UUID
 
 from django.contrib.auth.models import User
@@ -11,14 +11,17 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from contests.access import has_started
-from contests.errors import ContestHasBegun, PackageRefused, RosterMoved
+from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
 from contests.importing.contest_problems import prepare_problems, use_problem
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, Participant, TeamProfile
-from contests.schedule import prepare
+from contests.schedule.contest_changes import KEEP, SetTimes
+from contests.schedule.plan import Plan
+from contests.schedule.store import AS_REQUESTED, lock_contest, preview, write_plan
+from contests.schedule.values import shifted
 from judging.files import store
 from judging.models import StoredFile
 from judging.text import many
@@ -59,27 +62,46 @@ def _is_weak(line: Line) -> bool:
     return False
 
 
-def times_in(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> dict[str, Any]:
+def times_in(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> SetTimes:
     """Return the contest's name and times. It keeps its own for what is missing, and without `past_start` for a start that is over."""
     rules = package.rules
     start = rules.starts_at if rules.starts_at and (past_start or rules.starts_at > database_now()) else contest.opens_at
     shift = start - contest.opens_at if start and contest.opens_at else timedelta()
-    end, freeze = (moment + shift if moment else None for moment in (contest.closes_at, contest.freeze_at))
+    times = SetTimes(start, shifted(contest.closes_at, shift), title=rules.title)
     if start and rules.length:
-        end, freeze = start + rules.length, None
-    if start and end and rules.freeze and timedelta() < rules.freeze <= end - start:
-        freeze = end - rules.freeze
-    thaw = {"thaw_at": start + rules.thaw} if start and end and freeze and rules.thaw and start + rules.thaw >= end else {}
-    return {"title": rules.title or contest.title, "opens_at": start, "closes_at": end, "freeze_at": freeze, **thaw}
+        times = replace(times, closes_at=start + rules.length, freeze=None)
+    if start is None or times.closes_at is None:
+        return times
+    length = times.closes_at - start
+    if rules.freeze and timedelta() < rules.freeze <= length:
+        times = replace(times, freeze=rules.freeze)
+    has_freeze = contest.freeze_at is not None if times.freeze is KEEP else times.freeze is not None
+    if has_freeze and rules.thaw and rules.thaw >= length:
+        times = replace(times, reveal=rules.thaw - length)
+    return times
 
 
-def unused_times(package: ContestPackage, times: dict[str, Any]) -> Iterator[str]:
+def plan_times(package: ContestPackage, contest: Activity, *, past_start: bool = False) -> Plan:
+    """Return what the package's times would do to the contest. Raises PackageRefused if that is more than an import asks for."""
+    try:
+        plan = preview(contest, times_in(package, contest, past_start=past_start))
+    except (TimesRefused, SentOutside) as refusal:
+        raise PackageRefused(f"The package's times do not fit this contest. {refusal.detail}") from refusal
+    if plan.cancelled:
+        raise PackageRefused(f"With the package's times, the contest ends before {plan.cancelled[0].after.title}. Change that part first.")
+    if not plan.is_confirmed_by(AS_REQUESTED):
+        raise PackageRefused("The package's times would open later parts or change results. Set the times with Change times first.")
+    return plan
+
+
+def unused_times(package: ContestPackage, plan: Plan) -> Iterator[str]:
     """Yield a note for each time of the package that `times_in` did not take."""
-    if package.rules.starts_at not in {None, times["opens_at"]}:
+    rules, times = package.rules, plan.after
+    if rules.starts_at not in {None, times.opens_at}:
         yield "The package's start is over, so the contest keeps its own."
-    if package.rules.freeze and not times["freeze_at"]:
+    if rules.freeze and not times.freeze_at:
         yield "The freeze is not used: it is outside the contest."
-    if package.rules.thaw and "thaw_at" not in times:
+    if rules.thaw and times.thaw_at != shifted(times.opens_at, rules.thaw):
         yield "scoreboard_thaw_time is not used: it must come after a freeze and the end."
 
 
@@ -99,10 +121,10 @@ def take_over(
     accounts = participant_import.accounts_of(lines, only=only)
     try:
         with one_transaction():
-            row = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
+            row = lock_contest(contest.id)
             if has_started(row, at=database_now()):
                 raise ContestHasBegun
-            prepare.give_times(row, times_in(package, row, past_start=past_start))
+            write_plan(row, plan_times(package, row, past_start=past_start))
             Activity.objects.filter(id=row.id).update(**{name: value for name, value in rules.items() if value is not None})
             for problem in problems.ready:
                 use_problem(row, problem)

@@ -1,5 +1,6 @@
 """A contest with its organizer, its parts and its problems."""
 
+from datetime import datetime
 from uuid import UUID
 
 from django.conf import settings
@@ -9,9 +10,9 @@ from django.db import models
 from django.db.models import Exists, F, Q
 from django.db.models.functions import Now
 
-from contests.access import window_of
+from contests.access import part_of
 from contests.standings.compute import MINUTE, Scoring
-from contests.standings.timetable import Part, Timetable
+from contests.standings.timetable import Timetable
 from judging.models import Lane, Problem, ProblemVersion
 from judging.models.submissions import PRIORITIES
 from judging.rules.states import Priority
@@ -122,13 +123,15 @@ class Activity(models.Model):
     def __str__(self) -> str:
         return self.title
 
+    def interruption_at(self, at: datetime) -> "Interruption | None":
+        """Return the interruption that stops the contest's clock at this moment; None while the clock runs."""
+        return self.interruptions.filter(starts_at__lte=at, ends_at__gt=at).first()
+
     def timetable(self, team: UUID | None = None, *, of_all: bool = False) -> Timetable:
         """Read when teams may work: all who have extra time, and this team or all teams. Without personal time that is one query."""
         times = self.personal_times.all()
         rounds = self.rounds.annotate(minutes=F("window_length__minutes"), is_personal=Exists(times)).order_by("position")
-        parts = tuple(
-            Part(str(one.id), one.position, one.title, window_of(self, one), one.minutes and one.minutes * MINUTE) for one in rounds
-        )
+        parts = tuple(part_of(self, one, minutes=one.minutes) for one in rounds)
         if not any(one.is_personal for one in rounds):
             return Timetable(parts)
         if not of_all:

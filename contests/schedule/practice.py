@@ -10,7 +10,9 @@ from contests.models import Activity, ContestOptions, Participant, Round, option
 from contests.pools.routing import assign
 from contests.problems import sharing
 from contests.problems.packages import TITLE_LENGTH, library_problem, packed
+from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.prepare import free_slug
+from contests.schedule.store import create_contest, lock_contest
 from judging.files import store
 from judging.rules.states import Priority
 from judging.text import cut
@@ -32,14 +34,13 @@ def _make(contest: UUID) -> Activity:
     content = packed(PACKAGE)
     package = store([content], name="practice.zip", mime_type="application/zip", most_bytes=len(content))
     with one_transaction():
-        real = Activity.objects.select_for_update(no_key=True).get(id=contest)
+        real = lock_contest(contest)
         if made := Activity.objects.filter(practice_for=real).first():
             return made
         title = cut(f"Practice: {real.title}", TITLE_LENGTH)
         same = {name: getattr(real, name) for name in ("organization_id", "pools", "time_zone", "demo")}
-        practice = Activity.objects.create(
-            practice_for=real, title=title, slug=free_slug(title), closes_at=real.opens_at, priority=Priority.PRACTICE, **same
-        )
+        practice = Activity(practice_for=real, title=title, slug=free_slug(title), priority=Priority.PRACTICE, **same)
+        create_contest(practice, FollowTimes(None, real.opens_at))
         options = options_of(real)
         ContestOptions.objects.create(
             activity=practice, feedback=options.feedback, languages=options.languages, simplified_verdicts=options.simplified_verdicts

@@ -9,7 +9,8 @@ from contests.models import Activity, Assignment, Shadow
 from contests.models.external_ids import problem_ids
 from contests.problems.packages import newest_version
 from contests.problems.statements import statement_of
-from contests.schedule import prepare
+from contests.schedule.contest_changes import FollowTimes
+from contests.schedule.store import lock_contest, save_change
 from contests.scoreboard.board import assignments_of
 from contests.shadow.errors import Unusable
 from contests.shadow.events import length_of, moment_of, number_of
@@ -23,17 +24,17 @@ UNSCHEDULED = timedelta(days=365)
 
 
 def follow_contest(shadow: Shadow, contest: Record) -> None:
-    """Raises Unusable."""
+    """Raises Unusable, TimesRefused."""
     state = singleton_of(shadow, "state")
     start = moment_of(contest, "start_time") or moment_of(state, "started") or database_now() + UNSCHEDULED
     length, freeze = length_of(contest, "duration"), length_of(contest, "scoreboard_freeze_duration")
     if length is None or length <= timedelta():
         raise Unusable("The contest needs a duration.")
     thaw = moment_of(state, "thawed") or moment_of(contest, "scoreboard_thaw_time")
-    times = {"opens_at": start, "closes_at": start + length, "freeze_at": start + length - freeze if freeze else None, "thaw_at": thaw}
+    times = FollowTimes(start, start + length, start + length - freeze if freeze else None, thaw)
     with one_transaction():
-        row = Activity.objects.select_for_update(no_key=True).get(id=shadow.activity_id)
-        prepare.give_times(row, {"title": row.title, **times})
+        row = lock_contest(shadow.activity_id)
+        save_change(row, times)
         Activity.objects.filter(id=row.id).update(**_rules(row, contest, objects_of(shadow, "judgement-types")))
     shadow.activity.refresh_from_db()
 

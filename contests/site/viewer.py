@@ -11,7 +11,6 @@ from django.http import Http404, HttpRequest
 
 from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.models import Activity, Interruption, Participant, countdown_pause_of, options_of
-from contests.schedule.interruptions import open_one
 from contests.scoreboard.board import Board, board_of
 from contests.site.newcomers import NAME, is_stand_in
 from contests.site.parts import PartState, PartView, most_urgent, part_view
@@ -47,7 +46,7 @@ class Viewer:
     def parts(self) -> list[PartView]:
         """Return the parts with this reader's times; none if there is only one and it has the contest's times."""
         team = str(self.team.id) if self.team else None
-        found = [part_view(self.timetable, part, team, at=self.now) for part in self.timetable.parts]
+        found = [part_view(self.timetable, part, team, at=self.now) for part in self.timetable.parts if not part.is_cancelled]
         return found if len(found) > 1 or any(one.minutes or one.window != window_of(self.contest) for one in found) else []
 
     @cached_property
@@ -144,7 +143,8 @@ def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
     own = team.id if team else None
     times = contest.timetable(own)
     now = database_now()
-    return Viewer(contest, role, team, access_to(contest, role, at=now, team=own, timetable=times), now, open_one(contest, at=now), times)
+    access = access_to(contest, role, at=now, team=own, timetable=times)
+    return Viewer(contest, role, team, access, now, contest.interruption_at(now), times)
 
 
 def any_team(contest: Activity) -> Viewer:

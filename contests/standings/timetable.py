@@ -48,6 +48,8 @@ class Part:
     title: str
     period: Window
     length: timedelta | None = None
+    is_cancelled: bool = False
+    """True if the contest ends before this part begins. It never opens, not even in extra time."""
 
 
 class PersonalWindow(NamedTuple):
@@ -114,11 +116,15 @@ class Timetable:
 
     def may_start(self, part: Part, team: str | None, *, at: datetime) -> bool:
         """Return True if a team can start its window at this moment."""
+        if part.is_cancelled:
+            return False
         return self.is_sealed(part, team, at=at) and self.window(part, team).phase(at) is Phase.OPEN
 
     def phase(self, part: Part, team: str | None, *, at: datetime) -> Phase:
         """Return where a team is in a part."""
-        return Phase.COMING if self.is_sealed(part, team, at=at) else self.window(part, team).phase(at)
+        if part.is_cancelled or self.is_sealed(part, team, at=at):
+            return Phase.COMING
+        return self.window(part, team).phase(at)
 
     def overtime_until(self, at: datetime) -> datetime | None:
         """Return when the last extra time ends, if nothing else is left of the contest at this moment."""

@@ -7,7 +7,8 @@ import pytest
 
 from contests.models import Activity, Interruption
 from contests.pools import routing
-from contests.schedule import interruptions
+from contests.schedule.clock_changes import Interrupt, TakeBack
+from contests.schedule.store import change_times
 from judging.errors import NotFound
 from runners.database import database_now
 from tests import factories
@@ -83,12 +84,12 @@ def test_an_interruption_is_taken_back_and_the_end_with_it(client, contest):
 
 def test_an_interruption_is_taken_back_once_by_two_directors(contest):
     begins = contest.opens_at + HOUR
-    cut = interruptions.interrupt(contest.id, starts_at=begins, ends_at=begins + 5 * MINUTE, reason="power cut", ends_later=True)
-    same = Interruption.objects.get()
-    interruptions.take_back(cut, ends_sooner=True)
+    change_times(contest.id, Interrupt(begins, begins + 5 * MINUTE, "power cut", ends_later=True))
+    back = TakeBack(Interruption.objects.get().id, ends_sooner=True)
+    change_times(contest.id, back)
 
     with pytest.raises(NotFound):
-        interruptions.take_back(same, ends_sooner=True)
+        change_times(contest.id, back)
 
     assert Activity.objects.get().closes_at == contest.closes_at
 

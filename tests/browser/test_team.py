@@ -8,7 +8,8 @@ import pytest
 from contests import clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
-from contests.schedule import prepare
+from contests.schedule.contest_changes import EndNow, StartNow
+from contests.schedule.store import change_times
 from judging import queue
 from judging.models import Submission
 from judging.queue import Report
@@ -423,14 +424,14 @@ def test_a_start_and_an_end_reach_open_pages_and_lose_no_typed_question(visit, c
     log_in(page)
     page.get_by_text("The problems open on this page").wait_for()
 
-    prepare.start_now(contest.activity.id)
+    change_times(contest.activity.id, StartNow())
     page.get_by_role("link", name="Zebra crossing").wait_for()
 
     asking = page.context.new_page()
     asking.goto("/contests/cup/clarifications")
     asking.get_by_label("Question").fill("May the sum be negative?")
     asking.evaluate("document.body.dataset.first = 1")
-    prepare.end_now(contest.activity.id)
+    change_times(contest.activity.id, EndNow())
     page.get_by_text("The contest is over.").wait_for()
     asking.locator("#news[data-phase=ended]").wait_for(state="attached")
     asking.wait_for_timeout(2500)

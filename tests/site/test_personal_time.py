@@ -10,9 +10,10 @@ from contests import clarifications, publishing
 from contests.access import EVERYTHING, Role, is_frozen
 from contests.errors import ActivityClosed, ActivityOpen, ExtraTimeRuns, SentOutside
 from contests.models import Assignment, ContestOptions, PersonalTime
-from contests.schedule.interruptions import interrupt, take_back
+from contests.schedule.clock_changes import Interrupt, TakeBack
 from contests.schedule.parts import give_extra_time, start_window
 from contests.schedule.prepare import reveal
+from contests.schedule.store import change_times
 from contests.scoreboard.board import board_of
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import erase_participant, reset_rehearsal
@@ -93,7 +94,7 @@ def test_a_window_lies_within_its_period(cup, clock):
 
 def test_each_team_is_ranked_by_its_own_clock_and_the_checker_agrees(cup, clock, tmp_path):
     cup.use_windows(60, started=(cup.otters,))
-    interrupt(cup.activity.id, starts_at=clock.now(), ends_at=clock.now() + 30 * MINUTE, reason="No power", ends_later=False)
+    change_times(cup.activity.id, Interrupt(clock.now(), clock.now() + 30 * MINUTE, "No power", ends_later=False))
     clock.forward(minutes=81)
     assert not cup.judged(cup.otters, "Accepted").late, "the window stood still"
     start_window(cup.ravens, position=1)
@@ -115,12 +116,13 @@ def test_each_team_is_ranked_by_its_own_clock_and_the_checker_agrees(cup, clock,
 
 def test_an_interruption_is_not_taken_back_if_a_window_would_lose_a_submission(cup, clock):
     cup.use_windows(60, started=(cup.otters,))
-    stop = interrupt(cup.activity.id, starts_at=clock.now(), ends_at=clock.now() + 30 * MINUTE, reason="No power", ends_later=False)
+    stop = Interrupt(clock.now(), clock.now() + 30 * MINUTE, "No power", ends_later=False)
+    change_times(cup.activity.id, stop)
     clock.forward(minutes=81)
     cup.sent(cup.otters)
 
     with pytest.raises(SentOutside):
-        take_back(stop, ends_sooner=False)
+        change_times(cup.activity.id, TakeBack(stop.id, ends_sooner=False))
 
     assert cup.activity.interruptions.exists()
 

@@ -9,7 +9,8 @@ from contests.access import Role
 from contests.models import Activity, Assignment, Participant
 from contests.pools.routing import retag_activity
 from contests.schedule import practice
-from contests.schedule.prepare import set_times
+from contests.schedule.contest_changes import SetTimes
+from contests.schedule.store import change_times
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound
 from judging.models import Submission
@@ -41,10 +42,9 @@ def test_a_team_tries_out_a_submission_before_the_start(cup, team):
 
 def test_a_practice_contest_ends_at_the_start_even_if_that_moves(cup, team):
     team.post(TRY)
-    said = {name: getattr(cup.activity, name) for name in ("title", "closes_at", "freeze_at")}
     later = cup.activity.opens_at + (cup.activity.closes_at - cup.activity.opens_at) / 2
 
-    set_times(cup.activity.id, said | {"opens_at": later})
+    change_times(cup.activity.id, SetTimes(later, cup.activity.closes_at))
 
     assert Activity.objects.get(practice_for=cup.activity).closes_at == later
 

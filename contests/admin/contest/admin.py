@@ -1,10 +1,11 @@
 """Contests: their times, teams and results, and under Advanced the machine groups that judge them."""
 
 from datetime import datetime
+from functools import partial
 from typing import Any
 
-from django.contrib import admin
-from django.core.exceptions import PermissionDenied, ValidationError
+from django.contrib import admin, messages
+from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
@@ -16,16 +17,18 @@ from contests.access import clock_start, has_ended, has_started, is_frozen, who_
 from contests.admin.contest.importing import Importing
 from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
 from contests.admin.contest.new_contest import new_contest
+from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundsOf, save_part
 from contests.admin.contest.source import ProblemSource, Source
-from contests.admin.contest.times import MINUTE, ByMinutes, Ending, Revealing, Starting, Times, check_start
+from contests.admin.contest.times import ByMinutes, CountingLate, Ending, Revealing, Starting, Times
 from contests.admin.results.publishing import Publishing, latest
-from contests.admin.runners.pool_fields import Pooled, Routed, Settled, ability, following
+from contests.admin.runners.pool_fields import Routed, Settled, ability, following
 from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
 from contests.admin.shared import html
 from contests.admin.shared.actions import Done, Said, act, actor
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import Erasing, Removing
 from contests.admin.teams.participant_import import Roster
 from contests.admin.teams.team_sheet import Renewing, after_import, renew_all
@@ -33,8 +36,8 @@ from contests.importing import contest_package, copying, import_contest, partici
 from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.pools import reservation, routing
-from contests.schedule import interruptions, prepare
-from contests.scoreboard.outside_time import stop_counting
+from contests.schedule import prepare, store
+from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
 from judging.files import open_file, remove_unattached
 from judging.models import Lane
@@ -43,27 +46,6 @@ from runners.database import Clock, database_now
 from runners.models import pools_of
 
 ADVANCED = {"retag", "reserve", "give_back", "publish", "reset"}
-
-
-class ActivityForm(Pooled):
-    """What judging needs to know of a contest. Its director's own settings are on the contest's page Settings."""
-
-    class Meta:
-        help_texts = {
-            "slug": "The word in the contest's addresses, and its name in the API.",
-            "pools": "Machines of these groups judge it. Empty: those of the group default.",
-            "priority": "What is in an earlier class is judged first. It stays once the contest has problems.",
-            "grain": "It stays once the contest has problems.",
-        }
-
-    def clean(self) -> dict[str, Any]:
-        """Refuse times with which submissions stop counting: only Change times asks first, and for a reason."""
-        said = super().clean() or {}
-        if not self.errors:
-            check_start(self.instance, said["opens_at"])
-            if lost := stop_counting(self.instance, opens_at=said["opens_at"], closes_at=said["closes_at"]):
-                raise ValidationError(f"{many(lost, 'submission')} would stop counting. If you want that, use Change times.")
-        return said
 
 
 def _state(row: Activity, *, at: datetime) -> tuple[str, str]:
@@ -80,9 +62,19 @@ def _is_running(row: Activity) -> bool:
     return has_started(row, at=now) and not has_ended(row, at=now)
 
 
-def _until(row: Activity, what: str) -> SafeString:
-    """Return a sentence about a contest with its new end, if it has one."""
-    return format_html("{} {}{}.", row.title, what, format_html(", until {}", html.minute(row.closes_at)) if row.closes_at else "")
+def _until(saved: SavedChange, what: str) -> SafeString:
+    """Return a message about a contest with its new end, if it has one."""
+    contest = saved.plan.after
+    until = format_html(", until {}", html.minute(contest.closes_at)) if contest.closes_at else ""
+    return saved.message(format_html("{} {}{}.", contest.title, what, until))
+
+
+def _end_moved(saved: SavedChange) -> str:
+    """Return the end of a sentence about an interruption: which way the contest's end has moved, if it has."""
+    old, new = saved.plan.before.closes_at, saved.plan.after.closes_at
+    if old is None or new is None or old == new:
+        return ""
+    return f", and the contest ends {'later' if new > old else 'sooner'}"
 
 
 @admin.register(Activity)
@@ -105,6 +97,7 @@ class ActivityPages(Settled):
         ("priority", "grain"),
         "demo",
         "published",
+        "seen",
     ]
     settled = ("slug", "organization", "pools", "priority", "grain")
     inlines = [RoundsOf]
@@ -117,6 +110,7 @@ class ActivityPages(Settled):
         "interrupt",
         "go_on",
         "take_back",
+        "count_late",
         "import_package",
         "take_in",
         "copy_teams",
@@ -160,6 +154,13 @@ class ActivityPages(Settled):
         return [*super().get_readonly_fields(request, obj), "published"]
 
     published = column("Final results", lambda row: latest(row) if row.pk else html.NOTHING)
+
+    def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
+        """Write the times by their plan, and of the rest what was edited."""
+        if form.plan:
+            store.write_plan(obj, form.plan)
+            messages.info(request, SavedChange(form.plan).message("The times were changed."))
+        obj.save(update_fields=[name for name in form.changed_data if name not in {*TIMES, "seen"}])
 
     def save_formset(self, request: HttpRequest, form: Any, formset: Any, change: Any) -> None:
         """Rounds, each by what was edited of it."""
@@ -262,14 +263,16 @@ class ActivityPages(Settled):
     @act(
         "Copy problems from another contest",
         permission="contests.add_assignment",
-        text="Its problems are used in this contest too, with their limits and colours.",
+        text="Its problems are used in this contest too, with their limits and colours. They all go into one part, and get its times.",
         submit="Copy its problems",
         form=ProblemSource,
         icon="content_copy",
     )
     def copy_problems(self, request: HttpRequest, row: Activity, said: Said) -> str:
         """Use the problems of an earlier contest."""
-        return f"{many(copying.copy_problems(row.id, source=said['source'], part=said.get('part')), 'problem')} added to {row.title}."
+        saved: SavedChange = said["save"](partial(copying.copy_problems, row.id, source=said["source"], part=said.get("part")))
+        added = len(saved.plan.after.problems) - len(saved.plan.before.problems)
+        return saved.message(f"{many(added, 'problem')} added to {row.title}.")
 
     @act(
         "Add a part",
@@ -291,21 +294,22 @@ class ActivityPages(Settled):
         icon="schedule",
     )
     def change_times(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        changed = prepare.set_times(row.id, said)
+        saved: SavedChange = said["save"]()
+        changed = saved.plan.after
         until = format_html("to {}", html.minute(changed.closes_at)) if changed.closes_at else "on, without an end"
-        return format_html("{} runs from {} {}.", changed.title, html.minute(clock_start(changed)), until)
+        return saved.message(format_html("{} runs from {} {}.", changed.title, html.minute(clock_start(changed)), until))
 
     @act(
         "Start now",
         permission="contests.change_activity",
-        text="Teams see the problems at once, and the contest keeps its length.",
+        text="The contest keeps its length, and its parts keep their places in it.",
         submit="Start now",
         form=Starting,
         icon="play_arrow",
         fits=lambda row: not has_started(row, at=database_now()),
     )
     def start_now(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        return _until(prepare.start_now(row.id), "has started")
+        return _until(said["save"](), "has started")
 
     @act(
         "Add minutes",
@@ -317,7 +321,7 @@ class ActivityPages(Settled):
         fits=lambda row: _is_running(row) and row.closes_at is not None,
     )
     def extend(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        return _until(interruptions.extend(row.id, by=said["minutes"] * MINUTE), "goes on")
+        return _until(said["save"](), "goes on")
 
     @act(
         "End now",
@@ -330,7 +334,8 @@ class ActivityPages(Settled):
         fits=_is_running,
     )
     def end_now(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        return f"{prepare.end_now(row.id).title} has ended."
+        saved: SavedChange = said["save"]()
+        return saved.message(f"{row.title} has ended.")
 
     @act(
         "Add an interruption",
@@ -342,11 +347,9 @@ class ActivityPages(Settled):
         fits=lambda row: has_started(row, at=database_now()),
     )
     def interrupt(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        later = said.get("ends_later", False)
-        made = interruptions.interrupt(
-            row.id, starts_at=said["starts_at"], ends_at=said["ends_at"], reason=said["reason"], ends_later=later
-        )
-        return f"{many((made.ends_at - made.starts_at) // MINUTE, 'minute')} do not count{', and the contest ends later' if later else ''}."
+        saved: SavedChange = said["save"]()
+        minutes = (said["ends_at"] - said["starts_at"]) // MINUTE
+        return saved.message(f"{many(minutes, 'minute')} do not count{_end_moved(saved)}.")
 
     @act(
         "Change when the clock goes on",
@@ -355,11 +358,11 @@ class ActivityPages(Settled):
         submit="Save",
         form=GoingOn,
         icon="resume",
-        fits=lambda row: interruptions.open_one(row, at=database_now()) is not None,
+        fits=lambda row: row.interruption_at(database_now()) is not None,
     )
     def go_on(self, request: HttpRequest, row: Activity, said: Said) -> SafeString:
-        interruptions.go_on(row.id, at=said["ends_at"], moves_end=said["moves_end"])
-        return format_html("The clock goes on at {}.", html.minute(said["ends_at"]))
+        saved: SavedChange = said["save"]()
+        return saved.message(format_html("The clock goes on at {}{}.", html.minute(said["ends_at"]), _end_moved(saved)))
 
     @act(
         "Take an interruption back",
@@ -371,9 +374,21 @@ class ActivityPages(Settled):
         fits=lambda row: row.interruptions.exists(),
     )
     def take_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        sooner = said.get("ends_sooner", False)
-        interruptions.take_back(said["interruption"], ends_sooner=sooner)
-        return f"Its time counts again{', and the contest ends sooner' if sooner else ''}."
+        saved: SavedChange = said["save"]()
+        return saved.message(f"Its time counts again{_end_moved(saved)}.")
+
+    @act(
+        "Count late submissions",
+        permission=COUNT_PERMISSION,
+        text="A deadline was extended after teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
+        submit="Count them",
+        form=CountingLate,
+        icon="more_time",
+        fits=store.has_late_submissions,
+    )
+    def count_late(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        counted = said["save"]().counted
+        return f"{many(counted, 'late submission')} {'counts' if counted == 1 else 'count'} now."
 
     @act(
         "New passwords for all teams",
@@ -398,7 +413,7 @@ class ActivityPages(Settled):
         fits=lambda row: is_frozen(row, at=database_now()),
     )
     def reveal(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        prepare.reveal(row.id)
+        said["save"]()
         return f"{who_sees_the_scoreboard(row, at=database_now())} the final scoreboard now."
 
     @act(

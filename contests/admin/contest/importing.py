@@ -11,6 +11,7 @@ from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldBooleanWidget
 
 from contests.admin.shared.actions import Dialog
+from contests.admin.shared.consequences import effects_on_parts
 from contests.errors import PackageRefused
 from contests.importing import contest_package, import_contest
 from contests.importing.contest_package import SALT, ContestPackage
@@ -32,7 +33,12 @@ class Importing(Dialog):
 
     file = forms.FileField(label="ZIP file", required=False, widget=UnfoldAdminFileFieldWidget)
     kept = forms.CharField(required=False, widget=forms.HiddenInput)
-    past_start = forms.BooleanField(label="Take the package's start although it is over", required=False, widget=forms.HiddenInput)
+    past_start = forms.BooleanField(
+        label="Take the package's start although it is over",
+        help_text="The problems then open at once.",
+        required=False,
+        widget=forms.HiddenInput,
+    )
     data: Any
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -93,16 +99,17 @@ class Importing(Dialog):
 
     def _preview(self, package: ContestPackage, lines: list[Line], notes: list[str]) -> list[str]:
         """Show what the package holds, and return the faults of its problems."""
-        times, problems = import_contest.times_in(package, self.row), prepare_problems(package)
-        if package.rules.starts_at not in {None, times["opens_at"]}:
+        plan, problems = import_contest.plan_times(package, self.row), prepare_problems(package)
+        if package.rules.starts_at not in {None, plan.after.opens_at}:
             self.fields["past_start"].widget = UnfoldBooleanWidget()
         context = {
-            "times": times,
+            "times": plan.after,
             "rules": package.rules,
             "problems": [f"{problem.package.letter} {problem.package.title}".strip() for problem in problems.ready],
             "teams": [line.name for line in lines],
             "joining": [line for line in lines if line.joins],
         }
         summary = render_to_string("operators/contest/import_preview.html", context)
-        self.found = [summary, *import_contest.unused_times(package, times), *problems.notes, *notes, *package.notes]
+        times = [*effects_on_parts(plan), *import_contest.unused_times(package, plan)]
+        self.found = [summary, *times, *problems.notes, *notes, *package.notes]
         return problems.faults

@@ -1,32 +1,31 @@
 """The dialogs about interruptions of a contest."""
 
 from collections.abc import Iterator
-from datetime import datetime
 from typing import Any
 
 from django import forms
 from django.utils.html import format_html
-from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
+from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
-from contests.access import has_ended, has_started
+from contests.access import has_ended
 from contests.admin.shared import html
-from contests.admin.shared.actions import Reason
+from contests.admin.shared.actions import Reason, Said
+from contests.admin.shared.time_change import TimeChange, switch
 from contests.admin.shared.time_fields import MomentField
 from contests.models import Interruption
-from contests.schedule.interruptions import open_one
+from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
+from contests.schedule.values import Change
 from runners.database import database_now
 
 
-class Interrupting(Reason):
+class Interrupting(TimeChange, Reason):
     """From when to when, and whether the contest ends later."""
 
     starts_at = MomentField(label="From")
     ends_at = MomentField(label="To")
-    ends_later = forms.BooleanField(
-        label="The contest and its remaining parts end later by as much", required=False, initial=True, widget=UnfoldBooleanSwitchWidget
-    )
+    ends_later = switch("The contest and its remaining parts end later by as much", initial=True)
     reason = forms.CharField(max_length=200, widget=UnfoldAdminTextInputWidget, help_text="Everybody who checks the results can read it.")
-    field_order = ("starts_at", "ends_at", "ends_later", "reason")
+    offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -35,51 +34,39 @@ class Interrupting(Reason):
         if not self.row.closes_at or has_ended(self.row, at=database_now()):
             del self.fields["ends_later"]  # or a contest that is over would begin again
 
-    def clean(self) -> dict[str, Any]:
-        """Refuse what lies outside of the contest."""
-        said = super().clean() or {}
-        start, end = said.get("starts_at"), said.get("ends_at")
-        if start and end and end <= start:
-            self.add_error("ends_at", "This must be later than the first time.")
-        if start and not has_started(self.row, at=start):
-            self.add_error("starts_at", "The contest had not started then.")
-        if start and has_ended(self.row, at=start):
-            self.add_error("starts_at", "The contest has ended by then.")
-        return said
+    def describe(self, said: Said) -> Change:
+        return Interrupt(said["starts_at"], said["ends_at"], said.get("reason", ""), ends_later=said.get("ends_later", False))
 
 
-class GoingOn(Reason):
+class GoingOn(TimeChange, Reason):
     """When the clock goes on that is stopped now."""
 
     ends_at = MomentField(label="The clock goes on at")
-    moves_end = forms.BooleanField(label="The contest's end moves with it", required=False, initial=True, widget=UnfoldBooleanSwitchWidget)
-    field_order = ("ends_at", "moves_end", "reason")
+    moves_end = switch("The contest's end moves with it", initial=True)
+    offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         self.initial["ends_at"] = database_now().replace(second=0, microsecond=0)
         self.fields["ends_at"].help_text = html.zone_name()
 
-    def clean_ends_at(self) -> datetime:
-        """Refuse an end before the start."""
-        at: datetime = self.cleaned_data["ends_at"]
-        cut = open_one(self.row, at=database_now())
-        if cut and at <= cut.starts_at:
-            raise forms.ValidationError("This must be later than the time at which the clock stopped.")
-        return at
-
-    def effects(self) -> Iterator[object]:
+    def facts(self) -> Iterator[object]:
         """Yield since when the clock is stopped, until when, and why."""
-        if cut := open_one(self.row, at=database_now()):
+        if cut := self.contest.interruption_at(database_now()):
             yield format_html("Stopped at {}, until {}: {}", html.minute(cut.starts_at), html.minute(cut.ends_at), cut.reason)
 
+    def proposed(self) -> Change:
+        return GoOn(database_now().replace(second=0, microsecond=0), moves_end=True)
 
-class TakingBack(Reason):
+    def describe(self, said: Said) -> Change:
+        return GoOn(said["ends_at"], moves_end=said["moves_end"])
+
+
+class TakingBack(TimeChange, Reason):
     """The interruption whose time counts after all."""
 
     interruption = forms.ModelChoiceField(Interruption.objects.none(), label="Interruption", widget=UnfoldAdminSelectWidget)
-    ends_sooner = forms.BooleanField(label="The contest ends sooner by as much", required=False, widget=UnfoldBooleanSwitchWidget)
-    field_order = ("interruption", "ends_sooner", "reason")
+    ends_sooner = switch("The contest ends sooner by as much")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -87,7 +74,9 @@ class TakingBack(Reason):
         if not self.row.closes_at or has_ended(self.row, at=database_now()):
             del self.fields["ends_sooner"]
 
-    def effects(self) -> Iterator[object]:
-        """Yield when the contest ends now."""
+    def facts(self) -> Iterator[object]:
         if "ends_sooner" in self.fields:
             yield format_html("It ends at {} now.", html.minute(self.row.closes_at))
+
+    def describe(self, said: Said) -> Change:
+        return TakeBack(said["interruption"].id, ends_sooner=said.get("ends_sooner", False))

@@ -1,5 +1,7 @@
 """A new contest: its name, its kind and its times, and nothing else."""
 
+from datetime import timedelta
+from typing import Any
 from uuid import UUID
 
 from django import forms
@@ -10,15 +12,18 @@ from django.urls import reverse
 from django.utils import timezone
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
-from contests.admin.contest.times import Times
+from contests.admin.contest.times import ContestTimes
 from contests.admin.shared.actions import actor
 from contests.models import Activity
 from contests.schedule import prepare
+from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
 from judging.transactions import signed
 
+USUAL_LENGTH, USUAL_FREEZE = timedelta(hours=5), 60
 
-class NewContest(Times):
+
+class NewContest(ContestTimes):
     """Name and times, and the kind that sets the defaults."""
 
     kind = forms.ChoiceField(
@@ -29,7 +34,20 @@ class NewContest(Times):
         widget=UnfoldAdminRadioSelectWidget,
         help_text="This only sets defaults. You can change each under Settings.",
     )
-    field_order = ("title", "kind")  # type: ignore[assignment]
+    field_order = ("title", "kind")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        tomorrow = timezone.localtime() + timedelta(days=1)
+        start = tomorrow.replace(hour=10, minute=0, second=0, microsecond=0)
+        self.initial.update(opens_at=start, length=USUAL_LENGTH, freeze=USUAL_FREEZE)
+
+    def times(self) -> SetTimes:
+        """Return the name and the times of a valid form."""
+        said = self.cleaned_data
+        end = said["opens_at"] + said["length"] if said["length"] else None
+        freeze = timedelta(minutes=said["freeze"]) if said["freeze"] else None
+        return SetTimes(said["opens_at"], end, freeze, title=said["title"])
 
 
 def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpResponse:
@@ -40,6 +58,6 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
         return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest", "form": form})
     kind = KINDS.get(form.cleaned_data["kind"])
     with signed(actor(request)):
-        made = prepare.create(form.cleaned_data, organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)
+        made = prepare.create(form.times(), organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)
     admin.site.get_model_admin(Activity).log_addition(request, made, "Made")
     return HttpResponseRedirect(reverse("jury_overview", args=[made.slug]))

@@ -1,32 +1,35 @@
 """Parts of contests, with times and machine groups of their own where they have any."""
 
-from datetime import UTC
 from typing import Any
 
 from django import forms
 from django.contrib import admin
 from django.http import HttpRequest
-from django.utils.html import format_html
 from unfold.admin import TabularInline
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextInputWidget
 
-from contests.access import Window, window_of
-from contests.admin.runners.pool_fields import Pooled, Routed, Settled, ability
+from contests.access import Window
+from contests.admin.contest.plain_forms import RoundForm
+from contests.admin.runners.pool_fields import Routed, Settled, ability
 from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Said, act
+from contests.admin.shared.actions import Said, act
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.time_change import SavedChange, TimeChange
 from contests.admin.shared.time_fields import LengthField, MomentField
-from contests.models import Round, WindowLength
+from contests.models import Activity, Round, WindowLength
 from contests.pools import routing
-from contests.schedule import parts
+from contests.schedule import store
+from contests.schedule.part_changes import SavePart
+from contests.schedule.values import Change
 from contests.standings.compute import MINUTE
 from judging.models import Lane
 from judging.transactions import remove_unused
+from runners.registration import note_pools
 
 
-class PartForm(Dialog):
+class PartForm(TimeChange):
     """A part's name and times. Its row is the part or, for a new one, the contest."""
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget({"placeholder": "Day 2"}))
@@ -37,34 +40,37 @@ class PartForm(Dialog):
         required=False,
         help_text="Such as 5:00: each team starts its five hours when it likes, and sees the problems only then. Empty: no windows.",
     )
+    offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
+        row = about["row"]
+        self.part = row if isinstance(row, Round) else Round(activity=row)
         super().__init__(*given, **about)
-        self.part = self.row if isinstance(self.row, Round) else Round(activity=self.row)
+        if self.part is not row:
+            self.fields.pop("count_late", None)
         window = WindowLength.objects.filter(round=self.part.id).first()
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
         self.fields["opens_at"].help_text = f"{html.zone_name()}. Empty: with the contest."
 
-    def clean(self) -> dict[str, Any]:
-        """Refuse times that the contest's own would cut short."""
-        said = super().clean() or {}
-        whole, own = window_of(self.part.activity), Window(said.get("opens_at"), said.get("closes_at"))
-        shared, length = Window.shared_by(whole, own), said.get("length")
-        if own.start and whole.start and whole.start - own.start >= MINUTE:
-            self.add_error("opens_at", format_html("The contest starts at {}. Change its times first.", html.minute(whole.start)))
-        elif own.end and own.end != shared.end:
-            self.add_error("closes_at", format_html("The contest ends at {}. Change its times first.", html.minute(whole.end)))
-        elif shared.start and shared.has_ended(shared.start):
-            self.add_error("closes_at", "This part must start before it ends.")
-        elif length and shared.start and shared.end and length > shared.end.astimezone(UTC) - shared.start:
-            self.add_error("length", "The window is longer than the time from the start to the deadline.")
-        return said | {"part": self.part, "period": own, "minutes": length and length // MINUTE}
+    @property
+    def contest(self) -> Activity:
+        return self.part.activity
+
+    def proposed(self) -> Change | None:
+        if self.part is not self.row:
+            return None
+        minutes = WindowLength.objects.filter(round=self.part).values_list("minutes", flat=True).first()
+        return SavePart(self.part.id, self.part.title, Window(self.part.opens_at, self.part.closes_at), minutes)
+
+    def describe(self, said: Said) -> Change:
+        minutes = said["length"] // MINUTE if said["length"] else None
+        return SavePart(self.part.id, said["title"], Window(said["opens_at"], said["closes_at"]), minutes)
 
 
 def save_part(said: Said) -> str:
-    """Save what a valid PartForm gave."""
-    parts.save_part(said["part"], title=said["title"], period=said["period"], minutes=said["minutes"])
-    return f"{said['title']} was saved."
+    """Save what a valid PartForm gave, and return the message."""
+    saved: SavedChange = said["save"]()
+    return saved.message(f"{said['title']} was saved.")
 
 
 class RoundsOf(TabularInline):
@@ -83,7 +89,7 @@ class RoundsOf(TabularInline):
 class RoundPages(Settled):
     """Parts of contests."""
 
-    form = Pooled
+    form = RoundForm
     list_display: Any = ["name", "opens", "closes", "in_pools"]
     list_filter: Any = [("activity", SeenSelectFilter)]
     list_filter_submit = True
@@ -99,6 +105,15 @@ class RoundPages(Settled):
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave the times to *Change*, which refuses those that would leave submissions outside."""
         return [*super().get_readonly_fields(request, obj), *(("opens_at", "closes_at") if obj else ())]
+
+    def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
+        """Add a new part by its plan."""
+        if change:
+            super().save_model(request, obj, form, change)
+            return
+        store.write_plan(obj.activity, form.plan)
+        Round.objects.filter(id=obj.id).update(pools=obj.pools)
+        note_pools(obj.pools)
 
     def is_settled(self, obj: Any) -> bool:
         """Return whether queues were made from this part."""

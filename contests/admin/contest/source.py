@@ -6,9 +6,12 @@ from django import forms
 from django.contrib import admin
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from contests.admin.shared.actions import Dialog
+from contests.admin.shared.actions import Dialog, Said
 from contests.admin.shared.part_field import PartField
+from contests.admin.shared.time_change import TimeChange
+from contests.importing import copying
 from contests.models import Activity
+from contests.schedule.values import Change
 
 
 class Source(Dialog):
@@ -22,10 +25,16 @@ class Source(Dialog):
         self.fields["source"].queryset = pages.get_queryset(self.request).exclude(id=self.row.id)  # type: ignore[attr-defined]
 
 
-class ProblemSource(Source):
-    """Also asks for the part that gets the problems, if there are several."""
+class ProblemSource(TimeChange, Source):
+    """Also asks for the part that gets the problems, if there are several, and says which of them open now."""
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if self.row.rounds.count() > 1:
             self.fields["part"] = PartField(self.row.rounds.all(), label="Into the part")
+
+    def proposed(self) -> Change | None:
+        return None
+
+    def describe(self, said: Said) -> Change:
+        return copying.problems_to_copy(self.contest, source=said["source"], part=said.get("part"))

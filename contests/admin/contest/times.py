@@ -6,28 +6,29 @@ from typing import Any
 
 from django import forms
 from django.urls import reverse
-from django.utils import timezone
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Reason
+from contests.admin.shared.actions import Dialog, Reason, Said
+from contests.admin.shared.time_change import TimeChange, switch
 from contests.admin.shared.time_fields import LengthField, MomentField
-from contests.models import Activity, countdown_pause_of
+from contests.models import Activity, WindowLength, countdown_pause_of
+from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Reveal, SetTimes, StartNow
+from contests.schedule.part_changes import KeepTimes
+from contests.schedule.values import Change
 from contests.scoreboard.board import assignments_of
-from contests.scoreboard.outside_time import stop_counting
-from judging.models import Submission
+from contests.standings.compute import MINUTE
 from judging.text import many
 from runners.database import database_now
 
-MINUTE = timedelta(minutes=1)
-USUAL_FREEZE, MOST_MINUTES, MOST_ADDED = 60, 100_000, 1440
+MOST_MINUTES, MOST_ADDED, USUALLY_ADDED = 100_000, 1440, 15
 
 
-class Times(Reason):
-    """Name, start, length and freeze. Before the start no reason is asked: nobody depends on them yet."""
+class ContestTimes(Dialog):
+    """The fields for a contest's name, start, length and freeze."""
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget)
     opens_at = MomentField(label="Start")
@@ -40,6 +41,28 @@ class Times(Reason):
         widget=UnfoldAdminIntegerFieldWidget,
         help_text="From then on teams and public see no new results. Empty: it never freezes.",
     )
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.fields["opens_at"].help_text = html.zone_name()
+
+    def is_freeze_checked(self) -> bool:
+        """Return True if a freeze that is longer than the contest is a typing mistake."""
+        return True
+
+    def clean_freeze(self) -> int | None:
+        minutes: int | None = self.cleaned_data["freeze"]
+        if not minutes or "length" in self.errors or not self.is_freeze_checked():
+            return minutes
+        length = self["length"].field.clean(self["length"].data)
+        if length is None or minutes * MINUTE >= length:
+            raise forms.ValidationError("The freeze must be shorter than the contest.")
+        return minutes
+
+
+class Times(TimeChange, ContestTimes, Reason):
+    """Other times for a contest. Before the start no reason is asked: nobody depends on them yet."""
+
     reveal = forms.IntegerField(
         label="Results of the freeze appear, in minutes after the end",
         required=False,
@@ -50,141 +73,145 @@ class Times(Reason):
     )
     accepted_loss = forms.IntegerField(required=False, widget=forms.HiddenInput)
     """The number of submissions that will stop counting, once the dialog has said it."""
-    field_order = ("title", "opens_at", "length", "freeze", "reveal", "reason")
-    while_running = ("length", "freeze", "reveal", "title", "opens_at", "reason")
+    field_order = ("title", "opens_at", "length", "freeze", "reveal")
+    while_running = ("length", "freeze", "reveal", "title", "opens_at")
+    offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        self.fields["opens_at"].help_text = html.zone_name()
-        self.initial.update(self._said_by(self.row) if self.row else _proposed())
-        self.is_postponed = self.row is not None and countdown_pause_of(self.row) is not None
+        contest, now = self.contest, database_now()
+        self.initial.update(_typed_for(contest))
+        self.is_postponed = countdown_pause_of(contest) is not None
         if self.is_postponed:
             del self.initial["opens_at"]
-        now = self.now = database_now()
-        if self.row is None or not has_started(self.row, at=now):
-            del self.fields["reason"]
-        else:
+        elif contest.opens_at and contest.rounds.exclude(opens_at=None, closes_at=None).exists():
+            self.fields["parts_stay"] = switch("Parts keep their dates", "Otherwise they move by as much as the start.")
+        self.has_started = has_started(contest, at=now)
+        if self.has_started:
             self.order_fields(self.while_running)
-        self.has_started = "reason" in self.fields
-        self.is_frozen = self.row is not None and is_frozen(self.row, at=now)
-        if self.is_frozen:
+        else:
+            del self.fields["reason"]
+        self.has_frozen = contest.freeze_at is not None and contest.freeze_at <= now
+        if is_frozen(contest, at=now):
             del self.fields["freeze"]
-        if self.row is None or (self.row.thaw_at and self.row.thaw_at <= now):
+        if contest.thaw_at and contest.thaw_at <= now:
             del self.fields["reveal"]
 
-    def effects(self) -> Iterator[object]:
-        """Yield the shorter ways, when it ends now, and whether the freeze stays: a later one would reveal results."""
-        if self.row and (ways := [(one,) for one in _shorter_ways(self.row)]):
+    def facts(self) -> Iterator[object]:
+        """Yield the shorter ways, and the present end."""
+        if ways := [(one,) for one in _shorter_ways(self.contest)]:
             yield format_html('<div class="az-buttons">{}</div>', format_html_join("", "{}", ways))
         if self.is_postponed:
             yield "The start is postponed. A new start resumes the countdown."
-        elif self.row and self.row.closes_at:
-            yield format_html("It ends at {} now.", html.minute(self.row.closes_at))
-        if self.is_frozen:
-            yield format_html("The scoreboard froze at {} and stays frozen.", html.minute(self.row.freeze_at))
-        late = Submission.objects.filter(lane__assignment__round__activity=self.row, late=True, deleted_at=None)
-        if self.row and (count := late.exclude(excluded_at=None).count()):
-            yield f"{many(count, 'submission')} came too late. A later end does not change that: choose Count again for each."
+        elif self.contest.closes_at:
+            yield format_html("It ends at {} now.", html.minute(self.contest.closes_at))
 
-    def _said_by(self, row: Activity) -> dict[str, Any]:
-        start = clock_start(row)
-        length = row.closes_at - start if row.closes_at else None
-        freeze = max((row.closes_at - row.freeze_at) // MINUTE, 1) if row.closes_at and row.freeze_at else None
-        reveal = max((row.thaw_at - row.closes_at) // MINUTE, 0) if row.closes_at and row.thaw_at else None
-        return {"title": row.title, "opens_at": start, "length": length, "freeze": freeze, "reveal": reveal}
+    def is_freeze_checked(self) -> bool:
+        """A running contest can be shortened below its freeze, which then begins at once."""
+        return not self.has_started or self.has_frozen or "freeze" in self.changed_data
 
-    def clean(self) -> dict[str, Any]:
-        """Add the end and the freeze as the moments that are kept."""
-        said = super().clean() or {}
-        start, length, freeze = said.get("opens_at"), said.get("length"), said.get("freeze")
-        if start is None or "length" in self.errors:
-            return said
-        end = start + length if length else None
-        is_moved = self.row is None or (start, end) != (clock_start(self.row), self.row.closes_at)
-        freeze_at = self._freeze_at(start, end, freeze) if is_moved or "freeze" in self.changed_data else self.row.freeze_at
-        if self.row and start == clock_start(self.row):
-            said["opens_at"] = self.row.opens_at
-        if self.row and not self.errors:
-            self._check_loss(said["opens_at"], end)
-        return said | {"closes_at": end, "freeze_at": freeze_at, "thaw_at": self._thaw_at(end, freeze_at)}
+    def describe(self, said: Said) -> Change:
+        contest, start = self.contest, said["opens_at"]
+        end = start + said["length"] if said["length"] else None
+        is_start_kept, is_end_kept = start == clock_start(contest), end == contest.closes_at
+        return SetTimes(
+            # A contest without a start keeps having none.
+            opens_at=contest.opens_at if is_start_kept else start,
+            closes_at=end,
+            freeze=self._minutes("freeze", said, is_moved=not (is_start_kept and is_end_kept)),
+            reveal=self._minutes("reveal", said, is_moved=not is_end_kept),
+            title=said["title"],
+            parts_stay=said.get("parts_stay", False),
+        )
 
-    def _check_loss(self, start: datetime | None, end: datetime | None) -> None:
-        """Say how many submissions would stop counting. The same form, sent again, is saved."""
-        check_start(self.row, start)
-        lost = stop_counting(self.row, opens_at=start, closes_at=end)
-        if lost and lost != self.cleaned_data["accepted_loss"]:
-            self.data: Any = self.data.copy()
-            self.data["accepted_loss"], self.submit = lost, "Save anyway"
-            raise forms.ValidationError(f"{many(lost, 'submission')} will stop counting: sent outside the new times. Nothing is saved yet.")
-
-    def _thaw_at(self, end: datetime | None, freeze_at: datetime | None) -> datetime | None:
-        """Return when the results appear. A reveal that has happened stays, unless a new freeze follows it."""
-        old: datetime | None = self.row.thaw_at if self.row else None
-        if "reveal" not in self.fields:
-            return None if old and freeze_at and freeze_at != self.row.freeze_at and freeze_at >= self.now else old
-        if end == self.row.closes_at and "reveal" not in self.changed_data:
-            return old
-        minutes = self.cleaned_data.get("reveal")
-        return end + minutes * MINUTE if end and minutes is not None else None
-
-    def _freeze_at(self, start: datetime, end: datetime | None, minutes: int | None) -> datetime | None:
-        """Return when the scoreboard freezes. In a contest that runs this is not before now: what everybody saw is not hidden again."""
-        if self.is_frozen or not minutes:
-            return self.row.freeze_at if self.is_frozen else None
-        at, now = (end or start) - minutes * MINUTE, database_now()
-        is_visible = self.has_started and not (self.row.freeze_at and self.row.freeze_at <= now)
-        if at <= start and not (is_visible and "freeze" not in self.changed_data):
-            self.add_error("freeze", "The freeze must be shorter than the contest.")
-        if not is_visible:
-            return at
-        return max(at, now) if end and end > now else None
+    def _minutes(self, name: str, said: Said, *, is_moved: bool) -> timedelta | Keep | None:
+        """Return a field's minutes. It shows whole ones, so the exact time is kept while nothing about it changes."""
+        if name not in self.fields:
+            return KEEP
+        if not is_moved and name not in self.changed_data:
+            return KEEP
+        return None if said[name] is None else said[name] * MINUTE
 
 
-def check_start(contest: Activity, start: datetime | None) -> None:
-    """Refuse a start after an interruption began: time that was never played would be taken out of the clock."""
-    if start and start != contest.opens_at and contest.interruptions.filter(starts_at__lt=start).exists():
-        raise forms.ValidationError("The clock was stopped before this start. Take that interruption back first.")
+def _typed_for(contest: Activity) -> dict[str, Any]:
+    """Return a contest's times as its director types them."""
+    start, end = clock_start(contest), contest.closes_at
+    typed: dict[str, str | datetime | timedelta | int] = {"title": contest.title, "opens_at": start}
+    if end:
+        typed["length"] = end - start
+    if end and contest.freeze_at:
+        typed["freeze"] = max((end - contest.freeze_at) // MINUTE, 1)
+    if end and contest.thaw_at:
+        typed["reveal"] = max((contest.thaw_at - end) // MINUTE, 0)
+    return typed
 
 
-class ByMinutes(Reason):
+class ByMinutes(TimeChange, Reason):
     """The dialog that gives teams more minutes."""
 
-    minutes = forms.IntegerField(label="Minutes", initial=15, min_value=1, max_value=MOST_ADDED, widget=UnfoldAdminIntegerFieldWidget)
-    field_order = ("minutes", "reason")
+    minutes = forms.IntegerField(
+        label="Minutes", initial=USUALLY_ADDED, min_value=1, max_value=MOST_ADDED, widget=UnfoldAdminIntegerFieldWidget
+    )
+    offers_counting = True
 
-    def effects(self) -> Iterator[object]:
-        """Yield when it ends now, and what stays."""
-        yield format_html("It ends at {} now.", html.minute(self.row.closes_at))
-        if is_frozen(self.row, at=database_now()):
-            yield "The scoreboard stays frozen."
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        if WindowLength.objects.filter(activity=self.contest).exists():
+            self.fields["windows_stay"] = switch("Running windows keep their ends", "Otherwise they get the minutes too, as extra time.")
+
+    def facts(self) -> Iterator[object]:
+        yield format_html("It ends at {} now.", html.minute(self.contest.closes_at))
+
+    def proposed(self) -> Change:
+        return AddMinutes(USUALLY_ADDED * MINUTE)
+
+    def describe(self, said: Said) -> Change:
+        return AddMinutes(said["minutes"] * MINUTE, windows_stay=said.get("windows_stay", False))
 
 
-class Starting(Dialog):
+class FixedChange(TimeChange):
+    """A dialog whose change depends on no field."""
+
+    change: Change
+
+    def proposed(self) -> Change:
+        return self.change
+
+    def describe(self, said: Said) -> Change:
+        return self.change
+
+
+class Starting(FixedChange):
     """The dialog that starts a contest now."""
 
-    def effects(self) -> Iterator[object]:
-        """Yield how many problems and teams there are."""
-        yield f"{many(assignments_of(self.row).count(), 'problem')}, {many(self.row.participants.count(), 'team')}."
+    change = StartNow()
+
+    def facts(self) -> Iterator[object]:
+        yield f"{many(assignments_of(self.contest).count(), 'problem')}, {many(self.contest.participants.count(), 'team')}."
 
 
-class Ending(Reason):
-    """The dialog that ends a contest now. It tells what becomes of the freeze."""
+class Ending(FixedChange, Reason):
+    """The dialog that ends a contest now."""
 
-    def effects(self) -> Iterator[object]:
-        """Yield whether results stay hidden."""
-        now = database_now()
-        if is_frozen(self.row, at=now):
-            yield "The scoreboard stays frozen until you reveal it."
-        elif self.row.freeze_at and self.row.freeze_at > now:
-            yield "The scoreboard has not frozen yet, and will not: everybody sees all results."
+    change = EndNow()
 
 
-class Revealing(Reason):
+class Revealing(FixedChange, Reason):
     """The dialog that reveals the results of the freeze."""
 
-    def effects(self) -> Iterator[object]:
-        """Yield who sees the scoreboard."""
-        yield f"{who_sees_the_scoreboard(self.row, at=database_now())} the scoreboard."
+    change = Reveal()
+
+    def facts(self) -> Iterator[object]:
+        yield f"{who_sees_the_scoreboard(self.contest, at=database_now())} the scoreboard."
+
+
+class CountingLate(FixedChange, Reason):
+    """The dialog that counts the late submissions which lie before a deadline that was extended earlier."""
+
+    change = KeepTimes()
+
+    def clean(self) -> dict[str, Any]:
+        return super().clean() | {"count_late": True}
 
 
 def _shorter_ways(row: Activity) -> Iterator[SafeString]:
@@ -200,9 +227,3 @@ def _shorter_ways(row: Activity) -> Iterator[SafeString]:
     for name, (words, fits) in ways.items():
         if fits:
             yield html.ask(words, reverse(f"admin:contests_activity_{name}", args=[row.id]))
-
-
-def _proposed() -> dict[str, Any]:
-    """Return five hours tomorrow, in the zone of whoever asks."""
-    tomorrow: datetime = timezone.localtime() + timedelta(days=1)
-    return {"opens_at": tomorrow.replace(hour=10, minute=0, second=0, microsecond=0), "length": timedelta(hours=5), "freeze": USUAL_FREEZE}

@@ -12,7 +12,6 @@ from django.template.response import TemplateResponse
 from contests.access import EVERYTHING, Role
 from contests.admin.shared.actions import actor
 from contests.models import Activity
-from contests.schedule.interruptions import open_one
 from contests.site.viewer import Viewer
 from judging.transactions import signed
 from runners.database import database_now
@@ -40,7 +39,7 @@ def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpReques
             if "HX-Request" not in request.headers and request.session.get(LAST) != slug:
                 request.session[LAST] = slug
             now = database_now()
-            viewer = Viewer(contest, Role.JURY, None, EVERYTHING, now, open_one(contest, at=now))
+            viewer = Viewer(contest, Role.JURY, None, EVERYTHING, now, contest.interruption_at(now))
             with signed(actor(request)):
                 return view(request, viewer, *args, **kwargs)
 

@@ -7,15 +7,15 @@ from http import HTTPStatus
 
 from msgspec import UNSET, Struct, UnsetType
 
-from contests.access import has_started
 from contests.api.icpc.readers import Reader
-from contests.models import Activity, CountdownPause
-from contests.schedule.prepare import move_start
+from contests.errors import SentOutside, TimesRefused
+from contests.schedule.contest_changes import MoveStart, RevealAt
+from contests.schedule.store import Unconfirmed, change_times
+from contests.schedule.values import Pause
 from judging.errors import MalformedRequest, NotAllowed
-from judging.transactions import one_transaction, signed
+from judging.transactions import signed
 from runners.database import database_now
 
-NOTICE = timedelta(seconds=30)
 POSTPONEMENT = timedelta(days=365)
 YEARS = range(1970, 2900)
 
@@ -41,36 +41,24 @@ def patch_contest(reader: Reader, slug: str, patch: ContestPatch) -> bool:
         raise MalformedRequest("Send either start_time or scoreboard_thaw_time.")
     if patch.countdown_pause_time is not None and patch.start_time is not None:
         raise MalformedRequest("countdown_pause_time: It needs a start_time of null.")
-    with signed(reader.actor), one_transaction():
-        row, now = Activity.objects.select_for_update(no_key=True).get(id=reader.contest), database_now()
+    with signed(reader.actor):
         if isinstance(patch.scoreboard_thaw_time, str):
-            return _set_thaw(row, _moment(patch.scoreboard_thaw_time), now=now)
-        _set_start(row, patch, now=now)
+            asked = _moment(patch.scoreboard_thaw_time)
+            plan = change_times(reader.contest, RevealAt(asked))
+            # A time that has passed was replaced by now, and the answer must say so.
+            return asked < plan.now
+        try:
+            change_times(reader.contest, _start_of(patch))
+        except (TimesRefused, SentOutside, Unconfirmed) as refusal:
+            raise NotAllowed(f"Change the times on the contest's overview. {refusal.detail}") from refusal
     return True
 
 
-def _set_start(row: Activity, patch: ContestPatch, *, now: datetime) -> None:
-    start = _moment(patch.start_time) if isinstance(patch.start_time, str) else now + POSTPONEMENT
-    if has_started(row, at=now + NOTICE):
-        raise NotAllowed("The contest has started, or starts within 30 seconds.")
-    if start < now + NOTICE:
-        raise NotAllowed("The new start must be at least 30 seconds from now.")
-    move_start(row, start)
-    CountdownPause.objects.filter(activity=row).delete()
-    if patch.start_time is None:
-        remaining = None if patch.countdown_pause_time is None else _length(patch.countdown_pause_time)
-        CountdownPause.objects.create(activity=row, postponed_to=start, remaining=remaining)
-
-
-def _set_thaw(row: Activity, asked: datetime, *, now: datetime) -> bool:
-    """Return True if the time has passed, so that the scoreboard thaws now instead."""
-    if row.freeze_at is None or (row.thaw_at and row.thaw_at <= now):
-        raise NotAllowed("The scoreboard has no freeze, or has thawed already.")
-    if row.closes_at is None or asked < row.closes_at.replace(microsecond=row.closes_at.microsecond // 1000 * 1000):
-        raise NotAllowed("The scoreboard cannot thaw before the contest ends.")
-    row.thaw_at = max(asked, now, row.closes_at)
-    row.save(update_fields=["thaw_at"])
-    return asked < now
+def _start_of(patch: ContestPatch) -> MoveStart:
+    if isinstance(patch.start_time, str):
+        return MoveStart(_moment(patch.start_time))
+    remaining = None if patch.countdown_pause_time is None else _length(patch.countdown_pause_time)
+    return MoveStart(database_now() + POSTPONEMENT, Pause(remaining))
 
 
 def _moment(text: str) -> datetime:

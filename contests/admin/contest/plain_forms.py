@@ -1,0 +1,79 @@
+"""Django's own forms for a contest and for a new part. They change times as the dialogs do."""
+
+from typing import Any
+
+from django import forms
+
+from contests.access import Window
+from contests.admin.runners.pool_fields import Pooled
+from contests.admin.shared.consequences import consequences_of
+from contests.admin.shared.time_change import NO_PLAN, refusal_text
+from contests.models import Activity
+from contests.schedule import store
+from contests.schedule.contest_changes import SetTimes
+from contests.schedule.part_changes import SavePart
+from contests.schedule.plan import Consent, Plan
+from contests.schedule.values import Change
+from judging.errors import Refusal
+
+TIMES = ("opens_at", "closes_at")
+
+
+class PlannedForm(Pooled):
+    """A form that plans its change under the contest's lock. Django validates and saves in one transaction, so the plan holds."""
+
+    plan: Plan | None = None
+
+    def plan_for(self, contest: Activity, change: Change) -> Plan:
+        """Lock the contest and return the plan. Raises ValidationError."""
+        try:
+            return store.preview(store.lock_contest(contest.id), change)
+        except Refusal as refusal:
+            raise forms.ValidationError(refusal_text(refusal)) from refusal
+
+
+class ActivityForm(PlannedForm):
+    """What judging needs to know of a contest. Its director's own settings are on the contest's page Settings."""
+
+    seen = forms.CharField(required=False, max_length=100, initial=NO_PLAN, widget=forms.HiddenInput)
+    data: Any
+
+    class Meta:
+        help_texts = {
+            "slug": "The word in the contest's addresses, and its name in the API.",
+            "pools": "Machines of these groups judge it. Empty: those of the group default.",
+            "priority": "What is in an earlier class is judged first. It stays once the contest has problems.",
+            "grain": "It stays once the contest has problems.",
+        }
+
+    def clean(self) -> dict[str, Any]:
+        """Plan new times. Submissions stop counting only through Change times, which asks for a reason."""
+        said = super().clean() or {}
+        if self.errors or not set(TIMES) & set(self.changed_data):
+            return said
+        start, end = (said[name] if name in self.changed_data else getattr(self.instance, name) for name in TIMES)
+        plan = self.plan_for(self.instance, SetTimes(start, end))
+        if plan.stop_counting:
+            raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. If you want that, use Change times."])
+        if not plan.is_confirmed_by(Consent(said["seen"])):
+            self.data = self.data.copy()
+            self.data["seen"] = plan.mark
+            raise forms.ValidationError([*consequences_of(plan), "Nothing is saved yet. Save again to confirm."])
+        self.plan = plan
+        return said
+
+
+class RoundForm(PlannedForm):
+    """A part under Advanced. A new one, or one that goes to another contest, must fit into its contest."""
+
+    def clean(self) -> dict[str, Any]:
+        said = super().clean() or {}
+        is_new = self.instance._state.adding
+        if self.errors or not (is_new or "activity" in self.changed_data):
+            return said
+        start, end = (said.get(name, getattr(self.instance, name)) for name in TIMES)
+        if not is_new and (self.instance.personal_times.exists() or hasattr(self.instance, "window_length")):
+            raise forms.ValidationError("A part with personal windows or extra time cannot go to another contest.")
+        change = SavePart(self.instance.id, said["title"], Window(start, end), position=said["position"])
+        self.plan = self.plan_for(said["activity"], change)
+        return said

@@ -1,0 +1,32 @@
+"""The dialog that moves a problem to another part, and so gives it that part's times."""
+
+from typing import Any
+
+from contests.admin.shared.actions import Said
+from contests.admin.shared.part_field import PartField
+from contests.admin.shared.time_change import TimeChange
+from contests.models import Activity
+from contests.schedule.part_changes import MoveProblem
+from contests.schedule.values import Change
+
+
+class MoveForm(TimeChange):
+    """Another part of the same contest, in which the problem's letter is free."""
+
+    offers_counting = True
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.fields["part"] = PartField(self.contest.rounds.exclude(assignments__slug=self.row.slug))
+        self.order_fields(["part"])
+
+    @property
+    def contest(self) -> Activity:
+        contest: Activity = self.row.round.activity
+        return contest
+
+    def proposed(self) -> Change | None:
+        return None
+
+    def describe(self, said: Said) -> Change:
+        return MoveProblem(self.row.id, said["part"].id)

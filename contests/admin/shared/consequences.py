@@ -1,0 +1,229 @@
+"""The sentences about a change of times. A dialog shows them before saving, and its message repeats them afterwards."""
+
+from collections.abc import Iterable, Iterator, Sequence
+from datetime import datetime
+
+from django.utils.html import format_html
+
+from contests.access import clock_start, has_ended, has_started
+from contests.admin.shared import html
+from contests.models import Participant
+from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
+from contests.schedule.contest_changes import AddMinutes
+from contests.schedule.part_changes import AddProblems, GiveExtraTime, MoveProblem
+from contests.schedule.plan import Plan
+from contests.schedule.values import Schedule
+from contests.standings.compute import MINUTE
+from contests.standings.timetable import Phase
+from judging.text import many
+
+MOST_NAMED = 5
+"""More teams or parts than these are counted, not listed."""
+FREEZE_IGNORES_WINDOWS = (
+    "The freeze is not on each team's clock: it begins for all teams at one moment. "
+    "A team that starts early never meets it, and one that starts late plays wholly in it."
+)
+
+
+def consequences_of(plan: Plan, *, is_saved: bool = False) -> Iterator[str]:
+    """Yield what follows from a change, the gravest first. After saving, the caller's own sentence names the contest's times."""
+    yield from _problems(plan)
+    yield from _submissions(plan, is_saved=is_saved)
+    if not is_saved:
+        yield from _contest(plan)
+    yield from _parts(plan)
+    yield from _windows(plan)
+    if isinstance(plan.change, GiveExtraTime | MoveProblem | AddProblems):
+        # These concern the freeze only where extra time holds back its results.
+        if frozen_since(plan.before, plan.now) != frozen_since(plan.after, plan.now):
+            yield from _freeze(plan)
+        return
+    yield from _freeze(plan)
+    if plan.freeze_meets_windows:
+        yield FREEZE_IGNORES_WINDOWS
+
+
+def effects_on_parts(plan: Plan) -> Iterator[str]:
+    """Yield what follows for the parts, for a page that shows the contest's own times itself."""
+    yield from _parts(plan)
+    if plan.freeze_meets_windows:
+        yield FREEZE_IGNORES_WINDOWS
+
+
+def _problems(plan: Plan) -> Iterator[str]:
+    if for_all := [one for one in plan.opened if one.exposure is Exposure.OPEN]:
+        yield f"{_letters(for_all, 'opens', 'open')} now."
+    if in_windows := [one for one in plan.opened if one.exposure is Exposure.IN_WINDOW]:
+        yield f"{_letters(in_windows, 'opens', 'open')} now for each team that starts its window."
+    if from_all := [one for one in plan.hidden if one.exposure is Exposure.HIDDEN]:
+        yield f"{_letters(from_all, 'is', 'are')} hidden again."
+    if from_some := [one for one in plan.hidden if one.exposure is Exposure.IN_WINDOW]:
+        yield f"{_letters(from_some, 'is', 'are')} hidden again from teams that have not started their windows."
+
+
+def _letters(problems: Sequence[ProblemChange], singular: str, plural: str) -> str:
+    letters = ", ".join(one.problem.letter for one in problems)
+    return f"Problem {letters} {singular}" if len(problems) == 1 else f"Problems {letters} {plural}"
+
+
+def _submissions(plan: Plan, *, is_saved: bool) -> Iterator[str]:
+    if lost := len(plan.stop_counting):
+        verb = "stopped counting" if is_saved else "will stop counting"
+        yield f"{many(lost, 'submission')} {verb}: sent outside the new times."
+    if regained := len(plan.count_again):
+        verb = "counts" if regained == 1 else "count"
+        yield f"{many(regained, 'submission')} that an earlier change left outside {verb} again."
+    if plan.could_count and not is_saved:
+        yield f"{late_but_in_time(len(plan.could_count))} Late submissions count only if you say so."
+
+
+def late_but_in_time(count: int) -> str:
+    """Return the sentence about submissions that were late, and lie before a deadline that was extended."""
+    verb = "lies" if count == 1 else "lie"
+    return f"{many(count, 'submission')} came too late, but now {verb} before the deadline."
+
+
+def _contest(plan: Plan) -> Iterator[str]:
+    before, after, now = plan.before, plan.after, plan.now
+    if after.opens_at != before.opens_at:
+        if has_started(after, at=now) and not has_started(before, at=now):
+            yield "The contest starts now." if after.opens_at in (None, now) else _at("The contest has run since {}.", after.opens_at)
+        else:
+            yield _at("The contest starts at {}.", clock_start(after))
+    if after.closes_at == before.closes_at:
+        return
+    if after.closes_at is None:
+        yield "The contest never ends."
+    elif after.closes_at == now:
+        yield "The contest ends now."
+    elif has_ended(after, at=now):
+        yield _at("The contest ends at {}. That has passed already.", after.closes_at)
+    elif has_ended(before, at=now):
+        yield _at("The contest is over, but will run again until {}.", after.closes_at)
+    else:
+        yield _at("The contest ends at {}.", after.closes_at)
+
+
+def _parts(plan: Plan) -> Iterator[str]:
+    for part in plan.cancelled:
+        yield f"{part.after.title} is called off, because the contest ends first. Its problems stay hidden until you give it new times."
+    changed = [part for part in plan.parts if not part.after.is_cancelled and not _is_whole_contest(part, plan)]
+    # What opens or ends now must be named, however many parts there are.
+    urgent = [part for part in changed if part.before is None or part.before.period.phase(plan.now) != part.after.period.phase(plan.now)]
+    named = [part for place, part in enumerate(changed) if place < MOST_NAMED or part in urgent]
+    for part in named:
+        yield _part(part, plan.now)
+    if others := len(changed) - len(named):
+        yield f"The times of {many(others, 'more part')} change too."
+
+
+def _is_whole_contest(part: PartChange, plan: Plan) -> bool:
+    """Return True for the only part of a contest if it has no times of its own: the contest's sentences say everything then."""
+    if len(plan.after.parts) > 1 or part.before is None or part.before.length != part.after.length:
+        return False
+    return not any(one.opens_at or one.closes_at for one in (*plan.before.parts, *plan.after.parts))
+
+
+def _part(change: PartChange, now: datetime) -> str:
+    part = change.after
+    start = html.minute(part.period.start) if part.period.start else "the start"
+    end = format_html("to {}", html.minute(part.period.end)) if part.period.end else "on, without a deadline"
+    window = ""
+    if part.length:
+        window = f", with a window of {many(part.length // MINUTE, 'minute')} for each team"
+    elif change.before and change.before.length:
+        window = ", without personal windows"
+    is_over = " It is over." if part.period.has_ended(now) else ""
+    return format_html("{} runs from {} {}{}.{}", part.title, start, end, window, is_over)
+
+
+def _windows(plan: Plan) -> Iterator[str]:
+    windows = list(plan.windows)
+    if isinstance(plan.change, GiveExtraTime):
+        yield from _extra_time(plan, plan.change)
+        return
+    changed = [one for one in windows if one.before.end != one.after.end]
+    if len(changed) <= MOST_NAMED:
+        names = _names(changed)
+        for one in changed:
+            yield _new_end(one, names.get(one.team, "a team"), plan)
+    else:
+        yield f"The personal time of {_teams(changed)} changes."
+        if over := [one for one in changed if one.after.has_ended(plan.now) and not one.before.has_ended(plan.now)]:
+            yield f"The time of {_teams(over)} is over then."
+    moved_parts = {part.after.id for part in plan.parts}
+    running = [one for one in windows if one.part.length and one.after.phase(plan.now) is Phase.OPEN and one.part.id in moved_parts]
+    if unchanged := [one for one in running if one.before.end == one.after.end]:
+        yield f"The window of {_teams(unchanged)} does not change. For more time, choose Extra time on a team's page."
+    if isinstance(plan.change, AddMinutes) and any(part.after.length for part in plan.parts):
+        yield "Windows that are over or have not begun get no more minutes. To lengthen all windows, change the part."
+
+
+def _extra_time(plan: Plan, change: GiveExtraTime) -> Iterator[str]:
+    """Yield the team's present and new end in each part that the change names."""
+    team, times = str(change.team), plan.after.timetable()
+    own = [one for one in plan.windows if one.team == team and (change.part is None or one.part.id == str(change.part))]
+    name = _names(own).get(team, "the team")
+    changed = [one for one in own if one.before.end != one.after.end]
+    for one in own:
+        extra = times.extra(one.part, team)
+        if one.part.length and not times.started_at(one.part, team):
+            minutes = (one.part.length + extra) // MINUTE
+            yield f"{name} has not started{_in_part(one, plan)}. Its window lasts {many(minutes, 'minute')}."
+        elif one not in changed:
+            reason = "It has no deadline." if one.after.end is None else f"It has {many(extra // MINUTE, 'extra minute')} there."
+            yield f"The time of {name}{_in_part(one, plan)} does not change. {reason}"
+        if one in changed:
+            yield _new_end(one, name, plan)
+    if change.minutes and changed and all(one.after.has_ended(plan.now) for one in changed):
+        yield "To let the team work again, count the minutes from now."
+
+
+def _new_end(window: WindowChange, name: str, plan: Plan) -> str:
+    where = _in_part(window, plan)
+    if window.after.end is None:
+        return f"The time of {name}{where} has no end."
+    old = format_html(" instead of {}", html.minute(window.before.end)) if window.before.end else ""
+    passed = " That has passed already." if window.after.end < plan.now else ""
+    return format_html("The time of {}{} ends at {}{}.{}", name, where, html.minute(window.after.end), old, passed)
+
+
+def _in_part(window: WindowChange, plan: Plan) -> str:
+    return f" in {window.part.title}" if len(plan.after.parts) > 1 else ""
+
+
+def _names(windows: Iterable[WindowChange]) -> dict[str, str]:
+    teams = Participant.objects.filter(id__in={one.team for one in windows}).order_by("name")
+    return {str(key): name for key, name in teams.values_list("id", "name")}
+
+
+def _teams(windows: Sequence[WindowChange]) -> str:
+    count = len({one.team for one in windows})
+    return many(count, "team") if count > MOST_NAMED else ", ".join(_names(windows).values())
+
+
+def _freeze(plan: Plan) -> Iterator[str]:
+    before, after, now = plan.before, plan.after, plan.now
+    if plan.ends_freeze:
+        yield f"The freeze ends now, and reveals the results of {many(plan.results_revealed, 'submission')}."
+    elif frozen_since(before, now):
+        yield format_html("The scoreboard stays frozen until {}.", _reveal(after))
+    elif frozen_since(after, now):
+        hidden = f" It hides the results of {many(plan.results_hidden, 'submission')}." if plan.results_hidden else ""
+        yield format_html("The scoreboard freezes now, until {}.{}", _reveal(after), hidden)
+    elif after.freeze_at and after.freeze_at > now:
+        if (before.freeze_at, before.thaw_at) != (after.freeze_at, after.thaw_at):
+            yield format_html("The scoreboard freezes at {}. It is frozen until {}.", html.minute(after.freeze_at), _reveal(after))
+    elif before.freeze_at and before.freeze_at > now:
+        yield "The scoreboard will not freeze: no result is held back."
+
+
+def _reveal(schedule: Schedule) -> str:
+    """Return the words for when the results of the freeze appear. They wait for the last team with extra time."""
+    if schedule.thaw_at is None:
+        return "you reveal it"
+    return html.minute(schedule.timetable().overtime_until(schedule.thaw_at) or schedule.thaw_at)
+
+
+def _at(text: str, moment: datetime | None) -> str:
+    return format_html(text, html.minute(moment))

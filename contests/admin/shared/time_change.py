@@ -1,0 +1,195 @@
+"""The base of every dialog that changes times: it describes a change, shows its plan, and saves what was confirmed."""
+
+from collections.abc import Callable, Iterable, Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from django import forms
+from django.core.exceptions import NON_FIELD_ERRORS
+from django.utils.html import format_html, format_html_join
+from django.utils.safestring import SafeString
+from unfold.widgets import UnfoldBooleanSwitchWidget
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Dialog, Said, actor
+from contests.admin.shared.consequences import consequences_of, late_but_in_time
+from contests.errors import TimesRefused
+from contests.models import Activity
+from contests.schedule import store
+from contests.schedule.part_changes import KeepTimes
+from contests.schedule.plan import Consent, Plan
+from contests.schedule.values import Change
+from judging.errors import Refusal
+from judging.text import many
+
+COUNT_PERMISSION = "judging.exclude_submission"
+COUNT_REASON = "The deadline was extended."
+NO_PLAN = "none"
+"""The mark of a dialog that has shown no consequences."""
+
+
+@dataclass(frozen=True, slots=True)
+class SavedChange:
+    """A change that was saved, and how many late submissions began to count with it."""
+
+    plan: Plan
+    counted: int = 0
+
+    def message(self, headline: str) -> SafeString:
+        """Return the dialog's own sentence, followed by the consequences."""
+        sentences = [headline, *consequences_of(self.plan, is_saved=True)]
+        if self.counted:
+            verb = "counts" if self.counted == 1 else "count"
+            sentences.append(f"{many(self.counted, 'late submission')} {verb} now.")
+        elif self.plan.could_count:
+            sentences.append(f"{late_but_in_time(len(self.plan.could_count))} The overview offers to count late submissions.")
+        return format_html_join(" ", "{}", ((sentence,) for sentence in sentences))
+
+
+def switch(label: str, help_text: str = "", *, initial: bool = False) -> forms.BooleanField:
+    """Return an optional field for yes or no."""
+    return forms.BooleanField(label=label, help_text=help_text, required=False, initial=initial, widget=UnfoldBooleanSwitchWidget)
+
+
+def refusal_text(refusal: Refusal) -> str:
+    """Return a refusal's sentence, with its moment in the reader's time zone."""
+    if isinstance(refusal, TimesRefused) and refusal.at:
+        return format_html(refusal.text, html.minute(refusal.at))
+    return refusal.detail
+
+
+class TimeChange(Dialog):
+    """A dialog that changes times. Its act calls `said["save"]()`, which returns a SavedChange.
+
+    The consequences follow what is typed. Those that can do harm are shown once more before saving, unless the dialog opened with them.
+    """
+
+    seen = forms.CharField(required=False, max_length=100, widget=forms.HiddenInput)
+    """The mark of the plan whose warnings the dialog has shown."""
+    offers_counting = False
+    """True if the change can extend a deadline past submissions that were late."""
+    data: Any
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.described: Change | None = None
+        self.shown: Plan | None = None
+        if not self.is_bound:
+            self.shown = self._plan_or_none(self.proposed())
+            self.initial["seen"] = self.shown.mark if self.shown else NO_PLAN
+        if self.offers_counting and self.request.user.has_perm(COUNT_PERMISSION):
+            self._offer_counting()
+
+    @property
+    def contest(self) -> Activity:
+        """Return the contest whose times change."""
+        contest: Activity = self.row
+        return contest
+
+    def describe(self, said: Said) -> Change:
+        """Return the change that valid fields ask for."""
+        raise NotImplementedError
+
+    def proposed(self) -> Change | None:
+        """Return the change that the dialog would make if nothing were typed; None if it needs input."""
+        return KeepTimes()
+
+    def facts(self) -> Iterable[object]:
+        """Return what to show above the consequences, a line each."""
+        return ()
+
+    def _offer_counting(self) -> None:
+        if not store.has_late_submissions(self.contest):
+            return
+        self.fields["count_late"] = switch(
+            "Count late submissions that lie before the new deadline", "Each counts at the time it was sent, even beyond a limit of tries."
+        )
+
+    def __getitem__(self, name: str) -> forms.BoundField:
+        """Let each field fetch the consequences again when it changes."""
+        field = super().__getitem__(name)
+        if name != "reason" and not field.is_hidden:
+            field.field.widget.attrs.update(_preview_attributes(self.request.path))
+        return field
+
+    def visible_fields(self) -> list[forms.BoundField]:
+        """Return the fields with the reason last, whichever were added."""
+        return sorted(super().visible_fields(), key=lambda field: field.name == "reason")
+
+    def clean(self) -> dict[str, Any]:
+        """Describe the change. A missing reason does not keep its consequences from being shown."""
+        said = super().clean() or {}
+        if not set(self.errors) - {"reason"}:
+            self.described = self.describe(said)
+        return said | {"save": self.save}
+
+    def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
+        """Save the change, or `write` it where more belongs into its transaction. Raises a Refusal, which the dialog shows."""
+        assert self.described is not None
+        consent = Consent(self.cleaned_data["seen"], self.cleaned_data.get("accepted_loss"))
+        try:
+            plan = write(consent) if write else store.change_times(self.contest.id, self.described, consent)
+        except store.Unconfirmed as refusal:
+            self._ask_again(refusal.plan)
+            raise
+        except TimesRefused as refusal:
+            if refusal.field not in self.fields:
+                raise
+            self.add_error(refusal.field, refusal_text(refusal))
+            raise Refusal("Nothing was saved.") from refusal
+        if not self.cleaned_data.get("count_late"):
+            return SavedChange(plan)
+        reason = self.cleaned_data.get("reason") or COUNT_REASON
+        return SavedChange(plan, store.count_late(plan.could_count, by=actor(self.request), reason=reason))
+
+    def _ask_again(self, plan: Plan) -> None:
+        """Show this plan, so that the same form, sent again, is saved."""
+        self.shown = plan
+        self.data = self.data.copy()
+        self.data["seen"] = plan.mark
+        self.data["accepted_loss"] = len(plan.stop_counting) or ""
+        self.submit = "Save anyway" if plan.stop_counting or plan.has_side_effects else "Confirm"
+
+    def effects(self) -> Iterator[object]:
+        """Yield the facts, and the consequences of what was typed."""
+        yield from self.facts()
+        yield html.part("shared/consequences", sentences=self._sentences())
+
+    def _sentences(self) -> list[str]:
+        if not self.is_bound and "preview" in self.request.GET:
+            return self._previewed()
+        plan = self.shown or self._plan_or_none(self.described)
+        return list(consequences_of(plan)) if plan else []
+
+    def _previewed(self) -> list[str]:
+        """Return the consequences of the values in the address, or why they would be refused. A GET saves nothing."""
+        typed = type(self)(self.request.GET, request=self.request, row=self.row)
+        if not typed.is_valid() and typed.described is None:
+            return [str(error) for error in typed.errors.get(NON_FIELD_ERRORS, ())]
+        assert typed.described is not None
+        try:
+            return list(consequences_of(store.preview(self.contest, typed.described)))
+        except Refusal as refusal:
+            return [refusal_text(refusal)]
+
+    def _plan_or_none(self, change: Change | None) -> Plan | None:
+        """Return the plan of a change; None if it is refused, which saving will say."""
+        try:
+            return store.preview(self.contest, change) if change else None
+        except Refusal:
+            return None
+
+
+def _preview_attributes(address: str) -> dict[str, str]:
+    """Return what HTMX needs. A field would otherwise inherit the form's target, and replace the whole dialog."""
+    return {
+        "hx-get": f"{address}?preview=1",
+        "hx-trigger": "input delay:400ms",
+        "hx-include": "closest form",
+        "hx-params": "not csrfmiddlewaretoken,reason",
+        "hx-target": "#consequences",
+        "hx-select": "#consequences > *",
+        "hx-swap": "innerHTML",
+        "hx-sync": "closest form:abort",
+        "hx-disabled-elt": "unset",
+    }

@@ -1,0 +1,185 @@
+"""Changes to the parts of a contest, to their problems, and to a team's own time. Pure: no clock and no database."""
+
+from bisect import bisect_left
+from dataclasses import dataclass, replace
+from datetime import datetime
+from uuid import UUID
+
+from contests.access import Window, window_of
+from contests.errors import TimesRefused
+from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule, SentSubmission
+from contests.standings.compute import MINUTE
+from judging.errors import NotFound
+
+MOST_EXTRA_MINUTES = 365 * 24 * 60
+
+
+@dataclass(frozen=True)
+class SavePart(Change):
+    """Add a part as the last one, or change it. `minutes` is the length of each team's window."""
+
+    id: UUID
+    title: str
+    period: Window
+    minutes: int | None = None
+    position: int | None = None
+    """The place of a new part that is not to be the last."""
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        old = next((part for part in schedule.parts if part.id == self.id), None)
+        last = max((part.position for part in schedule.parts), default=0)
+        position = last + 1 if self.position is None else self.position
+        if old:
+            position = old.position
+        new = PartTimes(self.id, position, self.title, self.period.start, self.period.end, self.minutes)
+        # A part that the end of the contest has cut short or called off can still be renamed.
+        if old is None or replace(old, title=self.title) != new:
+            _check_part(new, schedule)
+        return schedule.with_parts([new])
+
+    def asks_to_open(self, problem: PlacedProblem, after: Schedule) -> bool:
+        return problem.part == self.id
+
+    def concerns(self, sent: SentSubmission, part: UUID) -> bool:
+        return part == self.id
+
+
+@dataclass(frozen=True)
+class MoveProblem(Change):
+    """Make a problem the last one of another part. It keeps its letter and its submissions."""
+
+    id: UUID
+    to: UUID
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        target = schedule.part(self.to)
+        if not any(problem.id == self.id for problem in schedule.problems):
+            raise NotFound
+        problems = [replace(problem, part=target.id) if problem.id == self.id else problem for problem in schedule.problems]
+        return replace(schedule, problems=tuple(problems))
+
+    def asks_to_open(self, problem: PlacedProblem, after: Schedule) -> bool:
+        return problem.id == self.id
+
+    def concerns(self, sent: SentSubmission, part: UUID) -> bool:
+        return sent.problem == self.id
+
+
+@dataclass(frozen=True)
+class AddProblems(Change):
+    """Problems that the caller adds under the same lock. Those in `secret` are still hidden where they come from."""
+
+    problems: tuple[PlacedProblem, ...]
+    secret: frozenset[UUID] = frozenset()
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        parts = {part.id for part in schedule.parts}
+        if any(problem.part not in parts for problem in self.problems):
+            raise NotFound("This part was deleted.")
+        return replace(schedule, problems=(*schedule.problems, *self.problems))
+
+    def asks_to_open(self, problem: PlacedProblem, after: Schedule) -> bool:
+        return problem.id not in self.secret
+
+    def concerns(self, sent: SentSubmission, part: UUID) -> bool:
+        return False
+
+
+@dataclass(frozen=True)
+class GiveExtraTime(Change):
+    """A team's extra minutes in one part, or in each part, in place of those given before.
+
+    With `from_now`, the team gets as many as it needs to have `minutes` left.
+    """
+
+    team: UUID
+    minutes: int
+    part: UUID | None = None
+    from_now: bool = False
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        team = str(self.team)
+        part = str(schedule.part(self.part).id) if self.part else None
+        minutes = self._minutes_from(now, schedule) if self.from_now else self.minutes
+        changed = {(team, part): minutes}
+        if part is None and len(schedule.parts) == 1:
+            # Minutes in the only part would override those for each part.
+            changed[team, str(schedule.parts[0].id)] = 0
+        return schedule.with_extra_minutes(changed)
+
+    def concerns(self, sent: SentSubmission, part: UUID) -> bool:
+        return sent.team == str(self.team) and self.part in (None, part)
+
+    def _minutes_from(self, now: datetime, schedule: Schedule) -> int:
+        if self.part is None and len(schedule.parts) != 1:
+            raise TimesRefused("Choose the part in which the minutes count from now.")
+        if not self.minutes:
+            raise TimesRefused("Enter how many minutes the team has from now.")
+        part = str(self.part or schedule.parts[0].id)
+        needed = extra_minutes_until(schedule, str(self.team), part, until=now + self.minutes * MINUTE)
+        if not needed:
+            raise TimesRefused("The team has that much time left without extra time. Do not count the minutes from now.")
+        if needed > MOST_EXTRA_MINUTES:
+            raise TimesRefused("That is more than a year of extra time.")
+        return needed
+
+
+class KeepTimes(Change):
+    """No change. Its plan names the late submissions that could count."""
+
+    def apply(self, schedule: Schedule, now: datetime) -> Schedule:
+        return schedule
+
+
+def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: datetime) -> int:
+    """Return the fewest extra minutes with which a team can work in a part until this moment."""
+    times = schedule.timetable()
+    part = times.part(part_id)
+
+    def is_enough(minutes: int) -> bool:
+        end = replace(times, extras={(team, part_id): minutes * MINUTE}).window(part, team).end
+        return end is None or end >= until
+
+    # A search, because the deadline and interruptions make a window's end jump.
+    return bisect_left(range(MOST_EXTRA_MINUTES + 1), True, key=is_enough)
+
+
+def refuse_long_windows(before: Schedule, after: Schedule, now: datetime) -> None:
+    """Raise TimesRefused if new times of the contest leave a part that is not over less time than its window."""
+    for part in after.parts:
+        period = window_of(after, part)
+        is_cancelled = after.timetable().part(part.id).is_cancelled
+        if is_cancelled or period.has_ended(now) or _is_window_too_long(before.part(part.id), before):
+            continue
+        if _is_window_too_long(part, after):
+            raise TimesRefused(f"The window of {part.title} would be longer than that part. Shorten the window first.")
+
+
+def starts_too_early(part: PartTimes, contest: Schedule) -> bool:
+    """Return True if a part starts before the contest. Forms show whole minutes, so less than a minute is no fault."""
+    return bool(part.opens_at and contest.opens_at and contest.opens_at - part.opens_at >= MINUTE)
+
+
+def ends_too_late(part: PartTimes, contest: Schedule) -> bool:
+    """Return True if a part's deadline lies after the contest's end."""
+    return bool(part.closes_at and contest.closes_at and part.closes_at > contest.closes_at)
+
+
+def _check_part(part: PartTimes, contest: Schedule) -> None:
+    """Raise TimesRefused for times that the contest's own would cut short."""
+    period = window_of(contest, part)
+    if starts_too_early(part, contest):
+        raise TimesRefused("The contest starts at {}. Change its times first.", field="opens_at", at=contest.opens_at)
+    if ends_too_late(part, contest):
+        raise TimesRefused("The contest ends at {}. Change its times first.", field="closes_at", at=contest.closes_at)
+    if period.start and period.has_ended(period.start):
+        raise TimesRefused("This part must start before it ends.", field="closes_at")
+    if _is_window_too_long(part, contest):
+        raise TimesRefused("The window is longer than the time from the start to the deadline.", field="length")
+
+
+def _is_window_too_long(part: PartTimes, contest: Schedule) -> bool:
+    period = window_of(contest, part)
+    if part.minutes is None or period.start is None or period.end is None:
+        return False
+    return part.minutes * MINUTE > period.end - period.start

@@ -1,0 +1,216 @@
+"""Work out a change of times: the new schedule, its consequences, and whether somebody must confirm them. Pure."""
+
+import hashlib
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass, replace
+from datetime import datetime
+
+from contests.access import Phase, has_ended, has_started
+from contests.errors import SentOutside, TimesRefused
+from contests.schedule import consequences
+from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
+from contests.schedule.part_changes import ends_too_late, starts_too_early
+from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
+from judging.text import many
+
+
+@dataclass(frozen=True, slots=True)
+class Consent:
+    """What the sender of a change has confirmed.
+
+    `seen` is the mark of the plan that a dialog showed. A program has seen none, and agrees to what its request names.
+    `accepted_loss` is such a program's way to agree that so many submissions stop counting.
+    """
+
+    seen: str = ""
+    accepted_loss: int | None = None
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """A change with everything that follows from it at the moment `now`."""
+
+    change: Change
+    now: datetime
+    before: Schedule
+    after: Schedule
+    parts: Sequence[PartChange]
+    opened: Sequence[ProblemChange]
+    hidden: Sequence[ProblemChange]
+    windows: Sequence[WindowChange]
+    """Every team's own time, also where it does not change."""
+    stop_counting: Sequence[SentSubmission]
+    count_again: Sequence[SentSubmission]
+    """Submissions that an earlier change left outside, and that count again by themselves."""
+    could_count: Sequence[SentSubmission]
+    """Late submissions that lie within their team's time. They count only if the jury says so."""
+    passes_late_submissions: bool
+    """True if this very change moves a deadline past some of them."""
+    results_revealed: int
+    results_hidden: int
+
+    @property
+    def cancelled(self) -> list[PartChange]:
+        """Return the parts that this change calls off."""
+        return [part for part in self.parts if part.after.is_cancelled and not (part.before and part.before.is_cancelled)]
+
+    @property
+    def ends_freeze(self) -> bool:
+        """Return True if results that are frozen become visible now."""
+        since, new_since = (consequences.frozen_since(one, self.now) for one in (self.before, self.after))
+        return since is not None and (new_since is None or new_since > since)
+
+    @property
+    def freeze_meets_windows(self) -> bool:
+        """Return True if the new schedule has a freeze and personal windows, whose clocks the freeze ignores."""
+        return consequences.freeze_meets_windows(self.after, self.now)
+
+    @property
+    def has_side_effects(self) -> bool:
+        """Return True if the change opens a problem, calls off a part or reveals results without asking for that."""
+        if any(not self.change.asks_to_open(one.problem, self.after) for one in self.opened):
+            return True
+        if self.cancelled and not self.change.asks_to_cancel_parts:
+            return True
+        return self.ends_freeze and not self.change.asks_to_reveal
+
+    @property
+    def warnings(self) -> dict[str, object]:
+        """Return what a person must have read before saving. It holds no times, because those of *now* differ at each look."""
+        now, before, after = self.now, self.before, self.after
+        moved_windows = [one for one in self.windows if one.before != one.after]
+        found: dict[str, object] = {
+            "opened": [(one.problem.letter, one.exposure) for one in self.opened],
+            "hidden": [one.problem.letter for one in self.hidden],
+            "cancelled": [part.after.position for part in self.cancelled],
+            "parts end": [part.after.position for part in self.parts if _ends_now(part, now)],
+            "parts move": has_started(before, at=now) and before.opens_at != after.opens_at and self._has_parts_that_move(),
+            "ends": has_ended(after, at=now) and not has_ended(before, at=now),
+            "windows over": any(one.after.has_ended(now) for one in moved_windows),
+            "stop counting": len(self.stop_counting),
+            "could count": self.passes_late_submissions,
+            "ends freeze": self.ends_freeze,
+            "hides results": self.results_hidden > 0,
+            "freeze meets windows": self.freeze_meets_windows and not consequences.freeze_meets_windows(before, now),
+        }
+        return {name: value for name, value in found.items() if value}
+
+    def _has_parts_that_move(self) -> bool:
+        return any((part.opens_at or part.closes_at) and part not in self.before.parts for part in self.after.parts)
+
+    @property
+    def mark(self) -> str:
+        """Return a text that differs when the warnings do."""
+        return hashlib.sha256(repr(self.warnings).encode()).hexdigest()[:16]
+
+    def is_confirmed_by(self, consent: Consent) -> bool:
+        """Return True if the change can be saved without asking."""
+        if self.change.is_dictated:
+            return True
+        if consent.seen:
+            return not self.warnings or consent.seen == self.mark
+        is_loss_accepted = not self.stop_counting or consent.accepted_loss == len(self.stop_counting)
+        return is_loss_accepted and not self.has_side_effects
+
+
+def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubmission], now: datetime) -> Plan:
+    """Return the plan of a change. Raises the change's own refusals, TimesRefused, SentOutside."""
+    after = _with_parts_inside(before, change.apply(before, now))
+    counted = [sent for sent in submissions if sent.counts]
+    was_outside, is_outside = (consequences.outside_ranking(one, counted) for one in (before, after))
+    if not change.is_dictated:
+        _refuse_stranded(before, after, change, counted, dropped=is_outside - was_outside, ignored=is_outside)
+    opened, hidden = consequences.problem_changes(before, after, now)
+    was_frozen, is_frozen = (consequences.hidden_results(one, counted, now) for one in (before, after))
+    parts = {problem.id: problem.part for problem in after.problems}
+    could_count = [sent for sent in consequences.could_count(after, submissions) if change.concerns(sent, parts[sent.problem])]
+    return Plan(
+        change=change,
+        now=now,
+        before=before,
+        after=after,
+        parts=list(consequences.part_changes(before, after)),
+        opened=opened,
+        hidden=hidden,
+        windows=list(consequences.window_changes(before, after)),
+        stop_counting=_by_number(is_outside - was_outside),
+        count_again=_by_number(was_outside - is_outside),
+        could_count=_by_number(could_count),
+        passes_late_submissions=len(consequences.could_count(before, could_count)) < len(could_count),
+        results_revealed=len(was_frozen - is_frozen),
+        results_hidden=len(is_frozen - was_frozen),
+    )
+
+
+def parts_outside(schedule: Schedule) -> list[PartTimes]:
+    """Return the parts that reach out of the contest. Only earlier releases could store such parts."""
+    return [
+        part
+        for part in schedule.parts
+        if _lies_before(part, schedule) or ends_too_late(part, schedule) or _starts_too_late(part, schedule)
+    ]
+
+
+def _with_parts_inside(before: Schedule, after: Schedule) -> Schedule:
+    """Fit the parts into the contest's new start and end. Raises TimesRefused where that would open a part before its turn."""
+    fitted = []
+    for place, stored in enumerate(after.parts):
+        part = stored
+        if after.opens_at != before.opens_at and _lies_before(part, after):
+            if place > 0 or _ends_too_early(part, after):
+                raise TimesRefused(f"{part.title} would lie before the start of the contest. Change the times of that part first.")
+            part = replace(part, opens_at=None)
+        if after.closes_at != before.closes_at:
+            if ends_too_late(part, after):
+                part = replace(part, closes_at=None)
+            if _starts_too_late(part, after):
+                # Called off: see `Part.is_cancelled`.
+                part = replace(part, opens_at=after.closes_at, closes_at=None)
+        fitted.append(part)
+    return after.with_parts(fitted)
+
+
+def _lies_before(part: PartTimes, contest: Schedule) -> bool:
+    return starts_too_early(part, contest) or _ends_too_early(part, contest)
+
+
+def _ends_too_early(part: PartTimes, contest: Schedule) -> bool:
+    return contest.opens_at is not None and has_ended(part, at=contest.opens_at)
+
+
+def _starts_too_late(part: PartTimes, contest: Schedule) -> bool:
+    return bool(part.opens_at and contest.closes_at and part.opens_at > contest.closes_at)
+
+
+def _refuse_stranded(
+    before: Schedule,
+    after: Schedule,
+    change: Change,
+    counted: Sequence[SentSubmission],
+    *,
+    dropped: set[SentSubmission],
+    ignored: set[SentSubmission],
+) -> None:
+    """Raise SentOutside if a submission would go on counting outside its team's time, or stop counting where nobody is asked.
+
+    The ranking does not know a part's deadline: it trusts that a submission which was not late lies before it.
+    """
+    in_time = [sent for sent in counted if not sent.was_late]
+    stranded = consequences.outside_team_time(after, in_time) - consequences.outside_team_time(before, in_time) - ignored
+    if not change.may_drop_submissions:
+        stranded |= dropped
+    if stranded:
+        first = min(sent.number for sent in stranded)
+        raise SentOutside(
+            f"{many(len(stranded), 'submission')} would be outside the team's time, first s{first}. "
+            "Choose other times, or choose Do not count for those submissions first."
+        )
+
+
+def _ends_now(part: PartChange, now: datetime) -> bool:
+    was_over = part.before is None or part.before.period.phase(now) is Phase.OVER
+    return not was_over and part.after.period.has_ended(now)
+
+
+def _by_number(submissions: Iterable[SentSubmission]) -> list[SentSubmission]:
+    return sorted(submissions, key=lambda sent: sent.number)

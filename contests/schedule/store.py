@@ -1,0 +1,233 @@
+"""Read a contest's times, and save a change to them. No other code writes times: tests/schedule/test_one_writer.py checks that."""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from dataclasses import replace
+from datetime import datetime
+from uuid import UUID
+
+from django.db.models import Max, Q
+
+from contests.errors import WindowClosed
+from contests.models import AFTER_THE_END, SubmissionKind, Activity, Assignment, CountdownPause, Participant, PersonalTime, Round, WindowLength, countdown_pause_of
+from contests.pools import routing
+from contests.schedule.contest_changes import FollowTimes
+from contests.schedule.plan import Consent, Plan, plan_change
+from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, SentSubmission, Stop, TeamInPart
+from contests.scoreboard.stored import assignments_of
+from judging.errors import NotFound, Refusal
+from judging.queue.exclude import ExclusionUnchanged, include
+from judging.queue.submit import TOO_LATE
+from judging.transactions import one_transaction, signed
+from runners.database import database_now
+
+CONTEST_COLUMNS = ("title", "opens_at", "closes_at", "freeze_at", "thaw_at")
+AS_REQUESTED = Consent()
+LEFT_OUT_AS_LATE = Q(kind__in=AFTER_THE_END, submission__excluded_reason=TOO_LATE)
+"""A late submission that the jury excluded for a reason of its own is not among these."""
+
+
+class Unconfirmed(Refusal, code="contest.unconfirmed"):
+    """Nothing is saved yet. This change has consequences that you must confirm."""
+
+    def __init__(self, plan: Plan) -> None:
+        super().__init__()
+        self.plan = plan
+
+
+def change_times(contest: UUID, change: Change, consent: Consent = AS_REQUESTED) -> Plan:
+    """Lock the contest, plan the change under the lock, and save it. Raises what `plan_change` raises, Unconfirmed."""
+    with one_transaction():
+        return save_change(lock_contest(contest), change, consent)
+
+
+def lock_contest(contest: UUID) -> Activity:
+    """Lock a contest against other changes of its times, until the caller's transaction ends. Raises NotFound."""
+    row = Activity.objects.select_for_update(no_key=True).filter(id=contest).first()
+    if row is None:
+        raise NotFound
+    return row
+
+
+def save_change(row: Activity, change: Change, consent: Consent = AS_REQUESTED) -> Plan:
+    """Do what `change_times` does with a locked contest, for a caller that changes more in the same transaction."""
+    plan = preview(row, change)
+    if not plan.is_confirmed_by(consent):
+        raise Unconfirmed(plan)
+    write_plan(row, plan)
+    return plan
+
+
+def write_plan(row: Activity, plan: Plan) -> None:
+    """Write a confirmed plan. The contest must have been locked since before it was planned."""
+    _write_contest(row, plan.before, plan.after)
+    _write_parts(row, plan.before, plan.after)
+    _write_stops(row, plan.before, plan.after)
+    _write_extra_minutes(row, plan.before, plan.after)
+    _write_places(plan.before, plan.after)
+
+
+def preview(contest: Activity, change: Change) -> Plan:
+    """Return what a change would do now, and save nothing."""
+    schedule = schedule_of(contest)
+    return plan_change(schedule, change, submissions_of(contest, schedule), database_now())
+
+
+def create_contest(row: Activity, change: Change) -> Activity:
+    """Save a new contest with the times that this change gives it, in the caller's transaction."""
+    now = database_now()
+    # Nobody has seen this contest, so it is planned as one that has not begun.
+    unscheduled = Schedule(row.id, row.title, created_at=now, opens_at=datetime.max.replace(tzinfo=now.tzinfo))
+    after = plan_change(unscheduled, change, (), now).after
+    for name in CONTEST_COLUMNS:
+        setattr(row, name, getattr(after, name))
+    row.save(force_insert=True)
+    return row
+
+
+def start_window(team: Participant, *, position: int) -> None:
+    """Start a team's window in the part at this position. Starting again changes nothing. Raises NotFound, WindowClosed.
+
+    It changes nothing for other teams, and thousands may start at once, so it locks only the team.
+    """
+    with signed(f"user:{team.user_id}"), one_transaction():
+        _lock_teams([str(team.id)])
+        times, now = Activity.objects.get(id=team.activity_id).timetable(team.id), database_now()
+        part = next((part for part in times.parts if part.position == position), None)
+        if part is None:
+            raise NotFound
+        if times.started_at(part, str(team.id)):
+            return
+        if not times.may_start(part, str(team.id), at=now):
+            raise WindowClosed
+        PersonalTime.objects.update_or_create(activity_id=team.activity_id, team=team, round_id=part.id, defaults={"started_at": now})
+
+
+def count_late(submissions: Iterable[SentSubmission], *, by: str, reason: str) -> int:
+    """Let late submissions count, each in a transaction of its own, and return how many did not count before."""
+    counted = 0
+    for sent in submissions:
+        with suppress(ExclusionUnchanged, NotFound):
+            include(sent.id, by=by, reason=reason)
+            counted += 1
+    return counted
+
+
+def schedule_of(contest: Activity) -> Schedule:
+    """Read a contest's times as values."""
+    parts = contest.rounds.order_by("position").values_list("id", "position", "title", "opens_at", "closes_at", "window_length__minutes")
+    stops = contest.interruptions.values_list("id", "starts_at", "ends_at", "reason")
+    problems = assignments_of(contest).values_list("id", "slug", "round")
+    personal: dict[TeamInPart, PersonalTime] = {
+        (str(own.team_id), str(own.round_id) if own.round_id else None): own for own in contest.personal_times.all()
+    }
+    pause = countdown_pause_of(contest)
+    return Schedule(
+        id=contest.id,
+        created_at=contest.created_at,
+        **{name: getattr(contest, name) for name in CONTEST_COLUMNS},
+        pause=Pause(pause.remaining) if pause else None,
+        parts=tuple(PartTimes(*part) for part in parts),
+        problems=tuple(PlacedProblem(*problem) for problem in problems),
+        stops=tuple(Stop(*stop) for stop in stops),
+        starts={key: own.started_at for key, own in personal.items() if own.started_at},
+        extra_minutes={key: own.extra_minutes for key, own in personal.items() if own.extra_minutes},
+    )
+
+
+def submissions_of(contest: Activity, schedule: Schedule, *, only_late: bool = False) -> list[SentSubmission]:
+    """Read the teams' submissions that a change of times can concern."""
+    wanted = LEFT_OUT_AS_LATE if only_late else LEFT_OUT_AS_LATE | Q(kind=SubmissionKind.COUNTING)
+    # A reader without the lock may meet a problem that was added after the schedule was read.
+    found = contest.submissions.filter(wanted, assignment__in=[problem.id for problem in schedule.problems])
+    rows = found.values_list("id", "number", "team", "assignment", "created_at", "late", "kind")
+    return [
+        SentSubmission(key, number, str(team), problem, at, was_late=late, counts=kind == SubmissionKind.COUNTING)
+        for key, number, team, problem, at, late, kind in rows
+    ]
+
+
+def has_late_submissions(contest: Activity) -> bool:
+    """Return True if any submission is left out because it was late."""
+    return contest.submissions.filter(LEFT_OUT_AS_LATE).exists()
+
+
+def _write_contest(row: Activity, before: Schedule, after: Schedule) -> None:
+    changed = [name for name in CONTEST_COLUMNS if getattr(before, name) != getattr(after, name)]
+    for name in changed:
+        setattr(row, name, getattr(after, name))
+    row.save(update_fields=changed)
+    if "opens_at" in changed or before.pause != after.pause:
+        CountdownPause.objects.filter(activity=row).delete()
+        if after.pause and after.opens_at:
+            CountdownPause.objects.create(activity=row, postponed_to=after.opens_at, remaining=after.pause.remaining)
+    if "opens_at" in changed:
+        _end_practice(row)
+
+
+def _end_practice(contest: Activity) -> None:
+    """Let a contest's practice session end when the contest starts."""
+    practice = Activity.objects.select_for_update(no_key=True).filter(practice_for=contest).first()
+    if practice is None:
+        return
+    end = contest.opens_at or database_now()
+    change = FollowTimes(practice.opens_at, end, practice.freeze_at, practice.thaw_at)
+    if practice.opens_at and practice.opens_at >= end:
+        change = replace(change, opens_at=None)
+    save_change(practice, change)
+
+
+def _write_parts(row: Activity, before: Schedule, after: Schedule) -> None:
+    old_parts = {part.id: part for part in before.parts}
+    for part in after.parts:
+        old = old_parts.get(part.id)
+        columns = {"title": part.title, "opens_at": part.opens_at, "closes_at": part.closes_at}
+        if old is None:
+            Round.objects.create(id=part.id, activity=row, position=part.position, **columns)
+        elif replace(old, minutes=part.minutes) != part:
+            Round.objects.filter(id=part.id).update(**columns)
+        if part.minutes == (old.minutes if old else None):
+            continue
+        if part.minutes:
+            WindowLength.objects.update_or_create(activity=row, round_id=part.id, defaults={"minutes": part.minutes})
+        else:
+            WindowLength.objects.filter(round=part.id).delete()
+
+
+def _write_stops(row: Activity, before: Schedule, after: Schedule) -> None:
+    if gone := {stop.id for stop in before.stops} - {stop.id for stop in after.stops}:
+        row.interruptions.filter(id__in=gone).delete()
+    for stop in set(after.stops) - set(before.stops):
+        columns = {"starts_at": stop.starts_at, "ends_at": stop.ends_at, "reason": stop.reason}
+        row.interruptions.update_or_create(id=stop.id, defaults=columns)
+
+
+def _write_extra_minutes(row: Activity, before: Schedule, after: Schedule) -> None:
+    changed = {key for key, _ in before.extra_minutes.items() ^ after.extra_minutes.items()}
+    if not changed:
+        return
+    teams = {team for team, _ in changed if team}
+    _lock_teams(teams)
+    for team, part in changed:
+        minutes = after.extra_minutes.get((team, part), 0)
+        row.personal_times.update_or_create(team_id=team, round_id=part, defaults={"extra_minutes": minutes})
+    row.personal_times.filter(team__in=teams, extra_minutes=0, started_at=None).delete()
+
+
+def _write_places(before: Schedule, after: Schedule) -> None:
+    """Move each problem that has another part to the end of that part. New problems are the caller's to add."""
+    old_parts = {problem.id: problem.part for problem in before.problems}
+    for problem in after.problems:
+        if old_parts.get(problem.id, problem.part) == problem.part:
+            continue
+        last = Assignment.objects.filter(round=problem.part).aggregate(last=Max("position", default=0))["last"]
+        Assignment.objects.filter(id=problem.id).update(round=problem.part, position=last + 1)
+        routing.align(Round.objects.filter(id=problem.part))
+
+
+def _lock_teams(teams: Iterable[str]) -> None:
+    """Lock teams against their own start and against erasing. Raises NotFound if one was erased."""
+    wanted = set(teams)
+    locked = Participant.objects.select_for_update(no_key=True).filter(id__in=wanted).order_by("id")
+    if len(locked) != len(wanted):
+        raise NotFound
