@@ -67,10 +67,11 @@ class Plan:
 
     @property
     def has_side_effects(self) -> bool:
-        """Return True if the change opens a problem, calls off a part or reveals results without asking for that."""
+        """Return True if the change opens a problem, calls off a part with problems, or reveals results without asking for that."""
         if any(not self.change.asks_to_open(one.problem, self.after) for one in self.opened):
             return True
-        if self.cancelled and not self.change.asks_to_cancel_parts:
+        used_parts = {str(problem.part) for problem in self.after.problems}
+        if any(part.after.id in used_parts for part in self.cancelled) and not self.change.asks_to_cancel_parts:
             return True
         return self.ends_freeze and not self.change.asks_to_reveal
 
@@ -145,9 +146,7 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
 def parts_outside(schedule: Schedule) -> list[PartTimes]:
     """Return the parts that reach out of the contest. Only earlier releases could store such parts."""
     return [
-        part
-        for part in schedule.parts
-        if _lies_before(part, schedule) or ends_too_late(part, schedule) or _starts_too_late(part, schedule)
+        part for part in schedule.parts if _lies_before(part, schedule) or ends_too_late(part, schedule) or _starts_too_late(part, schedule)
     ]
 
 

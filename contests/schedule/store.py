@@ -9,7 +9,18 @@ from uuid import UUID
 from django.db.models import Max, Q
 
 from contests.errors import WindowClosed
-from contests.models import AFTER_THE_END, SubmissionKind, Activity, Assignment, CountdownPause, Participant, PersonalTime, Round, WindowLength, countdown_pause_of
+from contests.models import (
+    AFTER_THE_END,
+    Activity,
+    Assignment,
+    CountdownPause,
+    Participant,
+    PersonalTime,
+    Round,
+    SubmissionKind,
+    WindowLength,
+    countdown_pause_of,
+)
 from contests.pools import routing
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.plan import Consent, Plan, plan_change

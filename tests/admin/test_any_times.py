@@ -58,8 +58,8 @@ class Director:
     def post(self, act, *, says="", **typed):
         address = f"/admin/contests/activity/{self.cup.activity.id}/{act}/"
         answer = self.client.post(address, filled(self.client.get(address)) | typed | {"reason": "A test"})
-        if says:
-            assert says in words(answer)
+        assert says in words(answer)
+        if "Nothing is saved yet." in words(answer):
             answer = self.client.post(address, filled(answer) | {"reason": "A test"})
         assert answer.status_code == 302, words(answer)
 

@@ -85,7 +85,7 @@ def test_the_advanced_page_does_not_move_the_start_past_a_submission(cup, client
 
     page = client.post(address("change"), {"title": "Cup", "opens_at": f"{sent.created_at + HOUR:%Y-%m-%dT%H:%M}"})
 
-    assert "1 submission would stop counting" in words(page)
+    assert "1 submission will stop counting" in words(page)
 
 
 def test_the_start_does_not_move_past_an_interruption(cup, client):
@@ -99,7 +99,9 @@ def test_the_start_does_not_move_past_an_interruption(cup, client):
 def test_a_contest_that_is_held_again_freezes_again(cup, client):
     cup.at("results shown")
 
-    change(client, opens_at="2900-01-01T10:00")
+    asked = change(client, opens_at="2900-01-01T10:00")
+    assert "Problem A is hidden again." in words(asked)
+    client.post(address(), filled(asked) | {"reason": "A test"})
 
     assert times()[2:] == (datetime(2900, 1, 1, 13, tzinfo=UTC), None)
 

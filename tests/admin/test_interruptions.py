@@ -49,7 +49,7 @@ def test_the_clock_stands_still_and_the_contest_ends_later(client, contest):
 
     act(client, contest, "interrupt", cut(start) | {"ends_later": "on"})
 
-    assert told(client) == ["20 minutes do not count, and the contest ends later."]
+    assert told(client)[0].startswith("20 minutes do not count, and the contest ends later. The scoreboard stays frozen until")
     contest.refresh_from_db()
     assert (contest.closes_at - start, contest.thaw_at - start) == (5 * HOUR + 20 * MINUTE, 6 * HOUR + 20 * MINUTE)
     assert contest.freeze_at == start + 4 * HOUR, "a freeze that has begun stays"
@@ -76,7 +76,7 @@ def test_an_interruption_is_taken_back_and_the_end_with_it(client, contest):
 
     taken_back(client, contest, ends_sooner="on")
 
-    assert told(client)[-1] == "Its time counts again, and the contest ends sooner."
+    assert told(client)[-1].startswith("Its time counts again, and the contest ends sooner.")
     assert not contest.interruptions.exists()
     contest.refresh_from_db()
     assert (contest.closes_at, contest.thaw_at) == (end, thaw)
