@@ -114,11 +114,16 @@ def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: b
     return known
 
 
-def replace(task: Assignment, package: Package, kept: StoredFile) -> bool:
-    """Judge a problem by another package from now on; False if it is the same. Verdicts stay until a rejudging. Raises PackageRefused."""
+def replace(task: Assignment, package: Package, kept: StoredFile, *, expected: ProblemVersion | None = None) -> bool:
+    """Judge a problem by another package from now on; False if it is the same. Verdicts stay until a rejudging.
+
+    Raises PackageRefused, also if a version is `expected` and the present one is another.
+    """
     with one_transaction():
         Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
         task.refresh_from_db()
+        if expected is not None and present_version(task) != expected:
+            raise PackageRefused("Somebody else replaced the package at this moment. Nothing was changed.")
         if is_unchanged(task, package, kept):
             return False
         _replace(task, package, kept)

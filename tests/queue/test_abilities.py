@@ -8,12 +8,14 @@ import pytest
 from django.test import Client
 
 from judging import queue, verification
+from judging.files import facts, generations
 from judging.models import Lane, Verification
 from judging.queue.claim import claim_on_channel
 from judging.queue.run_verifications import verify
 from judging.queue.unfit import unfit_jobs, unfit_lanes
 from runners import authentication
 from runners.agent import GENERATION, PRODUCT, VERSION
+from runners.agent.packages.features import FEATURES
 from runners.agent.packages.generations import generation_needed
 from runners.models import Runner
 from tests import factories
@@ -21,6 +23,7 @@ from tests import factories
 pytestmark = pytest.mark.django_db(transaction=True)
 CONFIG = "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 100}]\n"
 PLAIN = {"config.yml": CONFIG, "tests/1a.in": "1\n", "tests/1a.out": "1\n"}
+ICPC = "icpc@1"
 NOTHING = queue.Nothing.WANT_OF_WORK
 
 
@@ -47,11 +50,11 @@ def send(into, language="python3", **more):
     return factories.submission(into, props=json.dumps({"language": language}), **more).job
 
 
-def runner(version=VERSION, languages=("python3",), *, product=PRODUCT, box=None):
+def runner(version=VERSION, languages=("python3",), *, product=PRODUCT, box=None, **machine):
     box = box or factories.box()
     nonce = authentication.challenge(box.fingerprint).text
-    body = {"publicKey": box.public_key, "nonce": nonce, "signature": box.sign(nonce), "problemTypes": [factories.STANDARD_IO]}
-    body |= {"name": "judge-1", "product": product, "version": version, "machine": {"languages": languages}}
+    body = {"publicKey": box.public_key, "nonce": nonce, "signature": box.sign(nonce), "problemTypes": [factories.STANDARD_IO, ICPC]}
+    body |= {"name": "judge-1", "product": product, "version": version, "machine": {"languages": languages, **machine}}
     assert Client().post("/api/v1/runner/register", body, content_type="application/json").status_code == 200
     return box
 
@@ -106,6 +109,35 @@ def test_a_changed_configuration_is_read_again_and_never_stops_other_makers():
 
     assert queue.claim(old.id) is NOTHING
     assert factories.claimed(runner("0.1.0", product="another-judge")).row.id == second
+
+
+def test_with_facts_a_claim_opens_no_package_and_still_minds_the_configuration(monkeypatch):
+    plain, hard = problem(PLAIN, config='{"limits":{"timeMs":500}}'), problem(SAYS_WRONG)
+    other_checker = problem(PLAIN, config='{"checker":{"source":"a.py","language":"python3"}}')
+    facts.fill_missing_facts()
+    monkeypatch.delattr(generations, "open_file")
+    jobs = [send(into) for into in (other_checker, hard, plain)]
+    first, second, third = runner("0.1.0"), runner("0.1.0", ["python3", "cpp23"]), runner("0.3.0")
+
+    assert (queue.claim(first.id).row.id, queue.claim(first.id)) == (jobs[2], NOTHING)
+    assert (queue.claim(second.id).row.id, queue.claim(second.id)) == (jobs[1], NOTHING)
+    assert queue.claim(third.id).row.id == jobs[0]
+
+
+@pytest.mark.parametrize("claim", [queue.claim, claim_on_channel])
+def test_a_job_waits_for_a_runner_that_declares_the_feature_and_says_so(claim):
+    files = {"problem.yaml": "name: Sum", "data/secret/1.in": "", "data/secret/1.ans": "", "assize.yaml": "features: [cms-answer-names]"}
+    into = problem(files, problem_type=ICPC)
+    facts.fill_missing_facts()
+    first, second, released = send(into), send(into), runner("0.3.0")
+
+    assert claim(released.id) is NOTHING
+    why = "The problem's package needs a newer runner (missing: cms-answer-names). Upgrade Assize on judge-1."
+    assert (unfit_jobs([first]), unfit_lanes()) == ({first: why}, [(into.lane.id, why)])
+
+    runner(box=released, features=sorted(FEATURES))
+    assert claim(released.id).row.id == first
+    assert claim(runner("7", product="another-judge", features=["avx2"]).id).row.id == second
 
 
 def test_jobs_in_a_missing_language_keep_their_place_and_hold_nobody_up():

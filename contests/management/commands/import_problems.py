@@ -10,7 +10,7 @@ from django.core.management.base import BaseCommand, CommandError
 from contests.importing.problems import Outcome, State, drop
 from contests.models import Activity, Assignment
 from contests.problems import trials
-from contests.problems.packages import newest_version
+from judging.models import present_version
 from contests.problems.review import notes_on
 from contests.problems.statements import statement_of
 from judging.errors import Refusal
@@ -52,11 +52,11 @@ class Command(BaseCommand):
 
 def _follow_up(task: Assignment) -> Iterator[str]:
     """Yield the notes on a new package, and have its solutions timed if it has no time limit."""
-    version = newest_version(task)
+    version = present_version(task)
     assert version is not None
     yield from notes_on(version, task)
     statement = statement_of(version, task.lane.config)
-    if not statement.time_ms:
+    if statement.needs_limit:
         yield "It needs a time limit: see the contest's page Problems."
         try:
             if statement.solutions:

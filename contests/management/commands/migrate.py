@@ -5,6 +5,7 @@ from typing import Any
 from django.conf import settings
 from django.core.management import CommandError
 
+from contests.publishing.corrections import compare_points
 from contests.submissions.retention import restore_pruned
 from contests.upgrade import bridge
 from judging.files.facts import fill_missing_facts
@@ -23,6 +24,9 @@ class Command(migrate.Command):
             self.stdout.write(f"{restored} pruned jobs restored from the audit log")
         if (filled := fill_missing_facts()) and options["verbosity"]:
             self.stdout.write(f"{filled} versions of problems were read for their limits and subtasks")
+        for contest in compare_points():
+            if options["verbosity"]:
+                self.stdout.write(f"Points changed in {contest.slug}: its overview names them")
 
     def migrate(self, options: dict[str, Any]) -> None:
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""
