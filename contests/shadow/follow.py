@@ -15,7 +15,6 @@ from contests.shadow.mirror import FOLLOWED, singleton_of, store
 from contests.shadow.setup import check_problem, follow_contest, problems_of
 from contests.shadow.submissions import SubmissionFollower
 from contests.shadow.teams import TeamFollower
-from contests.visibility import sent_to
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
@@ -32,7 +31,7 @@ def begin(contest: Activity, source: str, languages: Mapping[str, str]) -> Shado
     with one_transaction():
         Activity.objects.select_for_update().get(id=contest.id)
         shadow, _ = Shadow.objects.select_for_update().get_or_create(activity=contest, defaults={"is_active": False})
-        own = sent_to(contest, author=None).filter(deleted_at=None, excluded_at=None).exclude(author=None)
+        own = contest.submissions.counting()
         if not shadow.is_active and own.exclude(id__in=shadow.mirror.exclude(submission=None).values("submission")).exists():
             raise CannotFollow(f"{contest.title} has submissions of its own. Make a new contest for the shadow.")
         shadow.position = shadow.position if shadow.source == source else {}

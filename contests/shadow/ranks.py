@@ -9,7 +9,7 @@ from contests.importing.documents import Record, text_of
 from contests.models import Shadow
 from contests.models.external_ids import group_ids
 from contests.publishing import medals_of
-from contests.scoreboard.board import Board
+from contests.scoreboard.board import POINTS, Board
 from contests.shadow.errors import Unusable
 from contests.shadow.events import length_of, number_of, readable_moment, records_of
 from contests.shadow.mirror import objects_of, singleton_of
@@ -17,6 +17,7 @@ from contests.shadow.setup import problems_of
 from contests.shadow.verdicts import Comparison, Outcome, teams_of
 from contests.standings.awards import Award, awards
 from contests.standings.compute import ACCEPTED, MINUTE, Problem, Scoring, Standings, Submission, standings
+from contests.standings.points import DIGITS, format_points
 
 NO_PENALTY = "No penalty"
 
@@ -31,7 +32,7 @@ class Place:
 
     def __str__(self) -> str:
         result = "points" if self.minutes is None else f"solved, {self.minutes} min"
-        return f"Rank {self.rank:g}: {self.score:g} {result}"
+        return f"Rank {self.rank:g}: {format_points(self.score)} {result}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,8 +51,16 @@ def replayed(board: Board, comparisons: list[Comparison]) -> Standings:
         Submission(str(one.team.id), str(one.task.lane_id), one.at - board.start, _verdict(one.theirs, board.scoring), one.theirs.score)
         for one in comparisons
     ]
-    problems = [Problem(balloon.id, balloon.points) for balloon in board.balloons]
+    problems = [_as_the_primary_scores(problem, sent, board.scoring) for problem in board.problems.values()]
     return standings(replace(board.rules, free_verdicts=frozenset({NO_PENALTY})), problems, [row.team for row in board.table.rows], sent)
+
+
+def _as_the_primary_scores(problem: Problem, sent: list[Submission], scoring: Scoring) -> Problem:
+    """Return a problem that takes the primary's scores as they are. Cutting them to our worth would hide a difference."""
+    if scoring not in POINTS or problem.worth is None:
+        return problem
+    highest = max([problem.worth, *(one.score or 0 for one in sent if one.problem == problem.id)])
+    return Problem(problem.id, highest, highest)
 
 
 def _verdict(outcome: Outcome, scoring: Scoring) -> str | None:
@@ -98,7 +107,7 @@ def _their_places(shadow: Shadow, *, is_pass_fail: bool) -> Iterator[tuple[str, 
         with suppress(Unusable):  # the team then shows without a place
             time = length_of(score, "total_time")
             minutes = (time // MINUTE if time else 0) if is_pass_fail else None
-            reached = round(number_of(score, "num_solved" if is_pass_fail else "score") or 0, 2)
+            reached = round(number_of(score, "num_solved" if is_pass_fail else "score") or 0, DIGITS)
             yield ids.get(key, key), Place(number_of(row, "rank") or 0, reached, minutes)
 
 

@@ -12,15 +12,13 @@ from uuid import UUID
 from contests.access import Phase, clock_start, window_of
 from contests.api.icpc.archives import unzipped
 from contests.importing.documents import Record, is_set, text_of
-from contests.models import Activity, Assignment, Participant, Shadow, ShadowObject
-from contests.problems.packages import newest_version
+from contests.models import Activity, Assignment, ContestSubmission, Participant, Shadow, ShadowObject
 from contests.shadow.errors import Unusable
 from contests.shadow.events import length_of, moment_of
 from contests.shadow.mirror import objects_of
 from contests.shadow.setup import problems_of
 from contests.submissions.sources import Source, main_first, store_sources
-from judging.json_documents import read_object
-from judging.models import Submission
+from judging.models import present_version
 from judging.queue.exclude import exclude, include
 from judging.queue.submit import NewSubmission, submit_within
 from judging.transactions import one_transaction
@@ -42,9 +40,10 @@ class Target:
     language: str
     at: datetime
 
-    def matches(self, ours: Submission) -> bool:
-        same = (ours.author, ours.lane_id, read_object(ours.props).get("language")) == (self.team, self.task.lane_id, self.language)
-        return same and abs(ours.created_at - self.at) <= ROUNDING
+    def matches(self, submission: UUID) -> bool:
+        """Return True if our submission with this id is still the primary's."""
+        same = ContestSubmission.objects.filter(id=submission, team=self.team, lane=self.task.lane_id, language=self.language)
+        return same.filter(created_at__range=(self.at - ROUNDING, self.at + ROUNDING)).exists()
 
 
 def sent_at(contest: Activity, submission: Record) -> datetime | None:
@@ -73,7 +72,7 @@ class SubmissionFollower:
         if ours and ours.deleted_at:
             return
         target = self._target(row.data) if row.data else None
-        if ours and target and target.matches(ours):
+        if ours and target and target.matches(ours.id):
             if ours.excluded_reason == WITHDRAWN:
                 include(ours.id, by="system", reason="The primary has it again.")
             return
@@ -110,7 +109,7 @@ class SubmissionFollower:
         return found.id if found else key
 
     def _submit(self, row: ShadowObject, target: Target, sources: list[Source]) -> None:
-        if (version := newest_version(target.task)) is None:
+        if (version := present_version(target.task)) is None:
             raise Unusable(f"Problem {target.task.slug} has no package.")
         _wait_for(target.at)
         new = NewSubmission(

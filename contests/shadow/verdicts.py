@@ -6,17 +6,18 @@ from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from contests.api.icpc.formats import judgement_type
+from contests.api.icpc.formats import judgement_type, score_of
 from contests.importing.documents import Record, is_set, text_of
-from contests.models import Activity, Assignment, ManualVerdict, Participant, Shadow, ShadowObject
+from contests.models import Activity, Assignment, ContestSubmission, Participant, Shadow, ShadowObject
+from contests.scoreboard import worth
 from contests.shadow.errors import Unusable
 from contests.shadow.events import number_of, readable_moment
 from contests.shadow.mirror import objects_of
 from contests.shadow.setup import problems_of
 from contests.shadow.submissions import sent_at
-from contests.standings.compute import PASS_FAIL, Scoring
+from contests.standings.compute import Scoring
+from contests.standings.points import DIGITS, Problem, format_points
 from judging.models import Result
-from judging.models.counting import Counting, CountingAttempt
 
 FAMILIES = {
     "AC": "APE",
@@ -45,7 +46,7 @@ class Outcome:
         return self.code == "AC", self.has_penalty, self.score
 
     def __str__(self) -> str:
-        return self.code if self.score is None else f"{self.code} {self.score:g}"
+        return self.code if self.score is None else f"{self.code} {format_points(self.score)}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,13 +85,13 @@ class Comparison:
 def compare_verdicts(shadow: Shadow) -> list[Comparison]:
     """Return the submissions that count, the oldest first. What we could not take is waiting."""
     contest, theirs = shadow.activity, _their_outcomes(shadow)
-    manual = {ruling.submission_id: ruling for ruling in contest.manual_verdicts.all()}
+    problems = worth.problems_of(problems_of(shadow).values())
     times = {result.job_id: result.slowest_ms for result in Result.objects.filter(submission__in=shadow.mirror.values("submission"))}
-    attempts = dict(shadow.mirror.exclude(submission=None).values_list("id", Counting("submission")))
+    copies = contest.submissions.only("job", "verdict", "score", "max_score", "by_hand", "contest").in_bulk()
     found = []
     for row, team, task, at in _submissions(shadow):
-        attempt, ruling = attempts.get(row.id), manual.get(row.submission_id) if row.submission_id else None
-        ours = _our_outcome(contest, task, ruling or attempt, times.get(attempt.job) if attempt else None)
+        copy = copies.get(row.submission_id)
+        ours = _our_outcome(contest, copy, problems[task.lane_id], times.get(copy.job_id)) if copy else Outcome()
         found.append(Comparison(row, team, task, at, theirs.get(row.external_id, Outcome()), ours))
     return sorted(found, key=lambda one: (one.at, one.row.id))
 
@@ -110,16 +111,15 @@ def _submissions(shadow: Shadow) -> Iterator[tuple[ShadowObject, Participant, As
                 yield row, team, task, at
 
 
-def _our_outcome(contest: Activity, task: Assignment, result: CountingAttempt | ManualVerdict | None, milliseconds: int | None) -> Outcome:
-    if result is None or not result.verdict:
+def _our_outcome(contest: Activity, copy: ContestSubmission, problem: Problem, milliseconds: int | None) -> Outcome:
+    if not copy.verdict:
         return Outcome()
-    code = SIMPLIFIED.get(code := judgement_type(result.verdict), code)
+    code = SIMPLIFIED.get(code := judgement_type(copy.verdict), code)
     seconds = None if milliseconds is None else milliseconds / 1000
     if contest.scoring == Scoring.ICPC:
         return Outcome(code, code != "AC" and (code != "CE" or contest.compile_errors_cost), seconds=seconds)
-    if contest.scoring == Scoring.POINTS_AND_TIME:
-        return Outcome(code, score=task.points if code == "AC" else 0, seconds=seconds)
-    return Outcome(code, score=round((result.score or 0) * (task.points if result.max_score == PASS_FAIL else 1), 2), seconds=seconds)
+    score = score_of(problem, Scoring(contest.scoring), verdict=copy.verdict, points=copy.points(problem))
+    return Outcome(code, score=score, seconds=seconds)
 
 
 def _their_outcomes(shadow: Shadow) -> dict[str, Outcome]:
@@ -143,5 +143,5 @@ def _their_outcome(contest: Activity, judgement: Record, types: Mapping[str, Rec
     kind, seconds, ended = types.get(code, {}), number_of(judgement, "max_run_time"), readable_moment(judgement, "end_time")
     code = "AC" if is_set(kind, "solved") else SIMPLIFIED.get(code, code)
     if contest.scoring != Scoring.ICPC:
-        return Outcome(code, score=round(number_of(judgement, "score") or 0, 2), seconds=seconds, ended_at=ended)
+        return Outcome(code, score=round(number_of(judgement, "score") or 0, DIGITS), seconds=seconds, ended_at=ended)
     return Outcome(code, code != "AC" and (is_set(kind, "penalty") if "penalty" in kind else code != "CE"), seconds=seconds, ended_at=ended)

@@ -64,3 +64,15 @@ def test_awkward_names_hide_no_result_from_the_jury(opened, cup):
 
     expect(page.locator(".board .cell.solved")).to_be_in_viewport(ratio=1)
     expect(page.locator(".board .team div").last).to_have_css("overflow-y", "hidden")
+
+
+def test_the_hall_keeps_its_group_when_it_turns_the_page(opened, cup):
+    Participant.objects.filter(id=cup.ravens.id).update(groups=["Year 9"])
+    page = opened(Role.PUBLIC, "/contests/cup/scoreboard?group=Year+9")
+    page.get_by_role("link", name="Full screen for a hall").click()
+    page.wait_for_url("**/hall?group=Year+9")
+
+    page.clock.fast_forward(20_000)
+
+    page.wait_for_url("**/hall?group=Year+9&from=0")
+    expect(page.locator(".board .name")).to_have_text("Ravens")

@@ -13,6 +13,7 @@ from django.utils import timezone
 from PIL import Image
 
 from contests.models import Activity, Assignment, Participant, StatementPdf, TeamProfile
+from judging.files.facts import fill_missing_facts
 from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in, stored_file
 from tests.support.dropping import archive, problem, under
 from tests.support.reading import attributes, texts, words
@@ -38,7 +39,7 @@ def imported(files):
     return client
 
 
-@pytest.mark.parametrize(("scoring", "phase"), [("icpc", "before"), ("subtasks", "results shown")])
+@pytest.mark.parametrize(("scoring", "phase"), [("icpc", "before"), ("subtasks", "results shown"), ("points and time", "before")])
 def test_export_import_and_export_again_give_the_same(cup, jury, scoring, phase):
     cup.at(phase)
     Activity.objects.update(scoring=scoring, penalty_minutes=7, compile_errors_cost=True)
@@ -49,6 +50,7 @@ def test_export_import_and_export_again_give_the_same(cup, jury, scoring, phase)
     TeamProfile.objects.create(team=cup.otters, label="A7", icpc_id="088", country="NOR", logo=stored_file(logo.getvalue()))
     cup.new_version({"statement.en.pdf": pdf("Add"), "attachments/tool.py": b"print(2)"})
     Assignment.objects.get().statement_pdfs.create(language="de", file=stored_file(pdf("Addiere")))
+    fill_missing_facts()
     first = exported(jury)
     TransactionTestCase()._fixture_teardown()
     assert not Activity.objects.exists()

@@ -16,7 +16,6 @@ from psycopg.conninfo import make_conninfo
 
 from contests.api.icpc.keys import create_key
 from contests.models import Shadow, ShadowObject
-from contests.visibility import sent_to
 from judging import queue
 from judging.models import Submission
 from tests.support.dropping import archive
@@ -50,7 +49,7 @@ def running(arguments, data):
 def test_one_assize_shadows_another_and_lists_only_the_planted_difference(primary, cup, second, jury, *, tmp_path, monkeypatch):
     monkeypatch.setenv("ASSIZE_PRIMARY_PASSWORD", key := create_key(cup.activity, name="shadow", role="analyst"))
     command = ["shadow", "second", f"http://127.0.0.1:{primary.port}/api/ccs/contests/cup", "--user", "shadow"]
-    copies = sent_to(second, author=None)
+    copies = second.submissions.all()
     rejudged = cup.judged(cup.otters, "Wrong answer")
     with running(command, tmp_path):
         until(copies.exists)

@@ -7,7 +7,8 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from contests.errors import ActivityClosed
-from contests.models import Shadow, ShadowObject
+from contests.models import Assignment, Shadow, ShadowObject
+from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
 from judging.models import Submission
 from tests.factories import StaffFactory, logged_in
@@ -198,3 +199,20 @@ def test_a_shadow_is_never_mixed_with_another_contest(follow, cup, second, jury)
     here.sent(here.otters)
     assert erase_participant(here.otters.id, by="system", reason="They asked.") == 2
     assert "Owls" not in words(jury.get(PAGE)) + str(list(ShadowObject.objects.values()))
+
+
+@pytest.mark.slow
+def test_points_are_compared_as_they_count_and_written_in_full(follow, second, cup, jury):
+    contest = ("contest", SETUP[0][1] | {"scoreboard_type": "score"})
+    events = [contest, *SETUP[1:], sent("a"), judged("a", "AC", score=1234567), sent("b", "2"), judged("b", "WA", score=5)]
+    follow(feed(events))
+    cup.judge("Accepted", score=1, most=1)
+    by_hand = second.submissions.get(verdict=None)
+    rulings.set_verdict(by_hand.id, verdict="Partial", points=[50], max_score=100, by="user:1", reason="Appeal.")
+    Assignment.objects.update(points=10)
+
+    page = jury.get(PAGE)
+
+    assert texts(page, "#verdicts td")[:5] == ["a", "#1 Owls", "A", "AC 1234567", "AC 10"]
+    assert texts(page, "#summary h2") == ["Verdicts: 1 different, 1 the same, 0 waiting"]
+    assert texts(page, "#ranks td") == ["#1 Owls", "Rank 1: 1234567 points", "Rank 1: 10 points", "verdicts"]

@@ -18,7 +18,6 @@ from contests.api.icpc.formats import API_INFORMATION, Document, without_nulls
 from contests.api.icpc.snapshot import snapshot_of
 from contests.api.icpc.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
-from contests.problems.packages import newest_version
 from contests.site.viewer import Viewer
 from judging.files import open_file
 from judging.models import StoredFile
@@ -34,12 +33,19 @@ def download(request: HttpRequest, viewer: Viewer) -> StreamingHttpResponse:
     if not request.user.has_perms(PERMISSIONS):
         raise PermissionDenied
     documents = snapshot_of(viewer.contest)
-    # Attachments are inside each problem's own ZIP, where no file reference can point.
-    documents["problems"] = [without_nulls(**problem | {"attachments": None}) for problem in documents["problems"]]
+    documents["problems"] = [_for_import(problem) for problem in documents["problems"]]
     view = current_view(viewer.contest.id, JURY)
-    versions = {problem.id: newest_version(problem.task) for problem in view.setup.problems}
+    versions = {problem.id: problem.version for problem in view.setup.problems}
     packages = {key: version.package for key, version in versions.items() if version and version.package}
     return streamed_zip(_members(view, documents, packages), name=viewer.contest.slug)
+
+
+def _for_import(problem: Document) -> Document:
+    # Attachments are inside each problem's own ZIP, where no file reference can point.
+    left_out = {"attachments"}
+    # A problem that wants answers has limits of 0 in the API, and an import refuses those.
+    left_out |= {name for name in ("time_limit", "memory_limit") if problem.get(name) == 0}
+    return {name: value for name, value in problem.items() if name not in left_out}
 
 
 def _members(view: View, documents: dict[str, Any], packages: Mapping[str, StoredFile]) -> Iterator[Member]:

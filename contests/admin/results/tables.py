@@ -19,6 +19,7 @@ from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Row, Scoring
+from contests.standings.points import format_points
 
 Column = tuple[str, list[str]]
 """A heading and the problems whose points it sums."""
@@ -69,9 +70,9 @@ def _columns(contest: Activity, board: Board) -> list[Column]:
 
 
 def _set_by_hand(contest: Activity) -> dict[str, set[str]]:
-    counting = contest.manual_verdicts.filter(submission__deleted_at=None, submission__excluded_at=None)
+    counting = contest.submissions.counting().filter(by_hand=True)
     found: dict[str, set[str]] = defaultdict(set)
-    for team, problem in counting.values_list("submission__author", "submission__lane"):
+    for team, problem in counting.values_list("team", "lane"):
         found[str(team)].add(str(problem))
     return found
 
@@ -84,12 +85,14 @@ def _numbers(row: Row, board: Board, columns: Sequence[Column]) -> list[object]:
     """Return the totals and the columns. By ICPC rules a solved problem is one point."""
     if board.scoring is Scoring.ICPC:
         return [row.solved, row.time // MINUTE, *(sum(row.cells[one].solved for one in problems) for _, problems in columns)]
-    points = [round(sum(row.cells[one].score for one in problems), board.rules.digits) for _, problems in columns]
+    points = [sum(row.cells[one].score for one in problems) for _, problems in columns]
     return [_number(row.score), *([] if board.has_points else [clock(row.time)]), *map(_number, points)]
 
 
 def _number(points: float) -> float:
-    return int(points) if points == int(points) else points
+    """Return the number that pages write, so that a spreadsheet has the same."""
+    text = format_points(points)
+    return float(text) if "." in text else int(text)
 
 
 def _notes(row: Row, columns: Sequence[Column], manual: set[str]) -> str:

@@ -100,8 +100,8 @@ class Files(ContestApiView):
     """The files that documents refer to."""
 
     def sources(self, request: Request, slug: str, code: str) -> HttpResponse:
-        found = submissions.submissions_in(self.view).filter(number=int(code), author__isnull=False).first()
-        if found is None or not (self.reader.audience.is_jury or found.author == self.reader.team):
+        found = submissions.submissions_in(self.view).filter(number=int(code), team__isnull=False).only("team").first()
+        if found is None or not (self.reader.audience.is_jury or found.team_id == self.reader.team):
             raise NotFound
         return HttpResponse(zipped(found.id), content_type="application/zip")
 

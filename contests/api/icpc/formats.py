@@ -1,4 +1,4 @@
-"""PURE: the standard's forms of times, verdicts and colours."""
+"""PURE: the standard's forms of times, verdicts, scores and colours."""
 
 import hashlib
 import math
@@ -8,6 +8,8 @@ from typing import Any
 
 from PIL.ImageColor import colormap, getrgb
 
+from contests.standings.compute import Scoring
+from contests.standings.points import DIGITS, Problem
 from runners.agent import VERSION
 from runners.agent.judging.verdicts import Verdict
 
@@ -36,6 +38,23 @@ _TYPES = {verdict: code for code, verdict in VERDICTS.items()} | {Verdict.PARTIA
 def judgement_type(verdict: str) -> str:
     """Return the standard's id for a runner's word. Any unknown word is a rejection."""
     return _TYPES.get(verdict, "RE")
+
+
+def max_score_of(problem: Problem, scoring: Scoring) -> float | None:
+    """Return what a full solution gives. None in a pass-fail contest, and for a problem without a highest score."""
+    if scoring is Scoring.ICPC:
+        return None
+    points = problem.points if scoring is Scoring.POINTS_AND_TIME else problem.worth
+    return None if points is None else round(points, DIGITS)
+
+
+def score_of(problem: Problem, scoring: Scoring, *, verdict: str, points: float | None) -> float | None:
+    """Return the score of a judgement that gives `points` where points decide. The standard has no negative score."""
+    if scoring is Scoring.ICPC:
+        return None
+    if scoring is Scoring.POINTS_AND_TIME:
+        points = problem.points if verdict == Verdict.ACCEPTED else 0
+    return round(max(points or 0, 0), DIGITS)
 
 
 def abstime(moment: datetime | None) -> str | None:

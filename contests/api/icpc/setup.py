@@ -9,8 +9,8 @@ from django.db import connection
 
 from contests.access import clock_start
 from contests.api.icpc.formats import digest, reltime
-from contests.models import Activity, Assignment, ManualVerdict, Participant, external_ids
-from contests.problems.packages import newest_version
+from contests.models import Activity, Assignment, Participant, external_ids
+from contests.problems.limits import limits_of
 from contests.problems.statements import Statement, statement_of
 from contests.problems.statements.cache import Download
 from contests.scoreboard.board import assignments_of, rules_of
@@ -19,6 +19,8 @@ from contests.standings.timetable import Timetable
 from judging.errors import NotFound
 from judging.files import blob_name
 from judging.ledger.restarts import SERVER_RUN
+from judging.models import ProblemVersion, facts_of, present_versions
+from runners.agent.packages.facts import Limits
 
 # The contest's thread in the ledger covers times, teams and rulings. For other rows, `xmin` changes with every write,
 # until the database restarts.
@@ -30,7 +32,8 @@ SELECT judge_now(), {SERVER_RUN}, c.xmin::text,
     (SELECT sum(f.xmin::text::bigint) FROM contests_teamprofile f JOIN contests_participant p ON p.id = f.team_id
         WHERE p.activity_id = c.id),
     (SELECT md5(string_agg(concat_ws(' ', p.xmin, l.config,
-            (SELECT max(v.number) FROM judging_problemversion v WHERE v.problem_id = p.id),
+            (SELECT concat(max(v.number), '/', count(f.version_id))
+                FROM judging_problemversion v LEFT JOIN judging_versionfacts f ON f.version_id = v.id WHERE v.problem_id = p.id),
             (SELECT f.external_id FROM contests_assignmentprofile f WHERE f.assignment_id = a.id),
             (SELECT sum(s.xmin::text::bigint) FROM contests_statementpdf s WHERE s.assignment_id = a.id)), ',' ORDER BY a.id))
         FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id
@@ -47,8 +50,15 @@ class ProblemEntry:
     id: str
     ordinal: int
     task: Assignment
+    version: ProblemVersion | None
+    limits: Limits
     statement: Statement
     pdfs: dict[str, Download]
+
+    @property
+    def tests(self) -> int:
+        facts = facts_of(self.version)
+        return facts.tests if facts else self.statement.tests
 
 
 @dataclass(frozen=True)
@@ -65,7 +75,6 @@ class Setup:
     team_ids: dict[UUID, str]
     group_ids: dict[str, str]
     organization_ids: dict[str, str]
-    manual_verdicts: dict[UUID, ManualVerdict]
 
     @property
     def is_pass_fail(self) -> bool:
@@ -110,23 +119,23 @@ def read_setup(contest: Activity, *, stamp: str = "") -> Setup:
         team_ids={team.id: ids[team.id] for team in teams},
         group_ids=external_ids.group_ids(contest),
         organization_ids=external_ids.organization_ids(contest),
-        manual_verdicts={ruling.submission_id: ruling for ruling in contest.manual_verdicts.all()},
     )
 
 
 def _problems(contest: Activity) -> list[ProblemEntry]:
     ids = external_ids.problem_ids(contest)
     tasks = assignments_of(contest).filter(id__in=ids).select_related("lane").prefetch_related("statement_pdfs__file")
+    versions = present_versions(tasks)
     found = []
     for ordinal, task in enumerate(tasks):
-        statement = _statement(task)
-        found.append(ProblemEntry(ids[task.id], ordinal, task, statement, _pdfs(task, statement)))
+        version = versions.get(task.id)
+        statement, limits = _statement(task, version), limits_of(version, task.lane.config)
+        found.append(ProblemEntry(ids[task.id], ordinal, task, version, limits, statement, _pdfs(task, statement)))
     return found
 
 
-def _statement(task: Assignment) -> Statement:
-    """A lost package costs the problem's limits, not the whole API."""
-    version = newest_version(task)
+def _statement(task: Assignment, version: ProblemVersion | None) -> Statement:
+    """A lost package costs the problem's files, not the whole API."""
     try:
         return statement_of(version, task.lane.config) if version else Statement()
     except FileNotFoundError:

@@ -11,6 +11,8 @@ from contests.api.icpc.formats import Document, digest
 from contests.api.icpc.setup import ProblemEntry, Setup, current_setup
 from contests.models import Activity, options_of
 from contests.scoreboard.board import Board, board_of
+from contests.scoreboard.worth import problems_of
+from contests.standings.points import Problem
 from contests.standings.timetable import Timetable
 from judging.errors import MalformedRequest
 
@@ -99,6 +101,23 @@ class View:
     @cached_property
     def board(self) -> Board:
         return board_of(self.contest, self.access, now=self.now)
+
+    @cached_property
+    def worth(self) -> dict[UUID, Problem]:
+        """Return what the visible problems give, by their lanes."""
+        if self.setup.is_pass_fail:
+            return {lane: Problem(str(lane)) for lane in self.problems}
+        return problems_of(problem.task for problem in self.problems.values())
+
+    @cached_property
+    def shown_worth(self) -> dict[UUID, Problem]:
+        """Return the same as the audience's scoreboard has it.
+
+        Only reports tell the highest score of a package without facts, and those of the freeze must not show.
+        """
+        if self.setup.is_pass_fail or self.access.frozen_since is None:
+            return self.worth
+        return {lane: self.board.problems.get(str(lane), problem) for lane, problem in self.worth.items()}
 
     def problem(self, code: str) -> ProblemEntry:
         """Return the visible problem that a request names. Raises MalformedRequest."""

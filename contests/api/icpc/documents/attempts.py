@@ -33,6 +33,10 @@ class Attempt:
     tests: tuple[Test, ...] = ()
     test_times: Mapping[int, datetime] = field(default_factory=dict)
 
+    @property
+    def by_hand(self) -> bool:
+        return self.job is None
+
 
 def attempts_of(submissions: Sequence[UUID], *, with_tests: bool) -> dict[UUID, list[Attempt]]:
     """Return the attempts that run or have a verdict, the oldest first. Those on hold and removed verdicts are left out."""

@@ -1,6 +1,7 @@
 """The contest, its state, and what it offers: verdicts, languages and problems."""
 
 import shlex
+from dataclasses import replace
 from datetime import datetime
 from functools import lru_cache
 from urllib.parse import quote
@@ -9,16 +10,14 @@ from django.conf import settings
 
 from contests import publishing
 from contests.access import EVERYTHING, clock_start, is_frozen
-from contests.api.icpc.formats import SIMPLIFIED, VERDICTS, Document, abstime, color_name, reltime, without_nulls
+from contests.api.icpc.formats import SIMPLIFIED, VERDICTS, Document, abstime, color_name, max_score_of, reltime, without_nulls
 from contests.api.icpc.setup import ProblemEntry
 from contests.api.icpc.view import View
-from contests.models import Activity, Publication, countdown_pause_of
+from contests.models import Activity, ContestSubmission, Publication, countdown_pause_of
 from contests.models.external_ids import MAIN_GROUP_ID, VALID_ID
 from contests.problems.offered import ANSWERS, offered
 from contests.scoreboard.board import balloon, board_of
 from contests.standings.compute import NO_TIME, Rules, Scoring
-from judging.json_documents import read_object
-from judging.models import Submission
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language, memory_sizes
 
@@ -95,17 +94,20 @@ def judgement_types(view: View) -> list[Document]:
     ]
 
 
-def language_id(props: str) -> str:
+def language_id(name: str) -> str:
     """Return the language of a submission. Teams can put any word there, which must not reach other teams."""
-    name = str(read_object(props).get("language"))
     language = ANSWERS if name == ANSWERS.id else find_language(name)
     return language.id if language and VALID_ID.fullmatch(language.id) else OTHER_LANGUAGE
 
 
 def languages(view: View) -> list[Document]:
     """Return the languages that teams can choose, then any other that a submission has."""
-    props = Submission.objects.filter(lane__in=view.problems).exclude(author=None).order_by().values_list("props", flat=True).distinct()
-    ids = [*(language.id for language in offered(view.contest)), *sorted(map(language_id, props))]
+    used = ContestSubmission.objects.filter(lane__in=view.problems).exclude(team=None).values_list("language", flat=True).distinct()
+    ids = [language.id for language in offered(view.contest)]
+    if any(problem.limits.wants_answers for problem in view.problems.values()):
+        # If the first submission added it, readers would learn of one that they may not see.
+        ids.append(ANSWERS.id)
+    ids += sorted(map(language_id, used))
     return [_language(code) for code in dict.fromkeys(ids) if VALID_ID.fullmatch(code)]
 
 
@@ -125,16 +127,18 @@ def _command(language: Language, words: tuple[str, ...]) -> Document:
 
 
 def problems(view: View) -> list[Document]:
-    reported = {} if view.setup.is_pass_fail or not view.board.has_points else {one.id: one.points for one in view.board.balloons}
-    return [_problem(view, one, reported.get(str(lane), one.task.points)) for lane, one in view.problems.items()]
+    return [_problem(view, problem) for problem in view.problems.values()]
 
 
-def _problem(view: View, problem: ProblemEntry, points: float) -> Document:
-    task, limits, rgb = problem.task, problem.statement, balloon(problem.task, problem.ordinal).color
+def _problem(view: View, problem: ProblemEntry) -> Document:
+    task, limits, rgb = problem.task, problem.limits, balloon(problem.task, problem.ordinal).color
     attachments = [
         view.file(f"problems/{problem.id}/attachments/{quote(file.name)}", file.name.replace("/", "_"), "application/octet-stream")
-        for file in limits.attachments
+        for file in problem.statement.attachments
     ]
+    if limits.wants_answers:
+        # No program runs, but the standard requires both limits.
+        limits = replace(limits, time_ms=0, memory_bytes=0)
     return without_nulls(
         id=problem.id,
         label=task.slug,
@@ -145,8 +149,8 @@ def _problem(view: View, problem: ProblemEntry, points: float) -> Document:
         time_limit=limits.time_ms and limits.time_ms / 1000,
         memory_limit=limits.memory_bytes and limits.memory_bytes >> 20,
         code_limit=settings.LIMITS.submission_bytes >> 10,
-        test_data_count=limits.tests,
-        max_score=None if view.setup.is_pass_fail else points,
+        test_data_count=problem.tests,
+        max_score=max_score_of(view.shown_worth[task.lane_id], view.setup.rules.scoring),
         statement=[view.file(f"problems/{problem.id}/{name}", name, "application/pdf") for name in problem.pdfs] or None,
         attachments=attachments or None,
     )

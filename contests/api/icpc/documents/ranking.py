@@ -12,6 +12,7 @@ from contests.scoreboard.board import board_of
 from contests.standings.awards import Award, Kind
 from contests.standings.awards import awards as compute_awards
 from contests.standings.compute import MINUTE, NO_TIME, Cell, Row, Scoring
+from contests.standings.points import DIGITS
 from judging.errors import MalformedRequest
 
 
@@ -44,7 +45,8 @@ def _result(view: View, cell: Cell) -> Document:
     at = cell.at or NO_TIME
     if view.setup.is_pass_fail:
         return {"solved": True, "time": reltime(at - at % MINUTE)} if cell.solved else {"solved": False}
-    return {"score": cell.score, "time": reltime(at)} if cell.score > 0 else {"score": 0}
+    score = round(cell.score, DIGITS)
+    return {"score": score, "time": reltime(at)} if score > 0 else {"score": 0}
 
 
 def awards(view: View) -> list[Document]:

@@ -7,12 +7,12 @@ from django.db.models import QuerySet
 
 from contests.api.icpc.documents.attempts import Attempt, attempts_of
 from contests.api.icpc.documents.contest import language_id
-from contests.api.icpc.formats import SIMPLIFIED, Document, abstime, judgement_type, reltime, without_nulls
+from contests.api.icpc.formats import SIMPLIFIED, Document, abstime, judgement_type, reltime, score_of, without_nulls
 from contests.api.icpc.view import Item, View
+from contests.models import ContestSubmission, SubmissionKind
 from contests.standings import compute
+from contests.standings.points import Problem
 from contests.submissions.simplified import team_verdict
-from judging.models import Submission
-from judging.models.counting import Counting, CountingAttempt
 from runners.agent.judging.verdicts import SKIPPED
 
 TYPES = ("submissions", "judgements", "runs")
@@ -21,50 +21,61 @@ MAX_ORDINAL = 10**9
 MAX_MILLISECONDS = 10**12
 
 
-def submissions_in(view: View) -> QuerySet[Submission]:
-    return Submission.objects.filter(lane__in=view.problems, deleted_at=None).order_by("number")
+def submissions_in(view: View) -> QuerySet[ContestSubmission]:
+    return ContestSubmission.objects.filter(lane__in=view.problems).existing().order_by("number")
 
 
 def submission_items(view: View, numbers: Sequence[int]) -> Iterator[tuple[int, list[Item]]]:
     """Yield the number of each of these submissions that a team has sent, with all objects about it."""
     for first in range(0, len(numbers), BATCH):
-        found = submissions_in(view).filter(number__in=numbers[first : first + BATCH]).annotate(counting=Counting("id"))
-        rows = [row for row in found if row.author in view.setup.team_ids]
+        found = submissions_in(view).filter(number__in=numbers[first : first + BATCH]).select_related("manual_verdict").defer("subtasks")
+        rows = [row for row in found if row.team_id in view.setup.team_ids]
         attempts = attempts_of([row.id for row in rows], with_tests=view.feedback.tests)
         for row in rows:
-            yield row.number, _items(view, row, list(_results(view, row, row.counting, attempts.get(row.id, []))))
+            yield row.number, _items(view, row, [*attempts.get(row.id, []), *_by_hand(row)])
 
 
-def _items(view: View, row: Submission, results: list[Item]) -> list[Item]:
+def _by_hand(row: ContestSubmission) -> Iterator[Attempt]:
+    """Yield the jury's verdict as one more attempt, if there is one."""
+    if ruling := row.manual_verdict:
+        yield Attempt(f"m{ruling.id.hex[-8:]}", None, ruling.at, ruling.at, row.verdict or "", row.score, row.max_score)
+
+
+def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[Item]:
     """A submission that does not count is left out. If it came too late, its own team sees that it arrived."""
     timed, own = _timed(view, row), Item("submissions", submission(view, row))
-    counts = row.excluded_at is None and view.setup.rules.is_in_time(timed)
+    problem, shown_problem = view.worth[row.lane_id], view.shown_worth[row.lane_id]
+    results = list(_results(view, row, attempts, problem))
+    counts = row.kind == SubmissionKind.COUNTING and view.setup.rules.is_in_time(timed)
     if view.audience.is_jury:
         return [own, *results] if counts else []
-    private = [Item(item.type, item.data, row.author, is_private=True) for item in (own, *results)]
+    private = [Item(item.type, item.data, row.team_id, is_private=True) for item in (own, *results)]
     if not (counts and view.access.scoreboard):
         return private if counts else private[:1] if row.late else []
     # The schema requires `files`.
-    shared = [Item("submissions", own.data | {"files": []}, row.author)]
+    shared = [Item("submissions", own.data | {"files": []}, row.team_id)]
     if view.hidden_from is None or view.setup.start + timed.at < view.hidden_from:
-        shared += [Item(item.type, item.data, row.author) for item in results]
+        shown = results if shown_problem == problem else _results(view, row, attempts, shown_problem)
+        shared += [Item(item.type, item.data, row.team_id) for item in shown]
     return [*private, *shared]
 
 
-def _timed(view: View, row: Submission) -> compute.Submission:
-    team, problem, at = str(row.author), str(row.lane_id), row.created_at - view.setup.start
-    return compute.Submission(team, problem, view.setup.rules.late_at(team, problem, at) if row.late and not row.excluded_at else at)
+def _timed(view: View, row: ContestSubmission) -> compute.Submission:
+    team, problem, at = str(row.team_id), str(row.lane_id), row.created_at - view.setup.start
+    if row.late and row.kind == SubmissionKind.COUNTING:
+        at = view.setup.rules.late_at(team, problem, at)
+    return compute.Submission(team, problem, at)
 
 
-def submission(view: View, row: Submission) -> Document:
+def submission(view: View, row: ContestSubmission) -> Document:
     """Return a submission as its team and the jury see it. Its times are those that the ranking uses."""
-    assert row.author is not None
+    assert row.team_id is not None
     timed = _timed(view, row)
     return {
         "id": str(row.number),
-        "language_id": language_id(row.props),
+        "language_id": language_id(row.language),
         "problem_id": view.problems[row.lane_id].id,
-        "team_id": view.setup.team_ids[row.author],
+        "team_id": view.setup.team_ids[row.team_id],
         "time": abstime(view.setup.start + timed.at),
         "contest_time": reltime(view.setup.rules.played_by(timed)),
         "entry_point": None,
@@ -72,26 +83,24 @@ def submission(view: View, row: Submission) -> Document:
     }
 
 
-def _results(view: View, row: Submission, counting: CountingAttempt | None, attempts: list[Attempt]) -> Iterator[Item]:
-    current = counting.job if counting else None
-    if ruling := view.setup.manual_verdicts.get(row.id):
-        current = None
-        attempts = [*attempts, Attempt(f"m{ruling.id.hex[-8:]}", None, ruling.at, ruling.at, ruling.verdict, ruling.score)]
+def _results(view: View, row: ContestSubmission, attempts: list[Attempt], problem: Problem) -> Iterator[Item]:
     for attempt in attempts:
         code = f"{row.number}-{attempt.name}"
-        begun = {"id": code, "submission_id": str(row.number), "current": attempt.job == current}
-        yield Item("judgements", begun | _times(view, "start_", attempt.started_at) | _outcome(view, row, attempt))
+        is_current = attempt.by_hand if row.by_hand else attempt.job == row.job_id
+        begun = {"id": code, "submission_id": str(row.number), "current": is_current}
+        yield Item("judgements", begun | _times(view, "start_", attempt.started_at) | _outcome(view, attempt, problem))
         yield from _runs(view, code, attempt)
 
 
-def _outcome(view: View, row: Submission, attempt: Attempt) -> Document:
+def _outcome(view: View, attempt: Attempt, problem: Problem) -> Document:
     if attempt.ended_at is None:
         return {}
     code = _type(view, attempt.verdict)
+    points = problem.points_for(attempt.score or 0, attempt.max_score, by_hand=attempt.by_hand)
     return without_nulls(
         judgement_type_id=code,
         simplified_judgement_type_id=SIMPLIFIED.get(code, code),
-        score=None if view.setup.is_pass_fail else max(_score(view, row, attempt), 0),
+        score=score_of(problem, view.setup.rules.scoring, verdict=attempt.verdict, points=points),
         max_run_time=_seconds(attempt.slowest_ms) if view.feedback.tests else None,
         **_times(view, "end_", attempt.ended_at),
     )
@@ -99,13 +108,6 @@ def _outcome(view: View, row: Submission, attempt: Attempt) -> Document:
 
 def _type(view: View, verdict: str) -> str:
     return judgement_type(verdict if view.audience.is_jury else team_verdict(view.contest, verdict))
-
-
-def _score(view: View, row: Submission, attempt: Attempt) -> float:
-    points = view.problems[row.lane_id].task.points
-    if view.setup.rules.scoring is compute.Scoring.POINTS_AND_TIME:
-        return points if attempt.verdict == compute.ACCEPTED else 0
-    return (attempt.score or 0) * (points if attempt.max_score == compute.PASS_FAIL else 1)
 
 
 def _runs(view: View, judgement: str, attempt: Attempt) -> Iterator[Item]:

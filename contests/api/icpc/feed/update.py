@@ -20,10 +20,10 @@ from contests.api.icpc.feed.store import DELETED, Sources, differences, ended_in
 from contests.api.icpc.formats import digest
 from contests.api.icpc.snapshot import COLLECTIONS
 from contests.api.icpc.view import Audience, Item, View, current_view
-from contests.models import EventFeed, FeedObject, options_of
+from contests.models import ContestSubmission, EventFeed, FeedObject, options_of
 from judging.errors import NotFound
 from judging.ledger import feed as ledger
-from judging.models import Delivery, Submission
+from judging.models import Delivery
 from judging.transactions import one_transaction
 from runners.agent import VERSION
 
@@ -87,7 +87,7 @@ def _stamps(view: View, epoch: int) -> dict[str, str]:
     with connection.cursor() as cursor:
         cursor.execute(_CLARIFICATIONS, [view.contest.id])
         clarifications = cursor.fetchone()
-    setup, problems = view.setup, [(lane, one.id, one.task.points) for lane, one in view.problems.items()]
+    setup, problems = view.setup, [(one.id, view.worth[lane], view.shown_worth[lane]) for lane, one in view.problems.items()]
     clock = (setup.start, replace(setup.rules, personal={}))
     feedback = (view.feedback, options_of(view.contest).simplified_verdicts)
     visible = digest(VERSION, epoch, view.contest.slug, clock, problems, view.hidden_from, view.access.scoreboard, feedback)
@@ -112,12 +112,12 @@ def _with_runs(view: View) -> dict[int, int]:
 
 def _changed_submissions(feed: EventFeed, view: View, snapshot: str, stale: set[str]) -> list[int]:
     rows = _changed_rows(feed, view) if "setup" in stale else []
-    numbers = Submission.objects.filter(lane__in=view.problems).order_by().values_list("number", flat=True)
+    numbers = ContestSubmission.objects.filter(lane__in=view.problems).order_by().values_list("number", flat=True)
     if "submissions" in stale:
         stored = FeedObject.objects.filter(feed=feed, type="submissions").values_list("source", flat=True)
         return [*numbers, *map(int, stored)]
     threads = ledger.threads_changed(since=feed.snapshot, until=snapshot, lanes=view.problems)
-    return list(numbers.filter(Q(thread__in=threads) | Q(author__in=rows) | Q(id__in=rows))) if threads or rows else []
+    return list(numbers.filter(Q(submission__thread__in=threads) | Q(team__in=rows) | Q(id__in=rows))) if threads or rows else []
 
 
 def _changed_rows(feed: EventFeed, view: View) -> list[str]:
@@ -126,7 +126,8 @@ def _changed_rows(feed: EventFeed, view: View) -> list[str]:
     for (team, problem), clock in sorted(view.setup.rules.personal.items()):
         clocks[team].append((problem, clock))
     stamps = {str(team): digest(code, clocks[str(team)]) for team, code in view.setup.team_ids.items()}
-    stamps |= {str(submission): str(ruling.id) for submission, ruling in view.setup.manual_verdicts.items()}
+    rulings = view.contest.submissions.exclude(manual_verdict=None).values_list("id", "manual_verdict")
+    stamps |= {str(submission): str(ruling) for submission, ruling in rulings}
     before, feed.row_stamps = feed.row_stamps, stamps
     return [row for row in before | stamps if before.get(row) != stamps.get(row)]
 
@@ -157,7 +158,7 @@ def _other_sources(view: View, stale: set[str]) -> Sources:
         "setup": lambda: [Item("contest", contest.contest(view)), *items("judgement-types", "groups", "organizations"), *team_items(view)],
         "languages": lambda: items("languages"),
         "clarifications": lambda: list(clarification_items(view)),
-        # A problem's maximum score comes with its first result.
+        # Without facts, a problem's maximum score comes with its first result.
         "ranking": lambda: [Item("state", contest.state(view)), *items("problems", "awards")],
     }
     return {source: build() for source, build in builders.items() if source in stale}

@@ -18,13 +18,12 @@ from contests.api.icpc.readers import Reader
 from contests.api.icpc.view import View
 from contests.api.multipart import boundary_of
 from contests.api.new_submission import checked_sources, form_of, text_of
-from contests.models import Participant
+from contests.models import ContestSubmission, Participant
 from contests.problems.offered import ANSWERS, offered
 from contests.scoreboard.board import assignments_of
 from contests.submissions.sources import Source, store_sources
 from contests.submissions.submit import admit, admit_language, arrival, submit
 from judging.errors import MalformedRequest, NotAllowed
-from judging.models import Submission
 
 
 class Archive(Struct):
@@ -79,7 +78,7 @@ def post_submission(view: View, reader: Reader, request: Request) -> Document:
     admit(team, task, key=None, at=at)
     admit_language(team, task, props=props, key=None)
     receipt = submit(team, task, files=store_sources(sources), props=props, key=None, at=at)
-    return submission(view, Submission.objects.get(id=receipt.submission))
+    return submission(view, ContestSubmission.objects.get(id=receipt.submission))
 
 
 def _from_json(request: Request) -> Program:
