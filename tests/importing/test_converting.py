@@ -4,11 +4,25 @@ import json
 
 import pytest
 
-from contests.importing.formats import Format, convert, format_of
+from contests.importing.formats import Format, convert, format_of, run_conversion
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.icpc.package import read_package
-from tests.support.foreign_problems import ADD, CMS_CHECKER, PDF, TESTS, cms, converted, dmoj, domjudge, pairs, polygon, tps, write_files
+from tests.support.foreign_problems import (
+    ADD,
+    CMS_CHECKER,
+    PDF,
+    TESTS,
+    cms,
+    converted,
+    dmoj,
+    dmoj_tests,
+    domjudge,
+    pairs,
+    polygon,
+    tps,
+    write_files,
+)
 
 PLAIN = pairs("{}.in", "{}.out")
 
@@ -196,6 +210,18 @@ def test_the_answers_of_an_output_only_task_try_its_checker(tmp_path):
         (dmoj("checker: linecount"), "linecount"),
         (dmoj("checker: c.py") | {"c.py": "def check(a, b, execution_time, **more): pass"}, "c.py.*execution_time"),
         (dmoj("custom_judge: g.py") | {"g.py": "from dmoj.graders.standard import StandardGrader"}, "custom_judge.*StandardGrader"),
+        (dmoj("checker: c.py") | {"c.py": "def check(a, b, case, **more): pass"}, "c.py.*not supported: case"),
+        (dmoj("checker: c.py") | {"c.py": "def check(a, b, **more): return more['case'], more.get('batch')"}, "supported: batch, case"),
+        (dmoj_tests("test_cases: [{batched: [{1, points: 1}, {2, points: 2}]}]"), "different points"),
+        (dmoj_tests("test_cases: [{batched: [{1}], dependencies: [1]}]"), "depends on batch 1"),
+        (dmoj_tests("test_cases: [{batched: [{1}]}, {batched: [{2}], points: 0, dependencies: [1]}, {3}]"), "batch without points"),
+        (cms("score_type: GroupMin\nscore_type_parameters: [[100, ['000', '007']]]"), "Subtask 1 lists '007'"),
+        (cms("score_type: GroupMin\nscore_type_parameters: [[100, [[]]]]"), "not the name of a test"),
+        (cms("score_type: GroupMin\nscore_type_parameters: [{testcases: 3}]"), "score of subtask 1 is missing"),
+        (cms("score_type: GroupMul\nscore_type_parameters: [[100, 3]]") | {"check/checker.py": ""}, "GroupMul.*with a checker"),
+        (tps(has_manager=True), "has_manager"),
+        (tps(task_type="Batch", task_type_params=["alone"]), "must list compilation, io, evaluation"),
+        (tps(task_type="Communication", task_type_params=[2, "stub", "fifo_io"]) | {"graders/manager.cpp": ""}, "num_processes is 2"),
         (dmoj() | {"t.zip": "text"}, "t.zip"),
         (PLAIN | {"1.ans": "4"}, "1.ans and 1.out"),
         (PLAIN | {"checker.py": ""}, "how to call checker.py"),
@@ -204,6 +230,60 @@ def test_the_answers_of_an_output_only_task_try_its_checker(tmp_path):
 def test_what_cannot_be_converted_is_refused_by_name(tmp_path, files, reason):
     with pytest.raises(Invalid, match=reason):
         converted(tmp_path, files)
+
+
+@pytest.mark.parametrize(
+    ("files", "note"),
+    [
+        (dmoj_tests("test_cases: [{1}, {2}, {3}]"), "worth the sum of its tests' points, 3. DMOJ's site scales"),
+        (cms(), "CMS rounds the points to 0 decimals (score_precision)"),
+        (cms(), "CMS counts a team's last submission"),
+        (cms("score_mode: max_subtask\nscore_precision: 1"), "CMS rounds each subtask's points to 1 decimals"),
+        (tps(score_precision=0), "to 0 decimals"),
+        (cms("output_only: true"), "must send all answers of a subtask in one submission"),
+    ],
+)
+def test_a_rule_that_differs_at_home_is_noted(tmp_path, files, note):
+    assert note in converted(tmp_path, files)[1]
+
+
+def test_a_checker_of_dmoj_can_use_the_word_case_otherwise(tmp_path):
+    checker = "def check(a, b, **more): return all(case == {'case': 1}['case'] for case in a)"
+
+    assert converted(tmp_path, dmoj("checker: c.py") | {"c.py": checker})[0].validators
+
+
+@pytest.mark.parametrize(
+    ("files", "mistakes"),
+    [
+        (polygon(tests='<test points="33"/><test points="33"/><test points="34"/>'), "SPLIT_SUBTASK"),
+        (polygon(tests='<test points="33"/>' * 3), ""),
+        (polygon(tests='<test/><test/><test points="100"/>'), ""),
+        (dmoj(), ""),
+        (dmoj_tests("test_cases: [{1, points: 50}, {2, points: 50}]"), "SPLIT_SUBTASK"),
+        (dmoj("pretest_test_cases: [{in: t/1.in, out: t/1.out, points: 20}]"), "PRETEST_POINTS"),
+        (dmoj("pretest_test_cases: [{in: t/1.in, out: t/1.out, points: 0}]"), ""),
+        (dmoj_tests("test_cases: [{points: 9, batched: [{1, points: 2}]}]"), "TEST_POINTS"),
+        (dmoj_tests("test_cases: [{points: 9, batched: [{1, points: 9}]}]"), ""),
+        (dmoj("interactive: {files: i.cpp}") | {"i.cpp": "printf"}, "BUFFERED_INTERACTOR"),
+        (dmoj("interactive: {files: i.cpp}") | {"i.cpp": "printf fflush"}, ""),
+        (cms(), ""),
+        (cms("output_only: true"), ""),
+        (cms("output_only: true") | {"gen/GEN": None}, "JOINED_ANSWERS"),
+        (cms() | {"sol/grader.java": "class grader { public static void main(String[] a) {} }"}, "JAVA_MAIN"),
+        (cms() | {"sol/grader.cpp": ""}, ""),
+        (cms() | {"check/manager.cpp": "fclose(out)", "sol/stub.cpp": 'fopen(argv[1], "r")'}, "MANAGER_END STUB_OUTPUT"),
+        (cms() | {"check/manager.cpp": "", "sol/stub.cpp": "scanf"}, ""),
+        (tps(), ""),
+        (tps(type="OutputOnly"), "ANSWER_NAMES"),
+        (tps(type="Communication", has_checker=True) | {"grader/manager.cpp": "", "checker/checker.cpp": ""}, "LOST_CHECKER"),
+        (tps(type="Communication") | {"grader/manager.cpp": "", "checker/checker.cpp": ""}, ""),
+    ],
+)
+def test_the_conversion_knows_what_its_first_revision_got_wrong(tmp_path, files, mistakes):
+    mended = run_conversion(write_files(tmp_path / "sum", files), tmp_path / "package").mended
+
+    assert sorted(mistake.name for mistake in mended) == mistakes.split()
 
 
 def test_a_link_out_of_the_folder_is_refused(tmp_path):

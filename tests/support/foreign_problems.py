@@ -2,6 +2,7 @@
 
 import io
 import json
+import re
 import zipfile
 
 from contests.importing.formats import convert
@@ -75,6 +76,11 @@ def dmoj(more=""):
             archive.writestr(name, text)
     cases = "[{in: t/1.in, out: t/1.out, points: 10}, {points: 90, batched: [{in: t/2.in, out: t/2.out}, {in: t/3.in, out: t/3.out}]}]"
     return {"init.yml": f"archive: t.zip\ntest_cases: {cases}\n{more}", "t.zip": packed.getvalue()}
+
+
+def dmoj_tests(settings):
+    """A problem of DMOJ with these settings, in which `{2` stands for the files of the second test."""
+    return {"init.yml": re.sub(r"\{([123])", r"{in: \1.in, out: \1.out", settings)} | pairs("{}.in", "{}.out")
 
 
 def domjudge():

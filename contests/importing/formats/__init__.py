@@ -4,10 +4,12 @@ Each importer reads a `Source` and returns a `Problem`, and `writer` makes the p
 """
 
 import tempfile
+from dataclasses import dataclass
 from enum import StrEnum
 from pathlib import Path
 
 from contests.importing.formats import cms, dmoj, domjudge, plain, polygon, tps
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.source import Source, is_visible
 from contests.importing.formats.writer import write
 from runners.agent.errors import Invalid
@@ -42,6 +44,14 @@ MARKERS = {
 IMPORTERS = {Format.POLYGON: polygon.read, Format.CMS: cms.read, Format.TPS: tps.read, Format.DMOJ: dmoj.read, Format.PLAIN: plain.read}
 
 
+@dataclass(frozen=True, slots=True)
+class Conversion:
+    """The `notes` on what was dropped or guessed, and what the first revision of the conversion got wrong about the problem."""
+
+    notes: tuple[str, ...]
+    mended: frozenset[Mistake]
+
+
 def format_of(folder: Path) -> Format | None:
     """Return the format, or None if the folder is not one problem."""
     marked = next((found for name, found in MARKERS.items() if (folder / name).exists()), None)
@@ -63,6 +73,11 @@ def convert(folder: Path, target: Path) -> tuple[str, ...]:
 
     Files in `target` may be hard links to the originals. Raises Invalid if the problem cannot be converted faithfully.
     """
+    return run_conversion(folder, target).notes
+
+
+def run_conversion(folder: Path, target: Path) -> Conversion:
+    """Do what `convert` does, and return all that was learned."""
     found = format_of(folder)
     if found is None or found is Format.NATIVE:
         raise Invalid("package", [f"{folder.name} is in none of the formats that are converted: {', '.join(IMPORTERS)}."])
@@ -78,4 +93,4 @@ def convert(folder: Path, target: Path) -> tuple[str, ...]:
     except Invalid as error:
         raise Invalid("package", [f"{found}: {fault}" for fault in error.faults]) from error
     source.note_unused()
-    return tuple(dict.fromkeys(source.notes))
+    return Conversion(tuple(dict.fromkeys(source.notes)), frozenset(source.mended))

@@ -2,22 +2,24 @@
 
 import contextlib
 import re
-from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
+from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.plain import guessed_solutions
 from contests.importing.formats.problem import Group, Problem, Test
-from contests.importing.formats.programs import HEADERS, family_of, include, use_cms_checker, use_communication
+from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import Source, Unconvertible, limit, number, sequence
 from contests.importing.formats.statements import language_code, named_statements
 
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
 KEYS = frozenset(
     {*OLD_KEYS.values(), "n_input", "infile", "outfile", "output_only", "primary_language"}
-    | {"total_value", "score_type", "score_type_parameters", "num_processes", "user_io"}
+    | {"total_value", "score_type", "score_type_parameters", "score_mode", "score_precision", "num_processes", "user_io"}
 )
 NOT_GENERATED = "Generate the tests first, with cmsMake or task-maker."
+DEFAULT_SCORE_MODE = "max_tokened_last"
 MAX_PATTERN_OPERATORS = 8
 """A subtask's regular expression with more could keep the server busy."""
 
@@ -43,12 +45,15 @@ def read(source: Source) -> Problem:
     if partner and not problem.output_only:
         use_communication(problem, partner, source, processes=task.get("num_processes", 1))
     else:
-        use_cms_checker(problem, checker, source)
+        use_checker(problem, checker, source)
     if problem.output_only:
         tests = (test for group in problem.groups for test in group.tests)
         problem.attachments |= {f"{test.name.replace('output', 'input')}.txt": test.input for test in tests if test.input}
     else:
         _add_sources(problem, task, source, communicates=bool(partner))
+    # CMS also takes its default for a mode that it does not know.
+    score_mode = task["score_mode"] if str(task.get("score_mode")) in SCORE_MODES else DEFAULT_SCORE_MODE
+    note_scoring(problem, source, score_mode=score_mode, precision=task.get("score_precision") or 0)
     return problem
 
 
@@ -63,20 +68,26 @@ def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, comm
     files = source.files("sol")
     graders = [path for path in files if path.stem == ("stub" if communicates else "grader") and family_of(path)]
     graders += [path for path in files if graders and path.suffix in HEADERS]
-    streams = ("", "") if communicates else (str(task.get("infile", "input.txt") or ""), str(task.get("outfile", "output.txt") or ""))
+    if communicates:
+        streams = connect_stubs(problem, graders, source, user_io=task.get("user_io"))
+    else:
+        streams = Streams(str(task.get("infile", "input.txt") or ""), str(task.get("outfile", "output.txt") or ""))
     include(problem, source, {path.name: path for path in graders}, module=str(task.get("name")), streams=streams)
     problem.solutions = guessed_solutions([path for path in files if not path.stem.startswith(("grader", "stub", "template"))], source)
 
 
 def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[Group]:
+    output_only = bool(task.get("output_only"))
     if task.keys() >= {"score_type", "score_type_parameters", "n_input"}:
         kind, parameters = task["score_type"], task["score_type_parameters"]
         tests = _tests(task, int(number(task["n_input"], "n_input")), source)
         if kind == "Sum":
-            return _equal_tests(tests, number(parameters, "score_type_parameters"))
+            return summed_tests(tests, number(parameters, "score_type_parameters"), source, output_only=output_only)
         # Without a checker's shares, a product is the same as a minimum.
         if kind == "GroupMin" or (kind == "GroupMul" and not has_shares):
-            return _subtasks(sequence(parameters), tests)
+            return _subtasks(sequence(parameters), tests, source)
+        if kind == "GroupMul":
+            raise Unconvertible("The score type GroupMul is not supported with a checker or a manager. Sum and GroupMin are.")
         raise Unconvertible(f"The score type {kind!s:.50} is not supported. Sum and GroupMin are.")
     source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
     subtasks, count = _read_gen(source)
@@ -85,9 +96,10 @@ def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[G
         raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
     tests = _tests(task, count or said, source)
     if subtasks:
-        return _subtasks(subtasks, tests)
+        return _subtasks(subtasks, tests, source)
     source.notes.append("No subtasks were found in gen/GEN, so all tests weigh the same.")
-    return _equal_tests(tests, number(task.get("total_value", 100), "total_value") / len(tests))
+    points = number(task.get("total_value", 100), "total_value") / len(tests)
+    return summed_tests(tests, points, source, output_only=output_only)
 
 
 def _read_gen(source: Source) -> tuple[list[list[Any]], int]:
@@ -119,28 +131,43 @@ def _tests(task: dict[str, Any], count: int, source: Source) -> list[Test]:
     ]
 
 
-def _equal_tests(tests: list[Test], points: float) -> list[Group]:
-    return [Group("", [replace(test, points=points) for test in tests])]
+def _codename(test: Test) -> str:
+    return test.name.removeprefix("output_")
 
 
-def _subtasks(subtasks: list[Any], tests: list[Test]) -> list[Group]:
-    """Each subtask has its points, and either the number of its tests or a pattern for their names."""
+def _subtasks(subtasks: list[Any], tests: list[Test], source: Source) -> list[Group]:
+    """Each subtask has its points, and the number of its tests, a pattern for their names, or the list of their names."""
+    by_name = {_codename(test): test for test in tests}
     groups, taken = [], 0
     for at, subtask in enumerate(subtasks, start=1):
-        points, which = [*sequence(subtask), None, None][:2]
+        if isinstance(subtask, dict):
+            points, which = subtask.get("max_score"), subtask.get("testcases")
+        else:
+            points, which = [*sequence(subtask), None, None][:2]
         if isinstance(which, str):
             own = _matching(which, tests)
+        elif isinstance(which, list):
+            own = _named(which, by_name, subtask=at)
         else:
             count = int(number(which, f"The number of tests of subtask {at}"))
             own, taken = tests[taken : taken + count], taken + count
+        source.count_tests(len(own))
         groups.append(Group(str(at), own, number(points, f"The score of subtask {at}")))
     if taken not in {0, len(tests)}:
         raise Unconvertible(f"The subtasks have {taken} tests together, but the task has {len(tests)}.")
     return groups
 
 
+def _named(names: list[Any], tests: dict[str, Test], *, subtask: int) -> list[Test]:
+    for name in names:
+        # YAML reads 010 without quotes as the number 8, so a number cannot stand for a name.
+        if not isinstance(name, str) or name not in tests:
+            raise Unconvertible(f"Subtask {subtask} lists {name!r:.50}, which is not the name of a test. Write names as in ['000', '001'].")
+    return [tests[name] for name in dict.fromkeys(names)]
+
+
 def _matching(pattern: str, tests: list[Test]) -> list[Test]:
     with contextlib.suppress(re.error):
         if not re.search(r"\{|\)[*+]|\(.*\(", pattern, re.DOTALL) and sum(map(pattern.count, "*+?")) <= MAX_PATTERN_OPERATORS:
-            return [test for test in tests if re.match(pattern, test.name.removeprefix("output_"))]
+            return [test for test in tests if re.match(pattern, _codename(test))]
     raise Unconvertible(f"The subtask pattern {pattern!r:.100} is wrong or too complex. List the tests, as in 000|001|002.")

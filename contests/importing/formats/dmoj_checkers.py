@@ -7,6 +7,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.dmoj_tests import Settings
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol
 from contests.importing.formats.programs import LINES_IGNORED, SHIPPED, family_of, headers_beside, mentions
 from contests.importing.formats.shipped.dmoj_python import OFFERED
@@ -14,17 +16,24 @@ from contests.importing.formats.source import Source, Unconvertible, listed, map
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 
 PROTOCOLS: dict[str, Protocol] = {"default": "dmoj", "testlib": "testlib", "coci": "coci", "cms": "cms"}
+BRIDGED_KEYS = frozenset({"files", "type", "lang", "unbuffered", "treat_checker_points_as_percentage"})
 TOLERANCES = {"default": "float_tolerance", "absolute": "float_absolute_tolerance", "relative": "float_relative_tolerance"}
 NOT_PASSED = frozenset({"submission_language", "execution_time", "case_position", "problem_id", "binary_data"})
 """Arguments that DMOJ gives a checker and our runners do not."""
 
+ALSO_NOT_PASSED = frozenset({"batch", "case", "result"})
+"""Further such arguments. They are common words, so they count only as parameters and as keys of `**kwargs`."""
+
 NOT_OFFERED = frozenset(
     {"self.language", "self.problem", "self.binary", "case.position", "case.batch", "case.config"}
+    | {"case.problem", "case.checker", "case.input_data_io", "case.has_binary_data", "self.judge"}
     | {"interactor.close", "interactor.process", "check.run_on_error"}
 )
 GRADER_HOOKS = frozenset({"grade", "check_result", "_generate_binary", "_launch_process", "_interact_with_process"})
 MAX_PYTHON_KB = 200
-Settings = dict[str, Any]
+FLUSHES = rb"flush|\bendl\b|\bsetv?buf\b|\bunitbuf\b"
+GIVES_PARTS = rb"""CheckerResult\(\s*+True\s*+,(?!\s*+(?:point_value|case\.points)\s*+[,)])|\bquitp\s*\(|["'](?:partial|points) """
+REJECTS_WITH_POINTS = rb"CheckerResult\(\s*+(?!True\b)[^,\n]{1,200}+,(?!\s*+0(?:\.0)?\s*+[,)])"
 
 
 def add_checking(problem: Problem, top: Settings, source: Source) -> None:
@@ -35,6 +44,27 @@ def add_checking(problem: Problem, top: Settings, source: Source) -> None:
         problem.checking = _bridged(mapping(top["interactive"], "interactive"), source, interactive=True)
     else:
         _add_checker(problem, top.get("checker") or "standard", source)
+    _keep_passed_tests(problem, source)
+
+
+def _keep_passed_tests(problem: Problem, source: Source) -> None:
+    """On DMOJ a checker's verdict decides whether later tests are judged, whatever points it gives."""
+    checking = problem.checking
+    if checking is None:
+        return
+    jury = checking.extra_files.get("dmoj_jury.py")
+    program = jury if isinstance(jury, Path) else checking.checker or checking.interactor
+    may_reject_with_points = mentions(program, REJECTS_WITH_POINTS)
+    if may_reject_with_points:
+        source.notes.append(
+            "A test that is rejected with points counts as passed with those points. On DMOJ it also ends its batch, "
+            "and the batches that depend on it are not judged."
+        )
+    if not any(group.needs or any(test.needs for test in group.tests) for group in problem.groups):
+        return
+    problem.checking = replace(checking, passes_without_points=True)
+    if mentions(program, GIVES_PARTS) or may_reject_with_points:
+        source.mended.add(Mistake.PARTIAL_PASS)
 
 
 def _add_checker(problem: Problem, checker: Any, source: Source) -> None:
@@ -67,10 +97,15 @@ def _bridged(args: Settings, source: Source, *, interactive: bool) -> Checking:
     programs = [path for path in files if family_of(path)]
     if len(programs) != 1:
         raise Unconvertible(f"The files of a checker or an interactor must have one source, not {len(programs)}.")
-    source.note_ignored("the checker or interactor", args.keys() - {"files", "type", "lang", "treat_checker_points_as_percentage"})
+    source.note_ignored("the checker or interactor", args.keys() - BRIDGED_KEYS)
     resources = (*files, *headers_beside(programs[0], source))
     checking = Checking(PROTOCOLS[kind], resources=resources, percent=bool(args.get("treat_checker_points_as_percentage")))
-    return replace(checking, interactor=programs[0]) if interactive else replace(checking, checker=programs[0])
+    if not interactive:
+        return replace(checking, checker=programs[0])
+    unbuffered = bool(args.get("unbuffered", True))
+    if unbuffered and not mentions(programs[0], FLUSHES):
+        source.mended.add(Mistake.BUFFERED_INTERACTOR)
+    return replace(checking, interactor=programs[0], unbuffered=unbuffered)
 
 
 def _python(path: Path, args: Settings, source: Source, *, key: str) -> Checking:
@@ -108,6 +143,18 @@ def _lacking(node: ast.AST) -> Iterator[str]:
         case ast.Constant(str(text)):
             yield from {text} & NOT_PASSED
         case ast.FunctionDef("check", args):
-            yield from {one.arg for one in (*args.args[2:], *args.kwonlyargs)} & {*NOT_PASSED, "batch", "result"}
+            yield from {one.arg for one in (*args.args[2:], *args.kwonlyargs)} & (NOT_PASSED | ALSO_NOT_PASSED)
+            if args.kwarg:
+                yield from set(_keys_read(node, args.kwarg.arg)) & ALSO_NOT_PASSED
         case ast.ClassDef(body=body):
             yield from {one.name for one in body if isinstance(one, ast.FunctionDef)} & GRADER_HOOKS
+
+
+def _keys_read(function: ast.AST, name: str) -> Iterator[str]:
+    """Yield the keys that a function reads from the dictionary of this name, as in `kwargs["case"]` and `kwargs.get("case")`."""
+    for node in ast.walk(function):
+        match node:
+            case ast.Subscript(ast.Name(owner), ast.Constant(str(key))) if owner == name:
+                yield key
+            case ast.Call(ast.Attribute(ast.Name(owner), "get" | "pop"), [ast.Constant(str(key)), *_]) if owner == name:
+                yield key

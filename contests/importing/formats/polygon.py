@@ -8,9 +8,10 @@ from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
+from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.polygon_statements import read_statements
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
-from contests.importing.formats.programs import HEADERS, headers_beside, include, mentions
+from contests.importing.formats.programs import HEADERS, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, limit, number
 from contests.importing.formats.statements import language_code
 from contests.importing.formats.writer import MIB, SLOW_OR_ACCEPTED
@@ -56,7 +57,8 @@ def read(source: Source) -> Problem:
     )
     graders = [one for one in root.iterfind("files/resources/file") if one.find("assets/asset[@name='solution']") is not None]
     given, written = judging.get("input-file", ""), judging.get("output-file", "")
-    include(problem, source, _files(graders, source), streams=("" if given == "stdin" else given, "" if written == "stdout" else written))
+    streams = Streams("" if given == "stdin" else given, "" if written == "stdout" else written)
+    include(problem, source, _files(graders, source), streams=streams)
     if checking:
         _check_partial_points(problem, checking, source)
     return problem

@@ -24,6 +24,9 @@ class Test:
     shown: tuple[Path, Path] | None = None
     """The input and answer that teams see in place of a sample's own."""
 
+    needs: tuple[str, ...] = ()
+    """The earlier groups that must pass, beside those that its group needs. Only for a test that earns its own points."""
+
 
 @dataclass(frozen=True, slots=True)
 class Group:
@@ -74,6 +77,12 @@ class Checking:
     swapped_pipes: bool = False
     """True if a CMS manager writes to its first argument and reads from its second."""
 
+    unbuffered: bool = False
+    """True if the interactor does not have to flush its output."""
+
+    passes_without_points: bool = False
+    """True if a test that is accepted with 0 points counts as passed for the groups that need it."""
+
 
 @dataclass(slots=True)
 class Problem:
@@ -85,6 +94,9 @@ class Problem:
     seconds: float | None = None
     memory_mib: float | None = None
     output_only: bool = False
+    features: set[str] = field(default_factory=set)
+    """What a runner must declare to judge it, where the package's files do not show that."""
+
     checking: Checking | None = None
     comparison: tuple[str, ...] = ("case_sensitive",)
     """The flags of the default output validator, which judges if there is no `checking`."""

@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -40,6 +41,8 @@ class Source:
     notes: list[str] = field(default_factory=list)
     used: set[Path] = field(default_factory=set)
     tests: int = 0
+    mended: set[Mistake] = field(default_factory=set)
+    """What the first revision of the conversion got wrong about this problem."""
 
     def count_tests(self, more: int) -> None:
         """Call this before looking for tests' files. A short description can name the same files millions of times."""

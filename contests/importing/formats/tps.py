@@ -6,11 +6,15 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.cms_rules import connect_stubs, note_scoring, summed_tests, use_checker, use_communication
+from contests.importing.formats.graders import Streams, include
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Group, Problem, Solution, Test
-from contests.importing.formats.programs import HEADERS, family_of, include, mentions, use_cms_checker, use_communication
+from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.source import Source, Unconvertible, limit, mapping, number, sequence
 from contests.importing.formats.statements import named_statements
-from contests.importing.formats.writer import MIB
+from contests.importing.formats.writer import MIB, safe_name
+from runners.agent.packages.features import CMS_ANSWER_NAMES
 
 NOT_GENERATED = "The tests are not generated yet. Run `tps gen` and bring the task with its folder tests."
 EXPECTED = {
@@ -24,48 +28,88 @@ EXPECTED = {
     "failed": "rejected",
     "partially_correct": "partially_accepted",
 }
+LISTED_PARAMETERS = {
+    "batch": ("compilation", "io", "evaluation"),
+    "communication": ("num_processes", "compilation", "user_io"),
+    "outputonly": ("evaluation",),
+}
+"""By task type: what the members of `task_type_params` mean in version 2 of the export."""
 
 
 def read(source: Source) -> Problem:
     task = source.settings("problem.json")
     is_export = "task_type" in task
     kind = str(task.get("task_type") or task.get("type") or "Batch")
-    if kind.lower() not in {"batch", "communication", "outputonly"}:
+    if kind.lower() not in LISTED_PARAMETERS:
         raise Unconvertible(f"The task type {kind:.50} is not supported. Batch, Communication and OutputOnly are.")
+    communicates, output_only = kind.lower() == "communication", kind.lower() == "outputonly"
+    if task.get("has_manager") and not communicates:
+        raise Unconvertible(f"A manager (has_manager) is supported only in the task type Communication, not in {kind}.")
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(source),
+        groups=_groups(source, output_only=output_only),
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=limit(task.get("memory_limit"), "memory_limit", MIB if is_export else 1),
-        output_only=kind.lower() == "outputonly",
+        output_only=output_only,
         statements=named_statements(source.files("statement") + source.files("statements"), source),
         attachments=_attachments(source),
         solutions=list(_solutions(source)),
     )
-    _add_programs(problem, task | _export_parameters(task), source, communicates=kind.lower() == "communication")
+    _add_programs(problem, task | _export_parameters(task, kind.lower()), source, communicates=communicates)
     problem.samples = _samples(problem, source)
-    if problem.output_only:
-        problem.attachments |= {f"tests/{test.name}.in": test.input for group in problem.groups for test in group.tests if test.input}
+    if output_only:
+        _ask_for_answers(problem, source)
+    note_scoring(problem, source, score_mode=task.get("score_mode", "max_subtask"), precision=task.get("score_precision", 2))
     return problem
 
 
-def _export_parameters(task: dict[str, Any]) -> dict[str, Any]:
+def _ask_for_answers(problem: Problem, source: Source) -> None:
+    """Give teams the inputs of an output-only task, and take their answers under the names of both TPS and CMS."""
+    tests = [test for group in problem.groups for test in group.tests]
+    problem.attachments |= {f"tests/{test.name}.in": test.input for test in tests if test.input}
+    problem.features.add(CMS_ANSWER_NAMES)
+    source.mended.add(Mistake.ANSWER_NAMES)
+    source.notes.append("Teams call the answer to the test NAME either output_NAME.txt or NAME.out.")
+    if renamed := next((test.name for test in tests if safe_name(test.name) != test.name), None):
+        source.notes.append(f"warning: Some tests got other names, which their answers must have: {renamed:.100} is {safe_name(renamed)}.")
+
+
+def _export_parameters(task: dict[str, Any], kind: str) -> dict[str, Any]:
     """Return an export's parameters, with `task_type_parameters_Batch_compilation` shortened to `compilation`."""
     said = task.get("task_type_params") or {}
     try:
-        parameters = mapping(json.loads(said) if isinstance(said, str) else said, "task_type_params")
+        parameters = json.loads(said) if isinstance(said, str) else said
     except (ValueError, RecursionError) as error:
         raise Unconvertible(f"task_type_params is not readable JSON: {error}") from error
-    return {key.split("_", 4)[-1]: value for key, value in parameters.items()}
+    if isinstance(parameters, list):
+        return _listed_parameters(parameters, LISTED_PARAMETERS[kind])
+    return {key.split("_", 4)[-1]: value for key, value in mapping(parameters, "task_type_params").items()}
+
+
+def _listed_parameters(values: list[Any], names: tuple[str, ...]) -> dict[str, Any]:
+    """Return the parameters of version 2 under the names of version 1."""
+    if len(values) != len(names):
+        raise Unconvertible(f"task_type_params must list {', '.join(names)}, but it has {len(values)} members.")
+    parameters = dict(zip(names, values, strict=True))
+    if "evaluation" in parameters:
+        parameters["has_checker"] = parameters["evaluation"] == "comparator"
+    if "io" in parameters:
+        if not isinstance(parameters["io"], list) or len(parameters["io"]) != 2:
+            raise Unconvertible("The second member of task_type_params must list the names of the input and the output file.")
+        parameters["io_0_inputfile"], parameters["io_1_outputfile"] = parameters["io"]
+    return parameters
 
 
 def _add_programs(problem: Problem, task: dict[str, Any], source: Source, *, communicates: bool) -> None:
+    # An export has the folder only if the checker is used. A communication task's own folder can have a leftover.
+    may_have_checker = "task_type" in task or not communicates
+    has_checker = task.get("has_checker", may_have_checker and bool(source.files("checker")))
+    checker = source.file("checker/checker.cpp") if has_checker else None
     if communicates:
-        partner = source.find("graders/manager.cpp") or source.file("grader/manager.cpp")
-        use_communication(problem, partner, source, processes=task.get("num_processes", 1))
+        manager = source.find("graders/manager.cpp") or source.file("grader/manager.cpp")
+        use_communication(problem, manager, source, processes=task.get("num_processes", 1), checker=checker)
     else:
-        has_checker = task.get("has_checker", bool(source.files("checker")))
-        use_cms_checker(problem, source.file("checker/checker.cpp") if has_checker else None, source)
+        use_checker(problem, checker, source)
     if problem.output_only:
         return
     has_grader = task.get("has_grader", task.get("compilation") != "alone")
@@ -74,11 +118,14 @@ def _add_programs(problem: Problem, task: dict[str, Any], source: Source, *, com
     graders = [path for path in files if path.stem in names and family_of(path)]
     graders += [path for path in files if graders and path.suffix in HEADERS]
     module = str(task.get("code" if "task_type" in task else "name"))
-    streams = (str(task.get("io_0_inputfile") or ""), str(task.get("io_1_outputfile") or ""))
+    if communicates:
+        streams = connect_stubs(problem, graders, source, user_io=task.get("user_io"))
+    else:
+        streams = Streams(str(task.get("io_0_inputfile") or ""), str(task.get("io_1_outputfile") or ""))
     include(problem, source, {path.name: path for path in graders}, module=module, streams=streams)
 
 
-def _groups(source: Source) -> list[Group]:
+def _groups(source: Source, *, output_only: bool) -> list[Group]:
     names = [path.stem for path in source.files("tests", "*.in")]
     if not names:
         raise Unconvertible(NOT_GENERATED)
@@ -90,13 +137,13 @@ def _groups(source: Source) -> list[Group]:
             groups.append(Group(name, tests, points))
     if sum(len(group.tests) for group in groups) > len(names):
         source.notes.append("A test that belongs to several subtasks is stored once for each.")
-    return groups or [Group("", [_test(name, source, 100 / len(names)) for name in names])]
+    return groups or summed_tests([_test(name, source) for name in names], 100 / len(names), source, output_only=output_only)
 
 
-def _test(name: str, source: Source, points: float = 0) -> Test:
+def _test(name: str, source: Source) -> Test:
     source.count_tests(1)
     given = source.file(f"tests/{name}.in", NOT_GENERATED)
-    return Test(given, source.file(f"tests/{name}.out", NOT_GENERATED), points, given.stem)
+    return Test(given, source.file(f"tests/{name}.out", NOT_GENERATED), name=given.stem)
 
 
 def _subtasks(source: Source) -> dict[str, dict[str, Any]]:

@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
 from contests.importing.formats.source import UTF_16, Source, Unconvertible
@@ -29,6 +30,7 @@ def write(problem: Problem, source: Source, target: Path) -> None:
     _check_groups(problem)
     folders = _group_folders(problem)
     files: Files = {"problem.yaml": _yaml(_metadata(problem, source))}
+    files |= _own_settings(problem, folders, source)
     files |= _below("data", _data(problem, folders))
     files |= _below("statement", problem.statements) | _below("attachments", problem.attachments)
     files |= _below("submissions", _solutions(problem, folders, source))
@@ -106,8 +108,17 @@ def _group_folders(problem: Problem) -> dict[str, str]:
     folders = {group.name: "sample" for group in problem.groups if not group.total and group.tests == problem.samples}
     secret = [group.name for group in problem.groups if group.name not in folders]
     for at, name in enumerate(secret, start=1):
-        folders[name] = f"secret/{_padded(at, len(secret))}" + ("" if name in {"", str(at)} else f"-{_safe(name)}")
+        folders[name] = f"secret/{_padded(at, len(secret))}" + ("" if name in {"", str(at)} else f"-{safe_name(name)}")
     return folders
+
+
+def _own_settings(problem: Problem, folders: Mapping[str, str], source: Source) -> Files:
+    """Return `assize.yaml`, for what the ICPC format cannot say: which folders of folders are one subtask, and the features needed."""
+    divided = [group for group in problem.groups if _has_folder_for_each_test(group) and problem.total]
+    if any(sum(test.points > 0 for test in group.tests) > 1 for group in divided):
+        source.mended.add(Mistake.SPLIT_SUBTASK)
+    settings = {"subtasks": [folders[group.name] for group in divided], "features": sorted(problem.features)}
+    return {"assize.yaml": _yaml(settings)} if any(settings.values()) else {}
 
 
 def _data(problem: Problem, folders: Mapping[str, str]) -> Files:
@@ -123,24 +134,30 @@ def _data(problem: Problem, folders: Mapping[str, str]) -> Files:
     files["secret/test_group.yaml"] = _yaml({**general, "max_score": _max_score(problem.total, 10)})
     for group in problem.groups:
         if folders[group.name] != "sample":
-            files |= _group(problem, group, folders[group.name], [folders[name] for name in group.needs])
+            files |= _group(problem, group, folders[group.name], folders)
     return files
 
 
-def _group(problem: Problem, group: Group, folder: str, needs: list[str]) -> Files:
-    """The tests of a folder weigh the same, so tests with different points get a folder each."""
+def _has_folder_for_each_test(group: Group) -> bool:
+    """The tests of a folder weigh the same and need the same groups, so tests that differ in this get a folder each."""
+    return group.points is None and len({(test.points, test.needs) for test in group.tests}) > 1
+
+
+def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, str]) -> Files:
+    is_divided = _has_folder_for_each_test(group)
+    needs = group.needs if is_divided else (*group.needs, *group.tests[0].needs)
     settings = {
         "max_score": _max_score(group.total, 12),
         "score_aggregation": "sum" if group.points is None else "min",
-        "require_pass": needs,
+        "require_pass": [folders[name] for name in needs],
     }
     if problem.checking:
         settings["output_validator_args"] = [str(group.tests[0].points if group.points is None else group.points)]
     files: Files = {f"{folder}/test_group.yaml": _yaml(settings)}
-    if group.points is not None or len({test.points for test in group.tests}) == 1:
+    if not is_divided:
         return files | _tests(folder, group.tests)
     for at, test in enumerate(group.tests, start=1):
-        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", [])
+        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", folders)
     return files
 
 
@@ -151,7 +168,7 @@ def _max_score(points: float, digits: int) -> float | str:
 def _tests(folder: str, tests: list[Test]) -> Files:
     files: Files = {}
     for at, test in enumerate(tests, start=1):
-        stem = f"{folder}/{_safe(test.name) or _padded(at, len(tests))}"
+        stem = f"{folder}/{safe_name(test.name) or _padded(at, len(tests))}"
         if f"{stem}.in" in files:
             raise Unconvertible(f"Two tests would both be called {stem}. Rename {test.name:.100}.")
         files |= {f"{stem}.in": test.input or "", f"{stem}.ans": test.answer or ""}
@@ -195,7 +212,7 @@ def _padded(position: int, count: int) -> str:
     return str(position).zfill(len(str(count)))
 
 
-def _safe(name: str) -> str:
+def safe_name(name: str) -> str:
     """Return a name that the format allows for a test or a group."""
     return re.sub(r"^-|[^A-Za-z0-9-]", "_", name)[:100]
 

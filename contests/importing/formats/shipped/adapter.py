@@ -7,10 +7,13 @@ testlib    input output answer   input output answer    exit code, with `points 
 dmoj       input output answer   input answer           exit code 0 or 1
 coci       input output answer   input answer           as testlib, with `partial X/Y`
 cms        input answer output   two pipes, < input     a share from 0 to 1 on stdout
+
+If there are both, the checker judges the interactor's output: its file, or for cms its stdout.
 """
 
 from __future__ import annotations
 
+import contextlib
 import json
 import math
 import os
@@ -18,6 +21,8 @@ import re
 import shutil
 import subprocess
 import sys
+import threading
+from collections.abc import Iterator
 from pathlib import Path
 from typing import IO
 
@@ -27,7 +32,9 @@ TESTLIB_REJECTIONS = {1, 2, 4, 8}
 
 TESTLIB_POINTS = 7
 OUTPUT = "./team-output"
+TO_PROGRAM = "./to-program"
 MESSAGE_BYTES = 4000
+PIPE_BYTES = 1 << 16
 CMS_RESULT = re.compile(rb"[01](?:\.\d+)?\n(?:OK\n|Correct|Partial|Wrong|Presentation|\w+ Violation|Output is|translate:|Judge F|FAILURE)")
 """A share and a message, as from a testlib that was patched for CMS. It ends with 0 even if it rejects."""
 
@@ -42,6 +49,8 @@ class Validation:
         self.points = None if points is None else float(points)
         self.score = 0.0
         """The points given for a test that has no highest score."""
+        self.gave_points = False
+        """True if the jury's program accepted with a number of points, which can be 0."""
 
     def share(self) -> float:
         if "interactor" not in self.settings:
@@ -49,7 +58,9 @@ class Validation:
                 shutil.copyfileobj(sys.stdin.buffer, output)
             return self.check()
         Path(OUTPUT).touch()
-        share = self.communicate() if self.protocol == "cms" else self.interact()
+        if self.protocol == "cms":
+            return self.communicate()
+        share = self.interact()
         return min(share, self.check()) if share and "checker" in self.settings else share
 
     def check(self) -> float:
@@ -61,24 +72,36 @@ class Validation:
         return self.call("interactor", self.given, *files, stdin=None, stdout=None)
 
     def communicate(self) -> float:
-        pipes = [os.dup(1), os.dup(0)] if self.settings["swapped_pipes"] else [os.dup(0), os.dup(1)]
-        for pipe in pipes:
-            os.set_inheritable(pipe, True)
+        from_program = os.dup(0)
+        os.set_inheritable(from_program, True)
         Path("input.txt").symlink_to(self.given)
-        with Path(self.given).open("rb") as given:
-            return self.call("interactor", *(f"/proc/self/fd/{pipe}" for pipe in pipes), stdin=given, stdout=subprocess.PIPE)
+        with Path(self.given).open("rb") as given, pipe_to_program() as to_program:
+            pipes = [f"/proc/self/fd/{from_program}", to_program]
+            if self.settings["swapped_pipes"]:
+                pipes.reverse()
+            if "checker" not in self.settings:
+                return self.call("interactor", *pipes, stdin=given, stdout=subprocess.PIPE)
+            done = self.run("interactor", *pipes, stdin=given, stdout=subprocess.PIPE)
+        if done.returncode:
+            self.tell(done.stderr)
+            raise ValueError(f"the interactor crashed with {done.returncode}")
+        Path(OUTPUT).write_bytes(done.stdout)
+        return self.check()
 
-    def call(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> float:
+    def run(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> subprocess.CompletedProcess[bytes]:
         # The input and the answer are links to inherited descriptors, which must stay open.
         command = [*self.settings[role], *arguments]
-        done = subprocess.run(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False, check=False)
+        return subprocess.run(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False, check=False)
+
+    def call(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> float:
+        done = self.run(role, *arguments, stdin=stdin, stdout=stdout)
         if role == "checker" and self.protocol != "cms" and CMS_RESULT.match(done.stdout.strip() + b"\n" + done.stderr):
             self.protocol = "cms"
             return self.check()
         self.tell(done.stderr)
         if self.protocol == "cms" and done.stderr.startswith(b"Judge Failure"):
             raise ValueError(f"the {role} failed")
-        crashed = command[0] == "python3" and b"Traceback (most recent call last):\n  File" in done.stderr
+        crashed = done.args[0] == "python3" and b"Traceback (most recent call last):\n  File" in done.stderr
         if done.returncode < 0 or (done.returncode and (crashed or self.protocol == "cms")):
             raise ValueError(f"the {role} crashed with {done.returncode}")
         share = float(done.stdout.strip().partition(b"\n")[0]) if self.protocol == "cms" else self.by_exit(done.returncode, done.stderr)
@@ -98,6 +121,7 @@ class Validation:
         said = re.search(rb"^(?:points (\S+)|partial (\d+)/([1-9]\d*))", message, re.MULTILINE)
         if code != TESTLIB_POINTS or not said:
             raise ValueError(f"the exit code {code} is no result")
+        self.gave_points = True
         if not said[1]:
             return int(said[2]) / int(said[3])
         if self.points == math.inf:
@@ -111,6 +135,36 @@ class Validation:
             file.write(message[-MESSAGE_BYTES:] + b"\n")
 
 
+@contextlib.contextmanager
+def pipe_to_program() -> Iterator[str]:
+    """Provide a named pipe that leads to the submission, which sees the end of its input when the manager closes that pipe.
+
+    A name for our own output would not do: it would have to stay open, since nothing tells when the manager has opened it.
+    """
+    os.mkfifo(TO_PROGRAM)
+    relay = threading.Thread(target=_relay, daemon=True)
+    relay.start()
+    try:
+        yield TO_PROGRAM
+    finally:
+        # The relay still waits for a writer if the manager never opened the pipe.
+        while relay.is_alive():
+            with contextlib.suppress(OSError):
+                os.close(os.open(TO_PROGRAM, os.O_WRONLY | os.O_NONBLOCK))
+            relay.join(0.01)
+
+
+def _relay() -> None:
+    pipe = os.open(TO_PROGRAM, os.O_RDONLY)
+    with contextlib.suppress(BrokenPipeError):
+        while piece := os.read(pipe, PIPE_BYTES):
+            while piece:
+                piece = piece[os.write(1, piece) :]
+    os.close(pipe)
+    # This closes our output, and keeps other files from getting its number.
+    os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
+
+
 def main() -> int:
     validation = Validation(*sys.argv[1:])
     os.environ["TEST_POINTS"] = str(validation.points or 0)
@@ -119,7 +173,8 @@ def main() -> int:
     except (ValueError, OSError) as error:
         validation.tell(str(error).encode())
         return FAILURE
-    if share == 0 or (share < 1 and validation.points is None):
+    passes = share > 0 or (validation.gave_points and validation.settings["passes_without_points"])
+    if not passes or (share < 1 and validation.points is None):
         return REJECT
     if validation.points == math.inf:
         (validation.feedback / "score.txt").write_text(repr(validation.score))

@@ -111,7 +111,12 @@ def main() -> None:
         sys.exit(f"wrong answer {error}")
     if not isinstance(result, CheckerResult):
         sys.exit(0 if result else "wrong answer")
+    has_points = float(os.environ["TEST_POINTS"]) > 0
+    if result.passed and not has_points:
+        sys.exit(0)
     # DMOJ gives the points of a result that did not pass, too.
+    if not result.passed and not (has_points and result.points):
+        sys.exit(f"wrong answer {result.feedback!r}")
     sys.stderr.write(f"points {100 * result.points / points} {result.feedback!r}\n")
     sys.exit(POINTS)
 

@@ -12,6 +12,8 @@ def main() -> None:
         duplicate = os.dup(descriptor)
         os.set_inheritable(duplicate, True)
         Path(name).symlink_to(f"/proc/self/fd/{duplicate}")
+        if settings["only_files"]:
+            os.dup2(os.open(os.devnull, os.O_RDWR), descriptor)
     included = {"__main__.py", *settings["included"]}
     sent = sorted(path.name for path in Path().iterdir() if path.suffix.lower() in {".py", ".py3"} and path.name not in included)
     module = f"{settings['module']}.py"

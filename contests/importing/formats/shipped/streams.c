@@ -1,4 +1,6 @@
-/* Compiled with a submission, as C or C++: makes INPUT_FILE and OUTPUT_FILE other names of the standard streams. */
+/* Compiled with a submission, as C or C++: makes INPUT_FILE and OUTPUT_FILE other names of the standard streams.
+   With ONLY_FILES, the streams themselves then lead nowhere. */
+#include <fcntl.h>
 #include <stdio.h>
 #include <unistd.h>
 
@@ -8,6 +10,11 @@ static void link_stream(const char *name, int descriptor) {
     /* A duplicate stays open when the program closes or reopens the stream. */
     snprintf(path, sizeof path, "/proc/self/fd/%d", dup(descriptor));
     if (symlink(path, name)) perror(name);
+    if (ONLY_FILES) {
+        int nowhere = open("/dev/null", O_RDWR);
+        dup2(nowhere, descriptor);
+        close(nowhere);
+    }
 }
 
 /* The priority puts this before the constructors of global file streams. */

@@ -51,13 +51,15 @@ def sent(submission: Submission) -> Iterator[Answers]:
 def answer_to(case: Case, cases: Sequence[Case], answers: Answers, limit: int) -> Blob | None:
     """Return the answer to a test: a file called like it, or the only file for the only secret test.
 
-    For a secret test the name may leave out its folders.
+    For a secret test the name may leave out its folders. The test NAME also takes `output_NAME.txt`, as in CMS.
 
     The caller closes it. Raises TooLarge or Unreadable.
     """
     parts = PurePosixPath(case.name).parts
     shorter = range(len(parts) if parts[0] == SECRET else 1)
     names = [f"{'/'.join(parts[skipped:])}{ending}" for skipped in shorter for ending in ENDINGS]
+    if parts[0] == SECRET:
+        names.append(f"output_{parts[-1]}.txt")
     if parts[0] == SECRET and len(answers.files) == 1 and sum(one.group == SECRET for one in cases) == 1:
         names += answers.files
     return answers.first(names, limit)

@@ -1,0 +1,135 @@
+"""Add the jury's graders to submissions, with the files from `shipped/` that start them and give them their input and output."""
+
+import json
+import re
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+
+from contests.importing.formats.mistakes import Mistake
+from contests.importing.formats.problem import Files, Problem
+from contests.importing.formats.programs import COMPILERS, HEADERS, family_of, mentions, shipped
+from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
+from runners.agent.packages.features import JAVA_STARTER
+
+GRADER_LANGUAGES = {"c": "C", "cpp": "C++", "java": "Java", "python": "Python"}
+JAVA_ENTRY = "Main.java"
+"""Runners start the public class of this included file, whatever main methods a submission has."""
+
+JAVA_STARTER_SOURCE = """\
+// Starts the problem's grader. The class is not called Main, so that a submission can have a class of that name.
+public class AssizeStart {{
+    public static void main(String[] arguments) throws Throwable {{{preparation}
+        {grader}.main(arguments);
+    }}
+}}
+"""
+JAVA_PIPES = """
+        // Only the two pipes belong to the dialogue. Java cannot duplicate a descriptor, so it replaces its own streams.
+        System.setIn(new java.io.ByteArrayInputStream(new byte[0]));
+        System.setOut(new java.io.PrintStream(new java.io.FileOutputStream("/dev/null")));
+        for (int at = 0; at < arguments.length; at++) {{
+            arguments[at] = arguments[at].equals("{input}") ? "/dev/stdin" : "/dev/stdout";
+        }}"""
+JAVA_COMMENT = re.compile(r"//[^\n]*|/\*.*?(?:\*/|\Z)", re.DOTALL)
+
+
+@dataclass(frozen=True, slots=True)
+class Streams:
+    """The files that stand for a program's standard input and output. An empty name means that there is none."""
+
+    input: str = ""
+    output: str = ""
+    are_pipes: bool = False
+    """True if they lead to a manager. The standard streams then lead nowhere."""
+
+    @property
+    def links(self) -> dict[str, int]:
+        """The descriptor that each file stands for."""
+        return {name: descriptor for descriptor, name in enumerate((self.input, self.output)) if name}
+
+
+STANDARD_STREAMS = Streams()
+
+
+def include(
+    problem: Problem, source: Source, graders: Mapping[str, Path], *, module: str = "solution", streams: Streams = STANDARD_STREAMS
+) -> None:
+    """Add graders and their headers to submissions, and the code that gives them the files `streams`.
+
+    A grader in Python imports the submission as `module`.
+    """
+    if not graders and not streams.links:
+        return
+    has_files = bool(streams.links) and not streams.are_pipes
+    families = {family_of(Path(name)) for name in graders} - {""} or set(GRADER_LANGUAGES)
+    families &= GRADER_LANGUAGES.keys() - ({"java"} if has_files else set())
+    if not families:
+        raise Unconvertible("Graders must be in C, C++, Python or, if they use the standard streams, Java.")
+    if has_files:
+        _check_files(streams, source)
+    headers = {name: path for name, path in graders.items() if path.suffix in HEADERS}
+    for family in sorted(families):
+        own = {name: path for name, path in graders.items() if family_of(Path(name)) == family}
+        if family in COMPILERS:
+            problem.included[family] = {**own, **headers, **_stream_links(family, streams)}
+        elif family == "java":
+            starter = _java_starter(own, streams, source)
+            problem.included[family] = {**own, **starter}
+            if starter:
+                # Older runners would overwrite a submission that has the starter's file name.
+                problem.features.add(JAVA_STARTER)
+        else:
+            problem.included[family] = _with_launcher(own, module, streams)
+    allowed = ", ".join(GRADER_LANGUAGES[family] for family in sorted(families))
+    source.notes.append(f"Teams can use only {allowed}, because of the problem's {'graders' if graders else 'input and output files'}.")
+
+
+def _check_files(streams: Streams, source: Source) -> None:
+    for name in streams.links:
+        if not re.fullmatch(r"\w[\w.-]{0,99}", name, re.ASCII) or streams.input == streams.output:
+            raise Unconvertible(f"Programs cannot use {name!r:.100} as their input or output file.")
+    source.notes.append(f"Programs can use {' and '.join(streams.links)} or the standard streams. All that they print counts as output.")
+
+
+def _stream_links(family: str, streams: Streams) -> Files:
+    """Return the source in C or C++ that makes the files, if there are any."""
+    if not streams.links:
+        return {}
+    macros = {"INPUT_FILE": f'"{streams.input}"', "OUTPUT_FILE": f'"{streams.output}"', "ONLY_FILES": int(streams.are_pipes)}
+    defined = "".join(f"#define {name} {value}\n" for name, value in macros.items())
+    return {f"assize_streams.{family}": defined + shipped("streams.c")}
+
+
+def _java_starter(graders: Mapping[str, Path], streams: Streams, source: Source) -> Files:
+    """Return the file that starts the grader. There is none for a mere library, or if the grader has that file's name itself."""
+    with_main = [name for name, path in graders.items() if mentions(path, rb"\bvoid\s+main\s*\(")]
+    if not with_main or JAVA_ENTRY in graders:
+        if streams.are_pipes:
+            raise Unconvertible(f"A stub in Java must have a main method, and must not be called {JAVA_ENTRY}.")
+        return {}
+    name = next(name for name in ("grader.java", "stub.java", *with_main) if name in with_main)
+    preparation = JAVA_PIPES.format(input=streams.input) if streams.are_pipes else ""
+    source.mended.add(Mistake.JAVA_MAIN)
+    return {JAVA_ENTRY: JAVA_STARTER_SOURCE.format(grader=_java_class(graders[name], source), preparation=preparation)}
+
+
+def _java_class(path: Path, source: Source) -> str:
+    """Return the full name of a grader's class: the one called like its file, or else the public one, or else the first."""
+    with path.open(encoding="utf-8", errors="replace") as file:
+        code = JAVA_COMMENT.sub(" ", file.read(MAX_TEXT_MB << 20))
+    classes = re.findall(r"\bclass\s+(\w+)", code)
+    if not classes:
+        raise Unconvertible(f"{source.name(path)} has no class that could be started.")
+    public = re.findall(r"\bpublic\s+(?:final\s+)?class\s+(\w+)", code)
+    name = path.stem if path.stem in classes else [*public, *classes][0]
+    package = re.match(r"\s*package\s+([\w.]+)", code)
+    return f"{package[1]}.{name}" if package else name
+
+
+def _with_launcher(graders: Mapping[str, Path], module: str, streams: Streams) -> Files:
+    """Runners start `__main__.py`, so a grader of that name gets another."""
+    files: Files = {"assize_grader.py" if name == "__main__.py" else name: content for name, content in graders.items()}
+    grader = next((name for name in ("assize_grader.py", "grader.py", "stub.py", *files) if name in files), None)
+    settings = {"included": sorted(files), "grader": grader, "module": module, "links": streams.links, "only_files": streams.are_pipes}
+    return files | {"__main__.py": shipped("launcher.py"), "assize.json": json.dumps(settings)}

@@ -1,0 +1,57 @@
+"""Judge programs by a converted problem as a runner does, and take their results to the scoreboard's cell."""
+
+import contextlib
+import math
+from datetime import timedelta
+
+from contests.standings import compute
+from contests.standings.points import Subtask, VersionPoints, identify_subtasks
+from runners.agent.judging.base import Trial
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.judgement import Submission
+from runners.agent.judging.language_table import language_of, languages
+from runners.agent.judging.languages import find_toolchains
+from runners.agent.packages import icpc, output_only
+from runners.agent.packages.cache import Cache
+from runners.agent.packages.judges import judge_for
+from runners.agent.sandbox import BoxSettings, open_box
+from runners.agent.sandbox.memfd import Blob
+from tests.support.judging import never
+
+
+class Runner:
+    """One sandbox, with a cache for the programs that it has built."""
+
+    def __init__(self, folder, key):
+        self.box, toolchains = open_box(BoxSettings(folder / "scratch", key)), find_toolchains(languages())
+        self.trial = Trial(self.box, toolchains, Bench(self.box, toolchains, Cache(folder / "cache").open()), never)
+
+    def judge(self, package, source, name="a.py"):
+        """Judge a program's text, or answers by their file names."""
+        files = source if isinstance(source, dict) else {name: source}
+        language = output_only.LANGUAGE if isinstance(source, dict) else language_of(name).id
+        # DMOJ's folders have no time limit.
+        config = {} if package.limits.time_ms else {"limits": {"timeMs": 2000}}
+        with contextlib.ExitStack() as stack:
+            stack.callback(self.box.discard_prepared)
+            blobs = {name: stack.enter_context(contextlib.closing(Blob.of(text.encode()))) for name, text in files.items()}
+            first = next(iter(blobs))
+            return judge_for(icpc.TYPE, self.trial).judge(package, config, Submission(blobs.pop(first), first, language, blobs))
+
+
+def result(judgement):
+    return f"{judgement.verdict}, {judgement.score:g} of {judgement.max_score:g}"
+
+
+def cell(package, judgements, scoring=compute.Scoring.SUBTASKS):
+    """Return the points of a team that sent these submissions."""
+    max_score = judgements[0].max_score if math.isfinite(judgements[0].max_score) else None
+    facts = VersionPoints(max_score, tuple(Subtask(subtask.name, subtask.points) for subtask in package.subtasks))
+    sent = []
+    for minute, judgement in enumerate(judgements):
+        points = identify_subtasks([group.score for group in judgement.groups], judgement.score, version="1", facts=facts)
+        subtasks = {"subtasks": tuple(points.values()), "subtask_ids": tuple(points), "max_score": max_score}
+        sent.append(compute.Submission("team", "A", timedelta(minutes=minute), str(judgement.verdict), judgement.score, **subtasks))
+    problem = compute.Problem("A", points=1, max_score=max_score)
+    table = compute.standings(compute.Rules(scoring=scoring), [problem], [compute.Team("team")], sent)
+    return round(table.rows[0].cells["A"].score, 2)
