@@ -7,17 +7,29 @@ from contests.models.contests import Assignment
 from judging.models import ProblemVersion
 from runners.keys import new_id
 
+CONVERSION_REVISION = 2
+"""Of the conversion of other systems' problems. Raise it when a problem that a release converted would get other verdicts or points.
+
+`contests/importing/formats/mistakes.py` lists what revision 1 got wrong.
+"""
+
 
 class VersionOrigin(models.Model):
     """How a dropped problem became a version: the `original` if it was converted, and `notes` on what was left out or guessed.
 
     `digest` covers the names and contents of the package's files, so it is the same however they are zipped.
+
+    `revision` is that of the conversion. For an older one, `mistakes` names what it got wrong here, and `refusal` says why the
+    original can no longer be converted. `mistakes` is None until the original was examined.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
     digest = models.CharField(max_length=64)
     original = models.ForeignKey("judging.StoredFile", on_delete=models.PROTECT, null=True, related_name="+")
     notes = ArrayField(models.TextField(), default=list)
+    revision = models.PositiveSmallIntegerField(default=CONVERSION_REVISION, db_default=1)
+    mistakes = ArrayField(models.CharField(max_length=40), null=True)
+    refusal = models.TextField(default="", db_default="")
 
     class Meta:
         default_permissions = ()

@@ -80,6 +80,15 @@ def test_logins_that_differ_only_in_case_open_their_own_accounts(release):
         assert int(browser.session["_auth_user_id"]) == User.objects.get(participations__name=team).id
 
 
+@pytest.mark.slow
+def test_the_converted_task_was_examined_and_is_judged_as_at_home(olympiad):
+    overview = words(logged_in(User.objects.get(username="teacher")).get("/admin/contest/olympiad/", follow=True))
+
+    origin = VersionOrigin.objects.get(original__name="total.zip")
+    assert (origin.revision, origin.mistakes, origin.refusal) == (1, [], "")
+    assert "converted wrongly" not in overview
+
+
 def test_every_stored_file_is_whole():
     assert VersionOrigin.objects.filter(original__name="total.zip").exists()
     for stored in StoredFile.objects.all():

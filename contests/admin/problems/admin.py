@@ -11,6 +11,7 @@ from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from contests.admin.problems.adjusting import Adjusting, MoveForm, Replacing, already
+from contests.admin.problems.converting_again import ConvertAgainForm, offer_rejudging
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
@@ -18,6 +19,7 @@ from contests.admin.shared.actions import Said, act
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
+from contests.importing.problems import converting_again
 from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import packages as problem_packages
@@ -77,7 +79,7 @@ class AssignmentPages(WithJuryPage):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "move", "replace", "upload_pdf", "remove"]
+    actions_detail = ["adjust", "move", "replace", "convert_again", "upload_pdf", "remove"]
 
     def jury_page(self, row: Assignment) -> str:
         return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
@@ -145,6 +147,20 @@ class AssignmentPages(WithJuryPage):
         if not problem_packages.replace(row, *said["prepared"]):
             return f"Problem {row.slug} has these files already. Nothing was changed."
         return f"Problem {row.slug} has a new package. Rejudge it if earlier verdicts may be wrong."
+
+    @act(
+        "Convert again",
+        permission="judging.add_problemversion",
+        text="The kept original becomes a new version, which judges what teams send from now on. Earlier verdicts stay until you rejudge.",
+        submit="Convert it again",
+        form=ConvertAgainForm,
+        icon="sync",
+        fits=lambda row: converting_again.wrong_conversion(row) is not None,
+    )
+    def convert_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        converting_again.convert_again(row)
+        offer_rejudging(request, row)
+        return f"Problem {row.slug} was converted again."
 
     @act(
         "Upload statement",

@@ -1,0 +1,49 @@
+"""Ask before a wrongly converted problem is converted again, and offer the rejudging afterwards."""
+
+from collections.abc import Iterable
+from typing import Any
+
+from django.contrib import messages
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.html import format_html
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Dialog
+from contests.importing.problems.converting_again import wrong_conversion
+from contests.models import Assignment
+from contests.problems.sharing import contests_with
+
+
+class ConvertAgainForm(Dialog):
+    """Says what was wrong. It asks for no reason, since that is the reason."""
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.wrong = wrong_conversion(self.row)
+
+    def effects(self) -> Iterable[object]:
+        """Yield what is corrected, and the other contests that have this problem."""
+        for mistake in self.wrong.mistakes if self.wrong else ():
+            yield f"This is corrected: {mistake.value}"
+        for other in contests_with(self.row.problem_id):
+            if other.id != self.row.round.activity_id:
+                yield f"{other.title} keeps the old package until you convert it there too."
+
+    def refusal(self) -> str:
+        if self.wrong is None:
+            return f"Problem {self.row.slug} does not need another conversion."
+        if self.wrong.refusal:
+            return f"The original is now refused. {self.wrong.refusal} Correct the original, and choose Replace ZIP."
+        return ""
+
+
+def offer_rejudging(request: HttpRequest, assignment: Assignment) -> None:
+    """Show the button that rejudges the problem on the next page, if teams have sent something."""
+    if not assignment.submissions.existing().exclude(team=None).exists():
+        return
+    text = f"Earlier verdicts of {assignment.slug} stay until it is rejudged."
+    if request.user.has_perm("judging.rejudge_submission"):
+        address = reverse("jury_rejudge", args=[assignment.round.activity.slug], query={"problem": assignment.slug})
+        text = format_html("{} {}", text, html.ask(f"Rejudge {assignment.slug}", address))
+    messages.warning(request, text)

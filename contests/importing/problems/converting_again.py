@@ -1,0 +1,96 @@
+"""Find the stored problems that an older revision of the conversion got wrong, and convert their kept originals again."""
+
+import threading
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
+from dataclasses import dataclass, replace
+
+from contests.errors import PackageRefused
+from contests.importing.formats import run_conversion
+from contests.importing.formats.mistakes import Mistake
+from contests.importing.problems.finding import Found, Search
+from contests.importing.problems.listing import Entry
+from contests.importing.problems.preparing import prepare
+from contests.models import Assignment, VersionOrigin
+from contests.models.problems import CONVERSION_REVISION
+from contests.problems import packages
+from contests.problems.limits import limits_of
+from judging.errors import StorageUnavailable
+from judging.files.blobs import open_file, storage
+from judging.models import ProblemVersion, StoredFile, present_version
+from judging.text import storable
+from runners.agent.errors import Invalid
+
+_examining = threading.Lock()
+"""An open overview refreshes itself. While one request reads a large original, the others must not begin the same."""
+
+
+@dataclass(frozen=True, slots=True)
+class WrongConversion:
+    """A version that is not judged as at home. It has `mistakes`, or its original is now refused for the reason in `refusal`."""
+
+    version: ProblemVersion
+    original: StoredFile
+    mistakes: tuple[Mistake, ...]
+    refusal: str
+
+
+def wrong_conversion(assignment: Assignment) -> WrongConversion | None:
+    """Return what is wrong with the conversion of a problem's present version. None if nothing is known to be.
+
+    The first call for a version of an older revision reads its original, and stores what it finds.
+    """
+    version = present_version(assignment)
+    origin: VersionOrigin | None = getattr(version, "origin", None)
+    if version is None or origin is None or origin.revision >= CONVERSION_REVISION or origin.original is None:
+        return None
+    if origin.mistakes is None and _examining.acquire(blocking=False):
+        try:
+            _examine(origin, origin.original)
+        finally:
+            _examining.release()
+    mistakes = tuple(mistake for mistake in Mistake if mistake.name in (origin.mistakes or ()))
+    if not mistakes and not origin.refusal:
+        return None
+    return WrongConversion(version, origin.original, mistakes, origin.refusal)
+
+
+def _examine(origin: VersionOrigin, original: StoredFile) -> None:
+    """Convert the original on trial. If the storage or the disk fails, nothing is stored, and the next call tries again."""
+    try:
+        with _problem_in(original) as found, packages.scratch() as scratch:
+            origin.mistakes = sorted(mistake.name for mistake in run_conversion(found.folder, scratch / "converted").mended)
+    except Invalid as error:
+        origin.mistakes, origin.refusal = [], storable(packages.refusal(error.faults).detail)
+    except (StorageUnavailable, PackageRefused):
+        return
+    VersionOrigin.objects.filter(pk=origin.pk, mistakes=None).update(mistakes=origin.mistakes, refusal=origin.refusal)
+
+
+@contextmanager
+def _problem_in(original: StoredFile) -> Iterator[Found]:
+    """Provide the unpacked original. Raises PackageRefused, StorageUnavailable."""
+    with open_file(original) as content, closing(Search().problems_in(content, name=original.name)) as problems:
+        with storage():
+            found = next(problems)
+        if found.fault:
+            raise PackageRefused(found.fault)
+        yield found
+
+
+def convert_again(assignment: Assignment) -> None:
+    """Judge a wrongly converted problem by a new conversion of its original. Verdicts stay until a rejudging.
+
+    Raises PackageRefused, and what storing a file raises.
+    """
+    wrong = wrong_conversion(assignment)
+    if wrong is None:
+        raise PackageRefused(f"Problem {assignment.slug} does not need another conversion.")
+    # The time limit may have come from the contest's list of problems, which the original lacks.
+    entry = Entry(file="the earlier version", time_limit=limits_of(wrong.version).seconds)
+    with _problem_in(wrong.original) as found:
+        package, kept = prepare(replace(found, entry=entry))
+    # The jury may have changed the title since.
+    package = replace(package, title=assignment.problem.title)
+    if not packages.replace(assignment, package, kept):
+        VersionOrigin.objects.filter(version=wrong.version).update(revision=CONVERSION_REVISION)

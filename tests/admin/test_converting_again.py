@@ -1,0 +1,140 @@
+"""The overview names the problems that a release converted wrongly, and the jury converts their originals again."""
+
+import io
+from dataclasses import replace
+from datetime import timedelta
+
+import pytest
+from django.urls import reverse
+from django.utils import timezone
+
+from contests.importing.problems import converting_again, prepare_one
+from contests.models import Activity, VersionOrigin
+from contests.problems import packages
+from contests.standings.compute import Scoring
+from judging.errors import StorageUnavailable
+from judging.models import Problem, present_version
+from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, logged_in
+from tests.support.contests import API, program
+from tests.support.dropping import archive, drop, problem
+from tests.support.foreign_problems import cms, dmoj, dmoj_tests
+from tests.support.reading import attributes, words
+
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+
+OVERVIEW = "/admin/contest/cup/"
+WRONG = "Problem A was converted wrongly."
+PRETEST = dmoj_tests("pretest_test_cases: [{1, points: 20}]\ntest_cases: [{points: 100, batched: [{2}, {3}]}]")
+
+
+@pytest.fixture
+def contest():
+    contest = ActivityFactory(slug="cup", scoring=Scoring.SUBTASKS, opens_at=timezone.now() - timedelta(hours=1))
+    ParticipantFactory(activity=contest)
+    return contest
+
+
+@pytest.fixture
+def director():
+    return logged_in(StaffFactory(is_superuser=True))
+
+
+def converted_by_a_release(contest, original):
+    """Store a problem with this original as revision 1 left it. Only the time limit of its own package matters here."""
+    package, kept = prepare_one(io.BytesIO(archive(problem("Sum", "limits: {time_limit: 3}"))), name="sum.zip")
+    package = replace(package, original=packages.keep(io.BytesIO(archive(original)), name="sum.zip"))
+    assignment = packages.add_stored(contest, package, kept, after_start=True)
+    VersionOrigin.objects.update(revision=1)
+    return assignment
+
+
+def dialog_of(assignment):
+    return reverse("admin:contests_assignment_convert_again", args=[assignment.id])
+
+
+def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest, director):
+    assignment = converted_by_a_release(contest, PRETEST)
+    Problem.objects.update(title="Renamed")
+    sent = logged_in(contest.participants.get().user).post(f"{API}/activities/cup/problems/A/submissions", **program())
+    overview = director.get(OVERVIEW)
+
+    assert sent.status_code == 201
+    assert f"{WRONG} Pretests earn points" in words(overview)
+    assert dialog_of(assignment) in attributes(overview, "a[hx-get]", "hx-get")
+    assert "This is corrected: Pretests earn points" in words(director.get(dialog_of(assignment)))
+    assert present_version(assignment).number == 1
+
+    after = director.post(dialog_of(assignment), follow=True)
+
+    version = present_version(assignment)
+    assert (version.number, version.facts.max_score, version.facts.time_limit_ms, version.problem.title) == (2, 100, 3000, "Renamed")
+    assert (version.origin.revision, version.origin.original.name) == (2, "sum.zip")
+    assert "Earlier verdicts of A stay until it is rejudged." in words(after)
+    assert f"{OVERVIEW}rejudge/?problem=A" in attributes(after, "a[hx-get]", "hx-get")
+    assert WRONG not in words(director.get(OVERVIEW))
+    assert "does not need another conversion" in words(director.post(dialog_of(assignment)))
+    assert present_version(assignment) == version
+
+
+def test_a_contest_that_has_not_begun_is_told_too(contest, director):
+    converted_by_a_release(contest, PRETEST)
+    Activity.objects.update(opens_at=timezone.now() + timedelta(days=1))
+
+    assert WRONG in words(director.get(OVERVIEW))
+
+
+def test_a_judge_is_told_but_cannot_convert(contest):
+    assignment, judge = converted_by_a_release(contest, PRETEST), logged_in(StaffFactory(role="judge"))
+
+    overview = judge.get(OVERVIEW)
+
+    assert WRONG in words(overview)
+    assert dialog_of(assignment) not in attributes(overview, "a[hx-get]", "hx-get")
+    assert judge.post(dialog_of(assignment)).status_code == 403
+
+
+def test_an_original_that_is_now_refused_is_named_with_the_reason(contest, director):
+    assignment = converted_by_a_release(contest, dmoj("checker: c.py") | {"c.py": "def check(a, b, case, **more): pass"})
+
+    for page in (director.get(OVERVIEW), director.get(dialog_of(assignment)), director.post(dialog_of(assignment))):
+        assert "c.py needs parts of DMOJ that are not supported: case." in words(page)
+    assert present_version(assignment).number == 1
+
+
+def test_a_problem_that_is_judged_the_same_is_examined_once_and_not_named(contest, director, monkeypatch):
+    converted_by_a_release(contest, cms())
+
+    assert WRONG not in words(director.get(OVERVIEW))
+    assert VersionOrigin.objects.get().mistakes == []
+
+    monkeypatch.setattr(converting_again, "open_file", lambda original: pytest.fail("read again"))
+
+    assert "Convert again" not in words(director.get(f"{OVERVIEW}problems/A/", follow=True))
+
+
+def test_a_problem_that_is_converted_today_is_not_named(contest, director):
+    drop(director, contest, sum=PRETEST)
+
+    assert WRONG not in words(director.get(OVERVIEW))
+    assert VersionOrigin.objects.values_list("revision", "mistakes").get() == (2, None)
+
+
+@pytest.mark.parametrize(("scoring", "is_named"), [(Scoring.SUBTASKS, True), (Scoring.BEST, False)])
+def test_split_subtasks_are_named_only_where_subtasks_combine(contest, director, scoring, is_named):
+    converted_by_a_release(contest, dmoj_tests("test_cases: [{1, points: 50}, {2, points: 50}]"))
+    Activity.objects.update(scoring=scoring)
+
+    assert (WRONG in words(director.get(OVERVIEW))) == is_named
+
+
+def test_an_original_is_examined_later_if_the_storage_is_away(contest, director, monkeypatch):
+    converted_by_a_release(contest, PRETEST)
+
+    def away(original):
+        raise StorageUnavailable
+
+    with monkeypatch.context() as patched:
+        patched.setattr(converting_again, "open_file", away)
+        assert director.get(OVERVIEW).status_code == 200
+
+    assert WRONG in words(director.get(OVERVIEW))
