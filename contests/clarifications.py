@@ -12,7 +12,7 @@ from contests.access import started_now
 from contests.errors import AlreadyAnswered, NothingSaid, TooManyQuestions
 from contests.models import Activity, Assignment, Clarification, Participant
 from contests.models.clarifications import Category
-from contests.standings.timetable import Timetable
+from contests.standings.timetable import Phase, Timetable
 from judging.errors import NotFound, PayloadTooLarge
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -55,16 +55,27 @@ def for_all(times: Timetable, team: UUID | None) -> Q:
     """Return the condition for the answers to all that a team may read; without a team, that spectators may read.
 
     Those about a problem wait until the reader sees the problem. A general one can give a problem away too, so those since
-    the start of a period wait until the reader starts its window.
+    the start of a period wait until the reader starts its window, unless the jury chose otherwise.
     """
     found = Q(to_all=True, answered_at__isnull=False) & (Q(about=None) | started_now("activity__") & started_now("about__round__"))
-    windowed = [part for part in times.parts if part.length]
+    if cancelled := [part.id for part in times.parts if part.is_cancelled]:
+        found &= ~Q(about__round__in=cancelled)
+    windowed = [part for part in times.parts if part.length and not part.is_cancelled]
     now = database_now() if windowed else None
     for part in windowed:
         if now and times.is_sealed(part, str(team), at=now):
             since = Q(answered_at__gte=part.period.start) if part.period.start else Q()
-            found &= ~Q(about__round=part.id) & ~(Q(about=None) & since)
+            found &= ~Q(about__round=part.id) & ~(Q(about=None, before_start=False) & since)
     return found
+
+
+def teams_yet_to_start(contest: Activity) -> int:
+    """Return how many teams would read a general answer to all only later, because they have not started a window."""
+    times, now = contest.timetable(of_all=True), database_now()
+    begun = [part for part in times.parts if part.length and not part.is_cancelled and part.period.phase(now) is not Phase.COMING]
+    sealed = [part for part in begun if times.is_sealed(part, None, at=now)]
+    teams = contest.participants.values_list("id", flat=True) if sealed else ()
+    return sum(any(times.started_at(part, str(team)) is None for part in sealed) for team in teams)
 
 
 def seen_by(team: Participant, times: Timetable | None = None) -> QuerySet[Clarification]:
@@ -99,7 +110,7 @@ def change_topic(clarification: UUID, topic: Topic) -> None:
         Clarification.objects.filter(id=clarification).update(about=topic.about, category=topic.category)
 
 
-def answer(clarification: UUID, text: str, *, by: str, to_all: bool) -> None:
+def answer(clarification: UUID, text: str, *, by: str, to_all: bool, before_start: bool = False) -> None:
     """Answer a question once. Raises NothingSaid, NotFound, and AlreadyAnswered when another jury member was first."""
     said = _said(text)
     with one_transaction():
@@ -108,14 +119,15 @@ def answer(clarification: UUID, text: str, *, by: str, to_all: bool) -> None:
             raise NotFound
         if row.answered_at is not None:
             raise AlreadyAnswered
-        Clarification.objects.filter(id=clarification).update(answer=said, answered_at=Clock(), answered_by=by, to_all=to_all)
+        readers = {"to_all": to_all, "before_start": to_all and before_start}
+        Clarification.objects.filter(id=clarification).update(answer=said, answered_at=Clock(), answered_by=by, **readers)
 
 
-def announce(activity: Activity, text: str, *, by: str, about: Assignment | None = None) -> Clarification:
-    """Make an announcement to every team. Raises NothingSaid."""
+def announce(activity: Activity, text: str, *, by: str, about: Assignment | None = None, before_start: bool = False) -> Clarification:
+    """Make an announcement to every team. With `before_start`, it does not wait for a team to start its window. Raises NothingSaid."""
     said = _said(text)
     with one_transaction():
-        more = {"answered_at": Clock(), "answered_by": by, "to_all": True}
+        more = {"answered_at": Clock(), "answered_by": by, "to_all": True, "before_start": before_start}
         return Clarification.objects.create(activity=activity, about=about, answer=said, asked_at=Clock(), **more)
 
 

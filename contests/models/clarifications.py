@@ -37,6 +37,8 @@ class Clarification(models.Model):
     answered_at = models.DateTimeField(null=True, editable=False)
     answered_by = models.CharField(max_length=100, blank=True, default="", editable=False)
     to_all = models.BooleanField(default=False)
+    before_start = models.BooleanField(default=False, db_default=False, editable=False)
+    """True if teams can read this answer to all before they start their personal windows."""
     read_by = models.ManyToManyField(Participant, related_name="+", editable=False)
 
     class Meta:

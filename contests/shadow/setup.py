@@ -7,8 +7,7 @@ from contests.importing.contest_rules import MAX_PENALTY
 from contests.importing.documents import Record, is_set, text_of
 from contests.models import Activity, Assignment, Shadow
 from contests.models.external_ids import problem_ids
-from contests.problems.packages import newest_version
-from contests.problems.statements import statement_of
+from contests.problems.limits import limits_of
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.store import lock_contest, save_change
 from contests.scoreboard.board import assignments_of
@@ -16,6 +15,7 @@ from contests.shadow.errors import Unusable
 from contests.shadow.events import length_of, moment_of, number_of
 from contests.shadow.mirror import objects_of, singleton_of
 from contests.standings.compute import MINUTE, Scoring
+from judging.models import facts_of, present_version
 from judging.transactions import one_transaction
 from runners.database import database_now
 
@@ -66,13 +66,14 @@ def problems_of(shadow: Shadow) -> dict[str, Assignment]:
 def check_problem(tasks: Mapping[str, Assignment], problem: Record) -> None:
     """Raise Unusable if we lack the problem, or might judge it by other tests or another time limit."""
     task = tasks.get(text_of(problem, "id"))
-    version = newest_version(task) if task else None
+    version = present_version(task) if task else None
     if task is None or version is None:
         raise Unusable("This contest has no problem with this id or letter. Drop its package on the page Problems.")
     if list(tasks.values()).count(task) > 1:
         raise Unusable(f"The primary has several problems with the letter {task.slug}. All are judged as our problem {task.slug}.")
-    ours = statement_of(version, task.lane.config)
-    if (seconds := number_of(problem, "time_limit")) and round(1000 * seconds) != ours.time_ms:
+    limits, facts = limits_of(version, task.lane.config), facts_of(version)
+    seconds = number_of(problem, "time_limit")
+    if seconds and not limits.wants_answers and round(1000 * seconds) != limits.time_ms:
         raise Unusable(f"The primary's time limit is {seconds:g} s. Problem {task.slug} has another one here.")
-    if (tests := number_of(problem, "test_data_count")) and ours.tests and tests != ours.tests:
-        raise Unusable(f"The primary has {tests:g} tests. Problem {task.slug} has {ours.tests} here.")
+    if (tests := number_of(problem, "test_data_count")) and facts and facts.tests and tests != facts.tests:
+        raise Unusable(f"The primary has {tests:g} tests. Problem {task.slug} has {facts.tests} here.")

@@ -8,18 +8,18 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
-from django.views.decorators.http import require_POST, require_safe
+from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from contests.clarifications import seen_by
 from contests.errors import WindowClosed
 from contests.problems.offered import offered
 from contests.schedule import practice
-from contests.schedule.parts import start_window
+from contests.schedule.store import start_window
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.languages import commands
-from contests.site.parts import PartView
+from contests.site.parts import PartState, PartView, end_if_started
 from contests.site.refresh import HEADERS, Refresh
 from contests.site.refusals import unsent
 from contests.site.scoreboard import final_of
@@ -123,14 +123,24 @@ def try_out(request: HttpRequest, slug: str) -> HttpResponse:
     return redirect("contest", practice.enter(viewer.team).slug)
 
 
-@require_POST
+@require_http_methods(["GET", "HEAD", "POST"])
 def start(request: HttpRequest, slug: str, number: int) -> HttpResponse:
-    """Start the team's window in a part. If it is too late for that, the contest's page says so."""
-    team = viewer_of(request, slug).team
-    if team is not None:
+    """Ask whether to start the team's window in a part; a POST starts it. If it is too late for that, the contest's page says so."""
+    viewer = viewer_of(request, slug)
+    if viewer.team is None:
+        return redirect("contest", slug)
+    if request.method == "POST":
         with suppress(WindowClosed):
-            start_window(team, position=number)
-    return redirect("contest", slug)
+            start_window(viewer.team, position=number)
+        return redirect("contest", slug)
+    starting = next((one for one in viewer.parts if one.part.position == number and one.state is PartState.READY), None)
+    if starting is None:
+        return redirect("contest", slug)
+    ends_at = end_if_started(viewer.timetable, starting.part, str(viewer.team.id), at=viewer.now)
+    # The deadline can cut the window short, and an interruption can only make it end later.
+    minutes = min(starting.minutes or 0, (ends_at - viewer.now) // MINUTE)
+    context = {"starting": starting, "ends_at": ends_at, "minutes": minutes, "tab": "contest"}
+    return render(request, "site/start_window.html", context | unread(viewer))
 
 
 def overview(viewer: Viewer) -> dict[str, Any]:

@@ -1,7 +1,7 @@
 """The parts of a contest as one reader has them: which are open, and until when."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
@@ -43,6 +43,13 @@ def part_view(times: Timetable, part: Part, team: str | None, *, at: datetime) -
         state = PartState.READY
     minutes = (part.length + extra) // MINUTE if part.length else None
     return PartView(part, state, window, times.started_at(part, team), extra // MINUTE, minutes)
+
+
+def end_if_started(times: Timetable, part: Part, team: str, *, at: datetime) -> datetime:
+    """Return when a team's window would end if it started at this moment."""
+    end = replace(times, starts={(team, part.id): at}).window(part, team).end
+    assert end is not None, "a window has a length"
+    return end
 
 
 def most_urgent(parts: Iterable[PartView], *, at: datetime) -> PartView:

@@ -94,6 +94,7 @@ ACTS = {
         "interrupt": "AC",
         "go_on": "AC",
         "take_back": "AC",
+        "count_late": "AC",
         "take_in": "AC",
         "import_package": "AC",
         "copy_teams": "AC",

@@ -31,6 +31,12 @@ def click(page, name):
         page.get_by_role("main").or_(page.get_by_role("dialog")).get_by_role("button", name=name).last.click()
 
 
+def start_window(page):
+    click(page, "Start my time")
+    page.locator("#start-window").wait_for()
+    click(page, "Start my time")
+
+
 @pytest.fixture
 def director(visit, log_in):
     page = visit(zone="UTC")
@@ -122,13 +128,13 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
     answer(dialog, "Save")
     told(director, "Raven has 60 extra minutes.")
 
-    click(otter, "Start my time")
+    start_window(otter)
     assert "40 of 100 points" in solve(otter, "A", 40, 0)
     raven.reload()
     told(raven, "You have 360 min")
     assert "Bridges" not in raven.content()
     shoot(raven, "before-the-window")
-    click(raven, "Start my time")
+    start_window(raven)
     solve(raven, "A", 40, 0)
     clock.forward(hours=5, minutes=20)
     assert "Too late" in solve(otter, "A", 40, 60)
@@ -137,7 +143,7 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
     clock.forward(hours=20)
     otter.reload()
     assert "Tunnels" not in otter.content()
-    click(otter, "Start my time")
+    start_window(otter)
     solve(otter, "B", 40, 0)
     shoot(otter, "second-day")
     otter.get_by_role("link", name="Details").first.click()

@@ -6,6 +6,7 @@ from typing import Any
 from django import forms
 from django.contrib import admin
 from django.core.validators import MaxLengthValidator
+from django.db.models import Q
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
@@ -13,14 +14,16 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
 
 from contests import clarifications
+from contests.access import ended_now, started_now
 from contests.admin.menu import current_contest
 from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog, Said, act, actor
 from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
-from contests.models import Activity, Clarification
+from contests.models import Activity, Clarification, PersonalTime, WindowLength
 from contests.scoreboard.board import assignments_of
 from contests.visibility import JURY, may
+from judging.text import many
 
 READY = [("", "None"), *((text, text) for text in clarifications.READY)]
 
@@ -40,12 +43,34 @@ def _typed(text: str) -> SafeString:
     return format_html('<p class="az-words" dir="auto">{}</p>', text)
 
 
+def _before_start_field() -> forms.BooleanField:
+    return forms.BooleanField(
+        required=False,
+        label="Also show it to teams that have not started their windows",
+        help_text="Only if it gives away nothing about the problems.",
+        widget=UnfoldBooleanWidget,
+    )
+
+
+def _who_waits(count: int) -> str:
+    """Return the sentence about teams that read a text for all only later."""
+    if count == 1:
+        return "1 team has not started its window, and will read it only when it starts."
+    return f"{many(count, 'team')} have not started their windows, and will read it only when they start."
+
+
 class Answer(Dialog):
     """A ready answer or one's own words, to the team that asked or to all."""
 
     ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
     text = TypedText(required=False, label="Or in your own words")
     to_all = forms.BooleanField(required=False, label="Show question and answer to all teams", widget=UnfoldBooleanWidget)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.waiting = clarifications.teams_yet_to_start(self.row.activity)
+        if self.waiting and self.row.about is None:
+            self.fields["before_start"] = _before_start_field()
 
     def clean(self) -> dict[str, Any]:
         """One of the two must say something."""
@@ -56,10 +81,14 @@ class Answer(Dialog):
         return given
 
     def effects(self) -> Iterable[object]:
-        """Return the question, with who asks it about what."""
+        """Yield the question, with who asks it about what, and who would read an answer to all only later."""
         asker = self.row.team.called if self.row.team else "The jury"
         about = f" about {self.row.about.slug}" if self.row.about else ""
-        return [format_html('<bdi class="az-team-name">{}</bdi>{}: {}', asker, about, _typed(self.row.question))]
+        yield format_html('<bdi class="az-team-name">{}</bdi>{}: {}', asker, about, _typed(self.row.question))
+        if self.waiting and self.row.about:
+            yield "If you answer to all, a team reads it only once it can see this problem."
+        elif self.waiting:
+            yield f"If you answer to all: {_who_waits(self.waiting)}"
 
 
 class ChangeCategory(Dialog):
@@ -94,8 +123,25 @@ class Announcement(Dialog):
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
         page: Any = admin.site.get_model_admin(Activity)
-        self.fields["contest"].queryset = page.get_queryset(self.request).order_by("-opens_at")  # type: ignore[attr-defined]
+        contests = page.get_queryset(self.request).order_by("-opens_at")
+        self.fields["contest"].queryset = contests  # type: ignore[attr-defined]
         self.initial["contest"] = current_contest(self.request)
+        # Any of them can be chosen in the dialog. Extra time can outlast a contest's end.
+        may_run = ~ended_now() | Q(id__in=PersonalTime.objects.filter(extra_minutes__gt=0).values("activity"))
+        with_windows = contests.filter(started_now(), may_run, id__in=WindowLength.objects.values("activity"))
+        counts = {contest: clarifications.teams_yet_to_start(contest) for contest in with_windows}
+        self.waiting = {contest: count for contest, count in counts.items() if count}
+        if self.waiting:
+            self.fields["before_start"] = _before_start_field()
+
+    def effects(self) -> Iterable[object]:
+        """Yield who reads it when."""
+        if not self.waiting:
+            yield "Every team of the contest sees this at once."
+            return
+        yield "Teams see this at once, except those that have yet to start a personal window."
+        for contest, count in self.waiting.items():
+            yield f"{contest.title}: {_who_waits(count)}"
 
 
 @admin.register(Clarification)
@@ -127,7 +173,7 @@ class ClarificationPages(WithJuryPage, Watched):
         then="changelist",
     )
     def answer(self, request: HttpRequest, row: Clarification, said: Said) -> str:
-        clarifications.answer(row.id, said["said"], by=actor(request), to_all=said["to_all"])
+        clarifications.answer(row.id, said["said"], by=actor(request), to_all=said["to_all"], before_start=said.get("before_start", False))
         return "Answered."
 
     @act(
@@ -147,15 +193,17 @@ class ClarificationPages(WithJuryPage, Watched):
     @act(
         "Announce",
         permission="contests.answer_clarification",
-        text="Every team of the contest sees this at once.",
+        text="A message to the teams of a contest. It cannot be changed afterwards.",
         submit="Announce",
         form=Announcement,
         icon="campaign",
         then="changelist",
     )
     def announce(self, request: HttpRequest, row: None, said: Said) -> str:
-        clarifications.announce(said["contest"], said["text"], by=actor(request))
-        return "Announced to all teams."
+        before_start = said.get("before_start", False)
+        clarifications.announce(said["contest"], said["text"], by=actor(request), before_start=before_start)
+        waiting = 0 if before_start else clarifications.teams_yet_to_start(said["contest"])
+        return f"Announced. {_who_waits(waiting)}" if waiting else "Announced to all teams."
 
     says = column("Question", str)
     sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")

@@ -16,6 +16,8 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.models import Activity, Clarification, Participant, options_of
 from contests.problems.statements import State
 from contests.publishing import held_rejudgings, newest, readiness, superseded
+from contests.schedule.plan import parts_outside
+from contests.schedule.store import schedule_of
 from contests.site.languages import missing
 from contests.site.viewer import Viewer
 from judging.health import queries
@@ -55,7 +57,7 @@ def before_start(viewer: Viewer, rows: Sequence[Row], refused: Mapping[str, str]
     """Return everything that a contest needs before it starts."""
     steps = reverse("jury_overview", args=[viewer.contest.slug])
     return [
-        Check(DONE, "Name and time"),
+        _times(viewer.contest),
         *_problems(rows, refused, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
@@ -63,6 +65,14 @@ def before_start(viewer: Viewer, rows: Sequence[Row], refused: Mapping[str, str]
         _machines(rows),
         *_languages(viewer.contest),
     ]
+
+
+def _times(contest: Activity) -> Check:
+    outside = ", ".join(part.title for part in parts_outside(schedule_of(contest)))
+    if not outside:
+        return Check(DONE, "Name and time")
+    parts = reverse("jury_problems", args=[contest.slug], fragment="parts")
+    return Check(WRONG, f"Outside the contest's times: {outside}", "Change the parts", parts)
 
 
 def _problems(rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> Iterator[Check]:

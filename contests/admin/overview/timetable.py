@@ -3,9 +3,55 @@
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.urls import reverse
+
+from contests.access import has_ended
 from contests.admin.overview.matter import Line
+from contests.admin.shared.consequences import late_but_in_time
+from contests.admin.shared.time_change import COUNT_PERMISSION
 from contests.models import Activity
+from contests.schedule import store
+from contests.schedule.consequences import could_count
+from contests.schedule.plan import parts_outside
+from contests.schedule.values import PartTimes, Schedule
 
 
 def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
-    yield from ()
+    """Yield the parts outside the contest, and the late submissions before a deadline. Published results settle both."""
+    is_over = has_ended(contest, at=now)
+    if is_over and contest.publications.exists():
+        return
+    schedule = store.schedule_of(contest)
+    for part in parts_outside(schedule):
+        yield Line(
+            matter=f"part outside {part.id}",
+            bold=f"{part.title} lies outside the contest.",
+            rest=_harm(part, schedule),
+            button=f"Change {part.title}",
+            address=reverse("admin:contests_round_adjust", args=[part.id]),
+            red=not is_over,
+            icon="schedule",
+            permission="contests.change_round",
+        )
+    if late := could_count(schedule, store.submissions_of(contest, schedule, only_late=True)):
+        yield Line(
+            matter="late before deadline",
+            bold=late_but_in_time(len(late)),
+            rest="Late submissions count only if you say so.",
+            button="Count them",
+            address=reverse("admin:contests_activity_count_late", args=[contest.id]),
+            red=False,
+            icon="more_time",
+            permission=COUNT_PERMISSION,
+        )
+
+
+def _harm(part: PartTimes, contest: Schedule) -> str:
+    """Return what teams get from a part that reaches out of the contest."""
+    if contest.opens_at and has_ended(part, at=contest.opens_at):
+        return "Its deadline lies before the start: its problems open with the contest, and every submission is late."
+    if part.opens_at and contest.opens_at and part.opens_at < contest.opens_at:
+        return "It starts before the contest, so its problems open with the contest."
+    if part.opens_at and has_ended(contest, at=part.opens_at):
+        return "It starts after the end, so its problems never open."
+    return "Its deadline lies after the end, so it ends with the contest."
