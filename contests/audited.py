@@ -5,8 +5,12 @@ Triggers record every change of them (contests/sql/record_row.sql). An audit rea
 
 from uuid import UUID
 
-from contests.models import Assignment
+from django.db.models import QuerySet
+
+from contests.models import Assignment, ContestSubmission
 from judging.ledger.covered import Covered, row_form
+from judging.models import LedgerRecord, VersionFacts
+from judging.rules.states import RecordType
 
 WHOLE = row_form("r")
 TABLES = (
@@ -62,6 +66,38 @@ TABLES = (
 )
 
 
+def lanes_of(activity: UUID) -> list[UUID]:
+    """Return the lanes of a contest's problems."""
+    return list(Assignment.objects.filter(round__activity=activity).order_by("lane").values_list("lane", flat=True))
+
+
 def audited_of(activity: UUID) -> list[UUID]:
-    """Return the ids that an audit of one activity looks at: its own, and those of its lanes."""
-    return [activity, *Assignment.objects.filter(round__activity=activity).order_by("lane").values_list("lane", flat=True)]
+    """Return the ids that an audit of one activity looks at: its own, those of its lanes, and the problems whose facts it uses.
+
+    The checker chooses the same from the ledger: `_anchored` in contests/standings/anchored.py.
+    """
+    lanes = lanes_of(activity)
+    # A contest that changes a shared problem gets a copy, and earlier jobs keep the versions of the original.
+    assignments = Assignment.objects.filter(round__activity=activity).values("id")
+    problems = _ids_in(_changes_of_assignments(activity).filter(job__in=assignments), "problem_id")
+    # The first release did not record which problems an assignment had.
+    sent = ContestSubmission.objects.filter(lane__in=lanes, team__isnull=False).values("submission__version")
+    problems |= set(VersionFacts.objects.filter(version__in=sent).values_list("version__problem", flat=True))
+    return [activity, *lanes, *sorted(problems)]
+
+
+def ever_audited_of(activity: UUID) -> list[UUID]:
+    """Return `audited_of` with the lanes and problems that the contest no longer has. Its earlier publications rest on them."""
+    present = audited_of(activity)
+    changes = _changes_of_assignments(activity)
+    former = (_ids_in(changes, "lane_id") | _ids_in(changes, "problem_id")) - set(present)
+    return [*present, *sorted(former)]
+
+
+def _changes_of_assignments(activity: UUID) -> QuerySet[LedgerRecord]:
+    return LedgerRecord.objects.filter(thread=activity, type=RecordType.CHANGED, data__table="assignment")
+
+
+def _ids_in(changes: QuerySet[LedgerRecord], column: str) -> set[UUID]:
+    """Return every id that these records give a column."""
+    return {UUID(value) for value in changes.values_list(f"data__now__{column}", flat=True) if value}

@@ -4,7 +4,13 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from contests.models.contests import Activity
+from contests.standings.published import VERSION
 from runners.keys import new_id
+
+
+def present_version() -> int:
+    """Return the version of the documents that this release writes."""
+    return VERSION
 
 
 class Override(models.TextChoices):
@@ -20,7 +26,8 @@ class Publication(models.Model):
 
     `document` is canonical JSON with the digest of `anchor`, an anchor file of the activity's threads at that moment;
     `results_sha256` is over the results and everything else that its standings follow from. `by` is the ledger's name for who
-    published. `despite` are Overrides.
+    published. `despite` are Overrides. `document_version` puts on record which version the release writes, so that a document
+    cannot pass for an older one with other rules. Earlier releases left it empty.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -31,6 +38,7 @@ class Publication(models.Model):
     reason = models.TextField()
     despite = ArrayField(models.CharField(max_length=16, choices=Override.choices), default=list)
     document = models.TextField()
+    document_version = models.PositiveSmallIntegerField(null=True, default=present_version, editable=False)
     sha256 = models.CharField(max_length=64)
     results_sha256 = models.CharField(max_length=64)
     anchor = models.TextField()

@@ -1,7 +1,6 @@
 """publish: final results become an immutable document, bound to the ledger that explains them."""
 
 import hashlib
-import io
 from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
@@ -14,23 +13,23 @@ from django.db.models import Max, Q, QuerySet
 
 from contests.audited import audited_of
 from contests.errors import ActivityOpen, ResultsMoved, ResultsOpen, ResultsUnproved
-from contests.models import Activity, Clarification, Override, Publication
+from contests.models import AFTER_THE_END, Activity, Clarification, ContestSubmission, Override, Publication
+from contests.publishing.anchor import write_anchor
 from contests.publishing.medals import medals_of
-from contests.publishing.results import TOO_LATE, results
+from contests.publishing.results import results
 from contests.publishing.standings import basis_of, digest
 from contests.standings.awards import Medals
+from contests.standings.members import FORMAT
 from contests.standings.published import awards_of, table_of
 from contests.submissions.submit import takes_submissions
 from judging.errors import NotFound
 from judging.ledger.audit import Scope, audit, divergence_in, last_audit, proof_of
 from judging.ledger.records import canonical
-from judging.ledger.replay.export_file import Anchor, write_anchors
-from judging.models import Audit, AuditScope, ItemState, Job, Rejudging, RejudgingItem, RejudgingState, Submission, Thread, ThreadTail
+from judging.models import Audit, AuditScope, ItemState, Job, Rejudging, RejudgingItem, RejudgingState
 from judging.rules.states import OPEN
 from judging.text import instant, many, storable
 from judging.transactions import one_transaction, signed
 
-FORMAT = "assize-results"
 Basis = dict[str, Any]
 """The members of a document that its standings follow from."""
 
@@ -161,7 +160,7 @@ def _readiness(activity: Activity, audited: list[UUID], basis: Basis) -> Readine
 def _open(lanes: list[UUID]) -> int:
     """Attempts that are still to change what counts: open ones, outcomes that wait to become results, and what a rejudging
     has not opened yet, unless its results are on hold."""
-    sent = Submission.objects.filter(lane__in=lanes, manual_verdict=None).exclude(TOO_LATE)
+    sent = ContestSubmission.objects.filter(lane__in=lanes, by_hand=False).exclude(kind__in=AFTER_THE_END).values("id")
     jobs = Job.objects.filter(Q(state__in=OPEN) | Q(outcome__isnull=False), submission__in=sent)
     wanted = RejudgingItem.objects.filter(state=ItemState.WAITING, rejudging__aside=False, rejudging__state=RejudgingState.WORKING)
     return jobs.count() + wanted.filter(submission__in=sent).count()
@@ -170,11 +169,7 @@ def _open(lanes: list[UUID]) -> int:
 def _written(activity: Activity, basis: Basis, ready: Readiness, audited: list[UUID], said: dict[str, Any]) -> Publication:
     """Store the document with the anchor of the threads it rests on. Raises IntegrityError when a twin has this number."""
     number = (Publication.objects.filter(activity=activity).aggregate(last=Max("number"))["last"] or 0) + 1
-    anchor = io.StringIO()
-    judged = Thread.objects.filter(lane__in=audited, n__gt=0).values_list("id", "n", "tail")
-    around = ThreadTail.objects.filter(thread__in=audited).values_list("thread", "n", "tail")
-    tails = sorted((thread, Anchor(n, bytes(tail))) for thread, n, tail in (*judged, *around))
-    anchored = write_anchors(anchor, tails, at=said["at"])
+    anchor, anchored = write_anchor(audited, at=said["at"])
     document = _document(activity, basis, ready, number=number, at=said["at"], anchor=anchored)
     text = canonical(document).decode()
     return Publication.objects.create(
@@ -184,7 +179,7 @@ def _written(activity: Activity, basis: Basis, ready: Readiness, audited: list[U
         sha256=hashlib.sha256(text.encode()).hexdigest(),
         results_sha256=ready.sum,
         despite=ready.unfinished,
-        anchor=anchor.getvalue(),
+        anchor=anchor,
         **said,
     )
 

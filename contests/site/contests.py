@@ -12,7 +12,7 @@ from django.views.decorators.http import require_safe
 
 from contests.access import Role, access_to, has_ended, has_started
 from contests.accounts import joining
-from contests.models import Activity, Participant, Publication
+from contests.models import Activity, Disqualification, Participant, Publication
 from contests.models.contest_api import postponed
 from contests.publishing import ranking_of
 from contests.scoreboard.board import assignments_of
@@ -66,10 +66,14 @@ def _with_winners(contests: Sequence[Activity], now: datetime) -> list[tuple[Act
     with_results = set(found.values_list("activity", flat=True))
     shown = [contest.id for contest in contests if contest.id in with_results and access_to(contest, Role.TEAM, at=now).ranking]
     published = found.filter(activity__in=shown).order_by("activity", "-number").distinct("activity")
-    winners = {contest: _first_of(publication) for contest, publication in published.values_list("activity", "id")}
+    disqualified = {str(team) for team in Disqualification.objects.filter(team__activity__in=shown).values_list("team", flat=True)}
+    winners = {contest: _first_of(publication, disqualified) for contest, publication in published.values_list("activity", "id")}
     return [(contest, winners.get(contest.id, "")) for contest in contests]
 
 
-def _first_of(publication: UUID) -> str:
-    """Return the names at the first place, if they solved anything."""
-    return ", ".join(row.name for row in ranking_of(publication).lines if row.place == 1 and (row.solved or row.score > 0))
+def _first_of(publication: UUID, disqualified: set[str]) -> str:
+    """Return the names at the first place, if they solved anything. A winner who was disqualified since leaves the place open."""
+    first = [row for row in ranking_of(publication).lines if row.place == 1 and (row.solved or row.score > 0)]
+    if any(row.team in disqualified for row in first):
+        return ""
+    return ", ".join(row.name for row in first)

@@ -2,7 +2,7 @@
 
 from django.urls import include, path
 
-from contests.site import clarifications, contest, contests, printing, problem, scoreboard, submission, theme
+from contests.site import clarifications, contest, contests, printing, problem, proof, scoreboard, submission, theme
 from contests.site.accounts import joining, openid, passwords, registration
 from contests.site.login import Login, Logout
 
@@ -14,6 +14,9 @@ OF_A_CONTEST = [
     path("/parts/<int:number>/start", contest.start, name="start_window"),
     path("/scoreboard", scoreboard.page, name="scoreboard"),
     path("/results", scoreboard.results, name="results"),
+    path("/results/results.json", proof.document, name="results_document"),
+    path("/results/ledger.jsonl", proof.ledger, name="results_ledger"),
+    path("/results/check.pyz", proof.checker_file, name="results_checker"),
     path("/hall", scoreboard.hall, name="hall"),
     path("/logos/<uuid:file>.png", scoreboard.logo, name="logo"),
     path("/colors.css", scoreboard.colors, name="colors"),

@@ -5,54 +5,58 @@ import json
 import sys
 from pathlib import Path
 
-from contests.standings.check import Difference, check, check_subtasks, check_verdicts, reservations
-from contests.standings.proved import read_ledger
+from contests.standings.anchored import WITH_FACTS
+from contests.standings.check import check
+from contests.standings.first_release import check_verdicts
+from contests.standings.proved import Difference, TooNew, read_ledger
 from contests.standings.published import VERSION, Document
 from judging.ledger.replay import Divergence
 from judging.ledger.replay.exit_codes import exit_after
 from judging.ledger.replay.export_file import Unreadable
 
-EQUAL, DIFFERENT, FAILED = range(3)
+EQUAL, DIFFERENT, FAILED, UNPROVED = range(4)
 
 
-def main(arguments: list[str] | None = None) -> int:
+def main(arguments: list[str] | None = None, *, program: str = "python -m contests.standings") -> int:
     """Compare and say what came of it; return the exit code."""
-    parser = argparse.ArgumentParser(prog="python -m contests.standings", description="Check a published ranking.")
+    parser = argparse.ArgumentParser(prog=program, description="Check a published ranking.")
     parser.add_argument("results", type=Path, help="the published results, a JSON file")
-    parser.add_argument("ledger", type=Path, help="the contest's ledger, as `manage.py audit --activity SLUG --export` wrote it")
-    parser.add_argument("--reports", type=Path, help="reports.json from Download everything, to check the points of subtasks")
+    parser.add_argument("ledger", type=Path, help="the contest's ledger, from the page of results or from `assize audit --export`")
+    parser.add_argument("--reports", type=Path, help="reports.json from Download everything, for a ledger without the runners' reports")
     asked = parser.parse_args(arguments)
     try:
-        document = json.loads(asked.results.read_bytes())
-        if document["version"] > VERSION:
-            print(f"These results have version {document['version']}. Check them with a newer Assize.", file=sys.stderr)  # noqa: T201
-            return FAILED
-        checked = _check(document, asked.ledger, asked.reports)
+        return _check(json.loads(asked.results.read_bytes()), asked.ledger, asked.reports)
     except (Difference, Divergence) as difference:
         print(f"different: {difference}")  # noqa: T201 - this is a program's output
         return DIFFERENT
+    except TooNew as error:
+        failure = f"{error} Check these results with a newer Assize."
     except OSError as error:
-        print(f"{error.filename} cannot be read: {error.strerror}", file=sys.stderr)  # noqa: T201
-        return FAILED
-    except (Unreadable, ValueError, KeyError, TypeError, AttributeError) as error:
-        print(f"The first file must be the published results, the second the exported ledger ({error!r}).", file=sys.stderr)  # noqa: T201
-        return FAILED
-    print(f"equal: {checked} {len(document['results'])} submissions")  # noqa: T201
-    return EQUAL
+        failure = f"{error.filename} cannot be read: {error.strerror}"
+    except (Unreadable, ValueError, LookupError, TypeError, AttributeError) as error:
+        failure = f"The first file must be the published results, the second the exported ledger ({error!r})."
+    print(failure, file=sys.stderr)  # noqa: T201
+    return FAILED
 
 
-def _check(document: Document, ledger: Path, reports: Path | None) -> str:
-    """Raise Difference, or print what could not be proved and return in words what was checked."""
-    proved = read_ledger(ledger)
-    if "standings" not in document and "rules" not in document:
-        check_verdicts(document, proved)
-        return "the file has no ranking; checked only the verdicts of"
-    if reports:
-        check_subtasks(document, proved, json.loads(reports.read_bytes()))
-    check(document, proved)
-    for note in reservations(document, proved, has_reports=reports is not None):
+def _check(document: Document, ledger_file: Path, reports_file: Path | None) -> int:
+    """Raise Difference, or print what was checked and what could not be, and return the exit code."""
+    if document["version"] > VERSION:
+        raise TooNew(f"The file has version {document['version']}.")
+    ledger = read_ledger(ledger_file)
+    if "standings" in document or "rules" in document:
+        reports = json.loads(reports_file.read_bytes()) if reports_file else {}
+        found = check(document, ledger, ledger.reports | reports)
+        checked = f"{len(document['standings'])} teams,"
+    else:
+        found = check_verdicts(document, ledger)
+        checked = "the file has no ranking; checked only the verdicts of"
+    for note in (*found.unproved, *found.notes):
         print(f"note: {note}", file=sys.stderr)  # noqa: T201
-    return f"{len(document['standings'])} teams,"
+    answer = "partly equal" if found.unproved else "equal"
+    print(f"{answer}: {checked} {len(document['results'])} submissions")  # noqa: T201
+    # Scripts that check older documents without reports have always got 0.
+    return UNPROVED if found.lacks_reports and document["version"] >= WITH_FACTS else EQUAL
 
 
 if __name__ == "__main__":

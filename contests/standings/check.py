@@ -1,168 +1,189 @@
-"""Compare published results with what the ledger proves. Standard library only."""
+"""Compare published results with what the ledger proved when they were published. Standard library only."""
 
-import hashlib
 import json
-from collections.abc import Iterator, Mapping
-from datetime import UTC, datetime
+from collections.abc import Iterator
+from dataclasses import dataclass, field
 from itertools import pairwise, zip_longest
 from typing import Any
 
-from contests.standings.compute import MINUTE, Scoring
-from contests.standings.on_record import Fact, facts_of_contest, problem_of_lane
-from contests.standings.proved import Proved
-from contests.standings.published import Document, awards_of, moment, problem_of, subtasks_in, table_of
-from judging.ledger.records import canonical, documents_digest
+from contests.standings import anchored, members, since
+from contests.standings.anchored import Published
+from contests.standings.on_record import Fact, facts_of_contest, facts_of_versions, problem_of_lane, unproved_versions
+from contests.standings.personal import recorded_timetable
+from contests.standings.points import format_points
+from contests.standings.possible import require_possible_points
+from contests.standings.proved import Difference, Ledger, Proved, Reports
+from contests.standings.published import Document, awards_of, moment, problem_of, table_of
+from contests.standings.reports import facts_of_subtasks, needed_reports
+from judging.rules.states import OPEN
+from judging.text import instant, many
 
 
-class Difference(Exception):
-    """The first thing in which the published results differ from what the ledger proves."""
+@dataclass(slots=True)
+class Reservations:
+    """What a reader must know although no difference was found. With anything `unproved`, the results are only partly equal."""
+
+    notes: list[str] = field(default_factory=list)
+    unproved: list[str] = field(default_factory=list)
+    lacks_reports: bool = False
 
 
-def check(document: Mapping[str, Any], proved: Proved) -> None:
-    """Raise Difference at the first result that the ledger does not prove, or the first place that does not follow."""
-    contest = proved.contests.get(document["activity"])
-    if contest is None:
-        raise Difference(f"the contest {document['activity']} is not in the ledger")
-    for name, published, true in facts_of_contest(document, contest):
+def check(document: Document, ledger: Ledger, reports: Reports) -> Reservations:
+    """Raise Difference at the first thing that the ledger does not prove, or the first place that does not follow."""
+    published = anchored.find_publication(document, ledger)
+    proved = ledger.proved(published.anchored)
+    anchored.require_version(document, ledger, published)
+    _require(facts_of_contest(document, proved.rows))
+    _require_results(document, proved, reports)
+    if document["version"] >= anchored.WITH_FACTS:
+        _require(facts_of_versions(document, proved.rows, proved.facts))
+    require_possible_points(document)
+    _require_places(document)
+    if document["version"] > 1:
+        _require_awards(document)
+    members.require_members(document)
+    if published.record:
+        _require_circumstances(document, proved, published)
+        anchored.require_anchor(document, ledger, published)
+        since.require_current(document, ledger, published)
+        anchored.require_digest(document, published)
+    return _reservations(document, ledger, published, proved, reports)
+
+
+def _reservations(document: Document, ledger: Ledger, published: Published, proved: Proved, reports: Reports) -> Reservations:
+    found = Reservations()
+    if missing := needed_reports(document) - reports.keys():
+        found.lacks_reports = True
+        found.unproved.append(
+            f"the points of subtasks were taken as published for {many(len(missing), 'submission')}; "
+            "to check them, add --reports with the jury's reports.json"
+        )
+    if document["version"] >= anchored.WITH_FACTS:
+        for problem in unproved_versions(document, proved.rows, proved.facts):
+            found.unproved.append(f"the ledger does not have the present version of problem {problem}, so runners told its highest score")
+    if published.record is None:
+        found.unproved.append("the ledger is older than these results, so it cannot prove that they were published; ask for a new export")
+    if document["version"] == 1 and document["rules"]["scoring"] not in ("icpc", "points and time"):
+        found.notes.append("these results have version 1, in which a solved pass-fail problem gives 1 point")
+    if published.record:
+        found.notes += since.later_changes(ledger, published)
+    return found
+
+
+def _require(facts: Iterator[Fact], *, about: str = "") -> None:
+    for name, published, true in facts:
         if published != true:
-            raise Difference(f"{name} is published as {published}; the ledger has {true}")
-    problems = problem_of_lane(contest)
+            raise Difference(f"{about}{name} is published as {published}; the ledger has {true}")
+
+
+def require_of_result(result: Document, facts: Iterator[Fact]) -> None:
+    """Raise Difference at the first fact of a result in which document and ledger disagree."""
+    _require(facts, about=f"{result['name']}'s submission {result['submission']}: ")
+
+
+def _require_results(document: Document, proved: Proved, reports: Reports) -> None:
+    problems = problem_of_lane(proved.rows)
+    names = {team["id"]: team["name"] for team in document["teams"]}
     for result in document["results"]:
-        _must_agree(result, _facts(result, proved, problems))
-        _must_agree(result, _attempt_facts(document, result, proved))
-    _must_be_complete(document, proved)
-    _must_be_in_order(document)
-    _check_places(document)
-    if document["version"] > 1 or "awards" in document:
-        _check_awards(document)
-    _must_be_on_record(document, proved)
+        sent = proved.sent.get(result["submission"])
+        if sent is None or sent["author"] is None:
+            raise Difference(f"{result['name']}'s submission {result['submission']} is not in the ledger")
+        if sent["deleted_at"] is not None:
+            raise Difference(f"{result['name']}'s submission {result['submission']} was deleted before the publication")
+        require_of_result(result, _facts_of_sending(result, sent, problem=problems.get(sent["lane"]), name=names.get(sent["author"])))
+        require_of_result(result, _facts_of_verdict(document, result, proved))
+        if result.get("job") in reports and result["job"] in document["subtasks"]:
+            require_of_result(result, facts_of_subtasks(document, proved.judgements[result["job"]], reports[result["job"]]))
+    _require_complete(document, proved)
+    _require_order(document)
 
 
-def _check_places(document: Document) -> None:
+def _facts_of_sending(result: Document, sent: Document, *, problem: str | None, name: str | None) -> Iterator[Fact]:
+    yield "the team", result["participant"], sent["author"]
+    yield "the team's name", result["name"], name
+    yield "the problem", problem_of(result), problem
+    yield "the time of sending", result["sentAt"], sent["created_at"]
+    yield "whether it was late", result["late"], sent["late"]
+    yield "whether it counts", result["counts"], sent["excluded_at"] is None
+
+
+def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> Iterator[Fact]:
+    true = proved.counting_verdict(result["submission"])
+    yield "whether the verdict was set by hand", result.get("byHand", False), true.by_hand
+    if "job" not in result and not true.by_hand:
+        yield "the verdict", result.get("verdict"), None
+    yield "the judging that counts", result.get("job"), true.job
+    yield "the verdict", result.get("verdict"), true.verdict
+    yield "the score", result.get("score"), true.score
+    yield "the maximum score", result.get("maxScore"), true.max_score
+    yield "the state", result["state"], true.state
+    yield "the attempt", result["attempt"], true.attempt
+    by_hand = json.loads(proved.manual[result["submission"]]["subtasks"]) if true.by_hand else None
+    yield "the list of subtask points", result.get("subtasks"), by_hand
+    if document["version"] >= anchored.WITH_FACTS:
+        yield "the problem's version", result.get("version"), true.version
+
+
+def _require_complete(document: Document, proved: Proved) -> None:
+    """Raise Difference when a team sent something that is not among the results and was neither withdrawn nor too late."""
+    teams = {team["id"]: team["name"] for team in document["teams"]}
+    published = {result["submission"] for result in document["results"]}
+    for submission, sent in proved.sent.items():
+        if sent["author"] in teams and since.is_listed(sent) and submission not in published:
+            raise Difference(f"{teams[sent['author']]}'s submission {submission} is missing from the results")
+
+
+def _require_order(document: Document) -> None:
+    for earlier, later in pairwise(document["results"]):
+        if (earlier["sentAt"], earlier["submission"]) >= (later["sentAt"], later["submission"]):
+            raise Difference(f"{later['name']}'s submission {later['submission']} is listed twice or out of order")
+
+
+def _require_places(document: Document) -> None:
     computed = table_of(document)
     for published, true in zip(document["standings"], computed, strict=False):
-        if published != true:
+        if _rounded(published) != _rounded(true):
             words = f"{_spoken(published)}; by the rules it is {_spoken(true)}"
             raise Difference(f"place {published['place']}: published is {words}")
     if len(document["standings"]) != len(computed):
         raise Difference(f"{len(document['standings'])} teams are published; {len(computed)} took part")
 
 
-def _check_awards(document: Document) -> None:
+def _rounded(row: dict[str, Any]) -> dict[str, Any]:
+    """Return a row without the last digits of its cells' points: Python 3.11 and 3.12 add fractions differently."""
+    cells = {problem: cell | {"score": round(float(cell["score"]), 6)} for problem, cell in row["problems"].items()}
+    return row | {"problems": cells}
+
+
+def _spoken(row: dict[str, Any]) -> str:
+    return f"{row['name']} with {row['solved']} solved, {format_points(float(row['score']))} points and time {row['time']}"
+
+
+def _require_awards(document: Document) -> None:
     for published, true in zip_longest(document["awards"], awards_of(document)):
         if published != true:
             raise Difference(f"an award is published as {published}; by the rules it is {true}")
 
 
-def _must_be_on_record(document: Document, proved: Proved) -> None:
-    """Compare the digest of the whole document. Only that proves its version and its numbers of medals, which both change results."""
-    recorded = _recorded_digest(document, proved)
-    if recorded is None and moment(document["at"]) <= proved.exported_at:
-        raise Difference(f"the ledger has no publication number {document['number']}")
-    if recorded not in (None, hashlib.sha256(canonical(document)).hexdigest()):
-        raise Difference(f"this is not the file that was published as number {document['number']}")
+def _require_circumstances(document: Document, proved: Proved, published: Published) -> None:
+    """Raise Difference if the results pass for final, or for audited, and were not."""
+    at, despite = moment(document["at"]), document["despite"]
+    if despite != anchored.recorded_despite(published):
+        raise Difference(f"the results are published despite {despite}; the ledger has {anchored.recorded_despite(published)}")
+    if document["auditedAt"] is not None and moment(document["auditedAt"]) > at:
+        raise Difference(f"the results of {instant(at)} name an audit of {document['auditedAt']}")
+    times = recorded_timetable(proved.rows)
+    if "open" not in despite and not all(times.whole(part).has_ended(at) for part in times.parts):
+        raise Difference("the results do not say that the contest still took submissions")
+    if "unjudged" not in despite and any(_awaits_verdict(document, result, proved) for result in document["results"]):
+        raise Difference("the results do not say that some submissions still waited for a verdict")
 
 
-def _recorded_digest(document: Document, proved: Proved) -> str | None:
-    publications = proved.contests[document["activity"]].get("publication", {}).values()
-    return next((row["document"] for row in publications if row["number"] == str(document["number"])), None)
-
-
-def check_subtasks(document: Document, proved: Proved, reports: Mapping[str, Mapping[str, str]]) -> None:
-    """Raise Difference unless the points of subtasks are those of the runners' reports, whose digests the ledger has."""
-    if document["rules"]["scoring"] == Scoring.SUBTASKS:
-        for result in document["results"]:
-            if result.get("job") in proved.judgements:
-                _must_agree(result, _subtask_facts(document, result["job"], proved, reports.get(result["job"], {})))
-
-
-def _subtask_facts(document: Document, job: str, proved: Proved, report: Mapping[str, str]) -> Iterator[Fact]:
-    yield "the digest of the report", documents_digest(**report) if report else None, proved.judgements[job].documents
-    yield "the list of subtask points", document["subtasks"].get(job), list(subtasks_in(json.loads(report["props"] or "{}")))
-
-
-def reservations(document: Document, proved: Proved, *, has_reports: bool) -> Iterator[str]:
-    """Yield what a reader must know although no difference was found."""
-    if document["rules"]["scoring"] == Scoring.SUBTASKS and not has_reports:
-        yield "the points of subtasks were taken as published; to check them, add --reports with the jury's reports.json"
-    if _recorded_digest(document, proved) is None:
-        yield "the ledger is older than these results, so it cannot prove that this file was published; ask for a new export"
-    judged = [result for result in document["results"] if not result.get("byHand")]
-    if later := sum(one.get("job") != proved.counting_job(one["submission"], at=datetime.max.replace(tzinfo=UTC)) for one in judged):
-        yield f"for {later} of the submissions another judging counts since these results were published"
-
-
-def check_verdicts(document: Mapping[str, Any], proved: Proved) -> None:
-    """Raise Difference at the first verdict that the ledger does not prove. The first release published no rules and no ranking."""
-    for result in document["results"]:
-        if result["submission"] not in proved.of_format_1:
-            raise Difference(f"the file has no rules and no ranking, but submission {result['submission']} is not from the first release")
-        _must_agree(result, _verdict_facts(result, proved))
-    if document["activity"] in proved.contests:  # only since the upgrade
-        _must_be_on_record(document, proved)
-
-
-def _must_agree(result: Mapping[str, Any], facts: Iterator[Fact]) -> None:
-    for name, published, true in facts:
-        if published != true:
-            who = f"{result['name']}'s submission {result['submission']}"
-            raise Difference(f"{who}: {name} is published as {published}; the ledger has {true}")
-
-
-def _facts(result: Mapping[str, Any], proved: Proved, problems: Mapping[str, str]) -> Iterator[Fact]:
-    sent = proved.sent.get(result["submission"])
-    if sent is None:
-        raise Difference(f"{result['name']}'s submission {result['submission']} is not in the ledger")
-    yield "the team", result["participant"], sent["author"]
-    yield "the problem", problem_of(result), problems.get(sent["lane"])
-    yield "the time of sending", result["sentAt"], sent["created_at"]
-    yield "whether it was late", result["late"], sent["late"]
-    yield "whether it counts", result["counts"], sent["excluded_at"] is None
-    manual = proved.manual.get(result["submission"])
-    yield "whether the verdict was set by hand", result.get("byHand", False), manual is not None
-    yield from _manual_facts(result, manual) if manual else _verdict_facts(result, proved)
-
-
-def _manual_facts(result: Document, manual: Mapping[str, str]) -> Iterator[Fact]:
-    yield "the verdict", result.get("verdict"), manual["verdict"]
-    yield "the score", result.get("score"), repr(float(manual["score"]))
-    yield "the maximum score", result.get("maxScore"), repr(float(manual["max_score"]))
-    yield "the list of subtask points", result.get("subtasks"), json.loads(manual["subtasks"])
-
-
-def _attempt_facts(document: Document, result: Document, proved: Proved) -> Iterator[Fact]:
-    """Results that were published while judging went on can lack a verdict that arrived while they were being written."""
+def _awaits_verdict(document: Document, result: Document, proved: Proved) -> bool:
     if result.get("byHand"):
-        return
-    at, job = moment(document["at"]), result.get("job")
-    if "unjudged" not in document["despite"] or job != proved.counting_job(result["submission"], at=at - MINUTE):
-        yield "the judging that counts", job, proved.counting_job(result["submission"], at=at)
-
-
-def _verdict_facts(result: Mapping[str, Any], proved: Proved) -> Iterator[Fact]:
-    judged = proved.judgements.get(result.get("job", ""))
-    yield "the verdict", result.get("verdict"), judged and judged.verdict
-    yield "the score", result.get("score"), judged and judged.score
-    yield "the maximum score", result.get("maxScore"), judged and judged.max_score
-    if "job" in result:
-        yield "the judged submission", result["submission"], judged and str(judged.submission)
-
-
-def _must_be_complete(document: Mapping[str, Any], proved: Proved) -> None:
-    """Raise Difference when a team sent something that is not among the results and was neither withdrawn nor too late."""
-    teams = {team["id"]: team["name"] for team in document["teams"]}
-    published = {result["submission"] for result in document["results"]}
-    for submission, sent in proved.sent.items():
-        is_out = sent["deleted_at"] is not None or (sent["late"] and sent["excluded_at"] is not None)
-        if sent["author"] in teams and not is_out and submission not in published:
-            raise Difference(f"{teams[sent['author']]}'s submission {submission} is missing from the results")
-
-
-def _must_be_in_order(document: Document) -> None:
-    for earlier, later in pairwise(document["results"]):
-        if (earlier["sentAt"], earlier["submission"]) >= (later["sentAt"], later["submission"]):
-            raise Difference(f"{later['name']}'s submission {later['submission']} is listed twice or out of order")
-
-
-def _spoken(row: Mapping[str, Any]) -> str:
-    return f"{row['name']} with {row['solved']} solved, {float(row['score']):g} points and time {row['time']}"
+        return False
+    if any(job.state in OPEN for job in proved.attempts[result["submission"]]):
+        return True
+    if "verdict" in result or not result["counts"]:
+        return False
+    return not any(team["id"] == result["participant"] and team.get("disqualified") for team in document["teams"])

@@ -6,29 +6,91 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from contests.standings.personal import personal_rule, recorded_timetable
-from contests.standings.published import Document, moment
+from contests.standings.points import overrides_points
+from contests.standings.published import Document, moment, problem_of
 
 Rows = Mapping[str, Mapping[str, Mapping[str, Any]]]
 """The rows of one contest by table and id, each column as text."""
+FactRows = Mapping[str, Mapping[str, Mapping[str, Any]]]
+"""The facts of versions, by problem and version."""
 Fact = tuple[str, object, object]
 """A difference: its subject, the published value and the ledger's value."""
 
 
 def facts_of_contest(document: Document, rows: Rows) -> Iterator[Fact]:
     """Yield every rule, problem and team of a document beside what the ledger has."""
+    [activity] = rows["activity"].values()
+    yield "the contest", document["activity"], activity["slug"]
+    yield "the title", document["title"], activity["title"]
     rules = {**document["rules"], "startsAt": moment(document["rules"]["startsAt"]), "endsAt": _moment(document["rules"]["endsAt"])}
     rules["removed"] = [[moment(begin), moment(end)] for begin, end in rules["removed"]]
     yield from ((f"the rule {name}", rules[name], true) for name, true in _rules(rows).items())
     yield "personal time", document["rules"].get("personal", []), personal_rule(recorded_timetable(rows))
     published = {problem["id"]: float(problem["points"]) for problem in document["problems"]}
     yield "the table of points", published, {name: float(task["points"]) for name, task in _problems(rows).items()}
+    yield "the list of problems", sorted(problem["id"] for problem in document["problems"]), sorted(_problems(rows))
     teams = {team["id"]: team for team in document["teams"]}
     known = rows.get("participant", {})
     yield "the list of teams", sorted(team["id"] for team in document["teams"]), sorted(known)
     disqualified = sorted(row["team_id"] for row in rows.get("disqualification", {}).values())
     yield "the list of disqualified teams", sorted(key for key, team in teams.items() if team.get("disqualified")), disqualified
     for key, team in teams.items():
-        yield from ((f"{name} of {team['name']}", said, true) for name, said, true in _facts_of_team(team, known[key]))
+        for name, said, true in _facts_of_team(team, known[key], version=document["version"]):
+            yield f"{name} of {team['name']}", said, true
+
+
+def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterator[Fact]:
+    """Yield each problem's present version, and the facts of that and of its results' versions, beside what the ledger has."""
+    recorded = {version: row for versions in facts.values() for version, row in versions.items()}
+    used: dict[str, set[str]] = {problem["id"]: {problem["version"]} for problem in document["problems"]}
+    for result in document["results"]:
+        if "version" in result:
+            used[problem_of(result)].add(result["version"])
+    assignments = _problems(rows)
+    for problem in document["problems"]:
+        name, assignment = problem["id"], assignments[problem["id"]]
+        # A version without facts is not on record, so the ledger cannot contradict a document that names one.
+        if assignment["version_id"] or problem["version"] in recorded:
+            yield f"the version of problem {name}", problem["version"], _present_version(assignment, facts)
+        versions = used[name] & recorded.keys() if _uses_facts(assignment, rows) else set()
+        yield f"the list of versions of problem {name}", sorted(problem["versions"]), sorted(versions)
+        for version in sorted(versions):
+            yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], _points_of(recorded[version])
+
+
+def unproved_versions(document: Document, rows: Rows, facts: FactRows) -> Iterator[str]:
+    """Yield the problems whose earlier versions have facts, while the one that is published as present has none."""
+    assignments = _problems(rows)
+    for problem in document["problems"]:
+        assignment = assignments[problem["id"]]
+        if _uses_facts(assignment, rows) and _present_version(assignment, facts) not in (None, problem["version"]):
+            yield problem["id"]
+
+
+def _present_version(assignment: Mapping[str, Any], facts: FactRows) -> str | None:
+    """Return the version that an assignment is pinned to, else its problem's newest one with facts."""
+    versions = facts.get(assignment["problem_id"], {})
+    return assignment["version_id"] or max(versions, key=lambda version: int(versions[version]["number"]), default=None)
+
+
+def _uses_facts(assignment: Mapping[str, Any], rows: Rows) -> bool:
+    configuration = rows.get("configuration", {}).get(assignment["lane_id"])
+    try:
+        config = json.loads(configuration["config"]) if configuration else {}
+    except ValueError:
+        return True
+    return not (isinstance(config, dict) and overrides_points(config))
+
+
+def _points_of(row: Mapping[str, Any]) -> dict[str, object]:
+    """Return a version's facts as a document writes them."""
+    subtasks = [{"id": subtask["id"], "points": score_text(subtask["points"])} for subtask in json.loads(row["subtasks"])]
+    return {"maxScore": score_text(row["max_score"]), "subtasks": subtasks}
+
+
+def score_text(number: str | float | None) -> str | None:
+    """Return a number of the ledger as a document writes a score."""
+    return None if number is None else repr(float(number))
 
 
 def problem_of_lane(rows: Rows) -> dict[str, str]:
@@ -53,10 +115,10 @@ def _problems(rows: Rows) -> dict[str, Mapping[str, Any]]:
     return {f"{rows['round'][task['round_id']]['position']}/{task['slug']}": task for task in rows.get("assignment", {}).values()}
 
 
-def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any]) -> Iterator[Fact]:
+def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any], *, version: int) -> Iterator[Fact]:
     yield "the name", hashlib.sha256(team["name"].encode()).hexdigest(), row["name"]
-    if "affiliation" in team:
-        yield "the affiliation", hashlib.sha256(team["affiliation"].encode()).hexdigest(), row["affiliation"]
+    if version > 1:
+        yield "the affiliation", hashlib.sha256(team.get("affiliation", "").encode()).hexdigest(), row["affiliation"]
     yield "the groups", team["groups"], sorted(json.loads(row["groups"]))
     yield "whether it is ranked", team["ranked"], row["ranked"] == "true"
     yield "the jury's penalty", team["penaltyMinutes"], int(row["penalty_minutes"])

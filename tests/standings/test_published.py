@@ -99,6 +99,8 @@ def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an
     Activity.objects.update(scoring=Scoring.BEST)
     write(contest, *published)
 
+    honest = published[0].read_text()
+
     def as_version_1(document):
         assert [row["score"] for row in document["standings"]] == ["100.0", "100.0"]
         del document["awards"], document["medals"]
@@ -106,9 +108,10 @@ def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an
 
     assert check(published) == (0, "equal: 2 teams, 3 submissions\n")
     assert changed(published, as_version_1) == (1, "different: this is not the file that was published as number 2\n")
+    published[0].write_text(honest)
     assert changed(published, lambda document: document.update(number=3)) == (1, "different: the ledger has no publication number 3\n")
     code, said = changed(published, lambda document: document.update(at="2999-01-01T00:00:00.000000Z"))
-    assert (code, "the ledger is older than these results" in said) == (0, True), said
+    assert (code, "the ledger is older than these results" in said, "partly equal" in said) == (0, True, True), said
     assert "the maximum score is published as 2.0" in changed(published, lambda document: document["results"][0].update(maxScore="2.0"))[1]
 
 

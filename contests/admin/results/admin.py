@@ -6,12 +6,12 @@ from uuid import UUID
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
-from django.http import Http404, HttpRequest, HttpResponse
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
 from contests import publishing
-from contests.admin.results.exports import results_tsv
+from contests.admin.results.exports import mark_of, results_tsv
 from contests.admin.results.publishing import standing
 from contests.admin.shared import html
 from contests.admin.shared.actions import Said, act, actor
@@ -19,6 +19,9 @@ from contests.admin.shared.actors import actors
 from contests.admin.shared.base import Watched, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Override, Publication
+from contests.publishing.proof import open_ledger
+from contests.site.proof import checker_download, download
+from contests.visibility import JURY
 
 
 def _stands(row: Publication) -> bool:
@@ -51,22 +54,35 @@ class PublicationPages(Watched):
             ("<uuid:publication>/results.json", "contests_publication_document", self.document),
             ("<uuid:publication>/results.anchor", "contests_publication_anchor", self.anchor),
             ("<uuid:publication>/results.tsv", "contests_publication_tsv", self.tsv),
+            ("<uuid:publication>/ledger.jsonl", "contests_publication_ledger", self.ledger),
+            ("<uuid:publication>/check.pyz", "contests_publication_checker", self.checker),
         )
 
     def document(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
         row = self._seen(request, publication)
-        return _saved(row.document, f"{row.activity.slug}-{row.number}.json")
+        return _saved(row.document, f"{_stem(row, publishing.superseded(row))}.json")
 
     def anchor(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
         """Return where the ledger of its threads stood, for `manage.py audit --anchor`."""
         row = self._seen(request, publication)
-        return _saved(row.anchor, f"{row.activity.slug}-{row.number}.anchor")
+        return _saved(row.anchor, f"{_stem(row, publishing.superseded(row))}.anchor")
 
     def tsv(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
         row = self._seen(request, publication)
         if not publishing.ranking_of(row.id).is_published:
             raise Http404
-        return _saved(results_tsv(row), "results.tsv", "text/tab-separated-values; charset=utf-8")
+        return _saved(results_tsv(row), f"{mark_of(publishing.superseded(row))}results.tsv", "text/tab-separated-values; charset=utf-8")
+
+    def ledger(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> FileResponse:
+        """Return the contest's ledger as it stood then. It has results on hold and compilers' messages, as pages of submissions do."""
+        row = self._seen(request, publication)
+        if not request.user.has_perm(JURY):
+            raise PermissionDenied
+        return download(open_ledger(row, with_reports=True), name=f"{_stem(row, publishing.superseded(row))}-ledger.jsonl")
+
+    def checker(self, request: HttpRequest, publication: UUID, **kwargs: Any) -> HttpResponse:
+        self._seen(request, publication)
+        return checker_download()
 
     def _seen(self, request: HttpRequest, publication: UUID) -> Publication:
         if not self.has_view_permission(request):
@@ -79,6 +95,7 @@ class PublicationPages(Watched):
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         withdrawal = getattr(row, "withdrawal", None)
         names = actors([row.by, *([withdrawal.by] if withdrawal else [])])
+        superseded = publishing.superseded(row)
         return {
             "title": str(row),
             "publication": row,
@@ -86,7 +103,10 @@ class PublicationPages(Watched):
             "despite": [Override(each).label for each in row.despite],
             "withdrawal": withdrawal,
             "withdrawn_by": names[withdrawal.by].name if withdrawal else "",
-            "standing": standing(publishing.superseded(row)),
+            "standing": standing(superseded),
+            "is_outdated": bool(superseded),
+            "stem": _stem(row, superseded),
+            "reads_ledger": request.user.has_perm(JURY),
             "ranking": publishing.ranking_of(row.id),
         }
 
@@ -103,6 +123,11 @@ class PublicationPages(Watched):
     def withdraw(self, request: HttpRequest, row: Publication, said: Said) -> str:
         publishing.withdraw(row.id, by=actor(request), reason=said["reason"])
         return f"Number {row.number} was withdrawn. Teams no longer see it."
+
+
+def _stem(row: Publication, superseded: str) -> str:
+    """Return what the names of a publication's files begin with."""
+    return f"{mark_of(superseded)}{row.activity.slug}-{row.number}"
 
 
 def _saved(text: str, name: str, content_type: str = "application/json") -> HttpResponse:

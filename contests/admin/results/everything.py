@@ -1,5 +1,6 @@
 """A contest as one ZIP: its results, submissions, teams and clarifications as tables, and every program."""
 
+import io
 from collections.abc import Iterable, Mapping, Sequence
 from uuid import UUID
 
@@ -7,7 +8,7 @@ from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
 
 from contests.access import EVERYTHING
-from contests.admin.results.exports import reports_json, results_tsv
+from contests.admin.results.exports import mark_of, reports_json, results_tsv
 from contests.admin.results.tables import results_csv
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import contest_page
@@ -16,7 +17,7 @@ from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import AFTER_THE_END, Clarification, Publication, SubmissionKind, TeamProfile
-from contests.publishing import newest, ranking_of
+from contests.publishing import checker, newest, proof, ranking_of, superseded
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE
@@ -48,11 +49,15 @@ def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHt
     return zipped(folders, texts=texts, name=contest.slug)
 
 
-def _published(publication: Publication) -> dict[str, str]:
-    files = {"results.json": publication.document, "results.anchor": publication.anchor}
+def _published(publication: Publication) -> dict[str, str | bytes]:
+    """Return a publication with its proof. The tables beside it have the present results, so its names say if it is outdated."""
+    ledger = io.StringIO()
+    proof.write_ledger(publication, ledger, with_reports=True)
+    files = {"results.json": publication.document, "results.anchor": publication.anchor, "ledger.jsonl": ledger.getvalue()}
     if ranking_of(publication.id).is_published:
         files |= {"results.tsv": results_tsv(publication), "reports.json": reports_json(publication)}
-    return files
+    mark = mark_of(superseded(publication))
+    return {**{f"{mark}{name}": content for name, content in files.items()}, checker.NAME: checker.checker_file()}
 
 
 def _scoreboard(board: Board) -> str:

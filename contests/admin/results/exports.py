@@ -1,14 +1,14 @@
-"""The files that go with a publication: results.tsv for the ICPC, and the runners' reports for the checker."""
+"""The files that go with a publication, and their names: results.tsv for the ICPC, and the runners' reports for the checker."""
 
 import json
 
 from contests.importing.teams.lines import FORMULA
 from contests.models import Participant, Publication
+from contests.publishing.proof import reports_of
 from contests.publishing.ranking import Line, ranking_of
 from contests.scoreboard.stored import folded
 from contests.standings.awards import HONORS, MEDALS, Kind
 from contests.standings.compute import MINUTE
-from judging.models import Result
 
 
 def results_tsv(publication: Publication) -> str:
@@ -42,10 +42,13 @@ def _field(value: object) -> str:
 
 
 def reports_json(publication: Publication) -> str:
-    """Return the reports that the published points of subtasks come from. The ledger has only their digests.
+    """Return every report that the published points of subtasks come from, for a check against a ledger that has none."""
+    jobs = list(json.loads(publication.document).get("subtasks", ()))
+    return json.dumps(reports_of(jobs), sort_keys=True)
 
-    They quote compilers and tell running times, so they are not in the document that every team can read.
-    """
-    found = Result.objects.filter(job__in=list(json.loads(publication.document).get("subtasks", ())))
-    rows = found.values("job", "failure_reason", "runner_version", "extra", "props")
-    return json.dumps({str(row["job"]): {name: text for name, text in row.items() if name != "job"} for row in rows}, sort_keys=True)
+
+def mark_of(superseded: str) -> str:
+    """Return the word before the name of each of a publication's files, from what `publishing.superseded` says of it."""
+    if not superseded:
+        return ""
+    return "withdrawn-" if superseded.startswith("withdrawn") else "superseded-"

@@ -11,7 +11,7 @@ from uuid import UUID
 from judging.ledger.records import Record
 from judging.ledger.replay.compare_tables import settled
 from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, FAILED, UNKNOWN, exit_after
-from judging.ledger.replay.export_file import LEDGER, Anchor, Moored, Unreadable, read_anchors, read_record, read_sealed
+from judging.ledger.replay.export_file import LEDGER, REPORT, Anchor, Moored, Unreadable, read_anchors, read_record, read_sealed
 from judging.ledger.replay.replay import Reading
 from judging.ledger.replay.state import Divergence, State
 
@@ -41,7 +41,7 @@ def _anchors(path: Path | None) -> dict[UUID, Anchor]:
 def _records(stream: TextIO) -> Iterator[Record]:
     lines = read_sealed(stream, LEDGER)
     next(lines)
-    return (read_record(line) for line in lines)
+    return (read_record(line) for line in lines if REPORT not in line)
 
 
 def _replay(stream: TextIO, moored: Moored) -> int:

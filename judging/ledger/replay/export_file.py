@@ -8,7 +8,7 @@ import hashlib
 import json
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import datetime
-from typing import Any, NamedTuple, TextIO
+from typing import IO, Any, NamedTuple, TextIO
 from uuid import UUID
 
 from judging.ledger.records import Record, canonical
@@ -19,6 +19,10 @@ from judging.text import instant
 LEDGER = "assize-ledger"
 ANCHOR = "assize-anchor"
 FORMAT_VERSION = 1
+REPORT = "report"
+"""A line of a ledger with this member is not a record. It has a runner's report, of which a record has the digest."""
+UNSEEN = "unseen"
+"""The member of a ledger's first line that says, by anchor, where it ends in threads that were being written meanwhile."""
 LONGEST_LINE = 1 << 20
 """In characters. No record comes near it; a file that is one endless line must not fill the memory."""
 
@@ -30,11 +34,12 @@ class Unreadable(ValueError):
 class SealedFile:
     """A file being written: line by line, then sealed."""
 
-    def __init__(self, stream: TextIO, kind: str, *, at: datetime) -> None:
+    def __init__(self, stream: IO[str], kind: str, *, at: datetime, head: Mapping[str, object] | None = None) -> None:
+        """`head` has more members for the first line."""
         self._stream = stream
         self._digest = hashlib.sha256()
         self._lines = 0
-        self._put({"format": kind, "version": FORMAT_VERSION, "at": instant(at)})
+        self._put({**(head or {}), "format": kind, "version": FORMAT_VERSION, "at": instant(at)})
 
     def _put(self, document: Mapping[str, object]) -> None:
         line = canonical(document).decode() + "\n"

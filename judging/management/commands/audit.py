@@ -83,14 +83,19 @@ class Command(BaseCommand):
         since = newest_mark() if options["since_mark"] else None
         return Scope(AuditScope.RECENT, since=since) if since else Scope()
 
+    def export_head(self, options: Mapping[str, Any]) -> Mapping[str, object]:
+        """Return more members for the first line of an export."""
+        return {}
+
     def _audit(self, options: Mapping[str, Any]) -> int:
         began = time.monotonic()
         _refuse_overwriting(options)
         scope, anchors = self.scope(options), _anchors(options["anchor"])
+        head = self.export_head(options) if options["export"] else {}
         with ExitStack() as stack:
             stack.enter_context(_uncollected())
             progress = stack.enter_context(_bar(scope, shown=not options["json"]))
-            export = stack.enter_context(_export(options["export"]))
+            export = stack.enter_context(_export(options["export"], head))
             outcome = audit(scope, anchors=anchors, progress=progress, watch=export)
         seconds, anchored = time.monotonic() - began, ""
         # Anchors of a ledger that diverges would give its damage a good name.
@@ -207,7 +212,7 @@ def _text_file(file: Path) -> Iterator[TextIO]:
 
 
 @contextmanager
-def _export(file: Path | None) -> Iterator[Callable[[Moment], Seeing]]:
+def _export(file: Path | None, head: Mapping[str, object]) -> Iterator[Callable[[Moment], Seeing]]:
     """Yield a function that returns, for one moment, how to copy the records that the audit reads into the file."""
     if file is None:
         yield lambda _: len
@@ -216,7 +221,7 @@ def _export(file: Path | None) -> Iterator[Callable[[Moment], Seeing]]:
         opened: list[SealedFile] = []
 
         def watch(moment: Moment) -> Seeing:
-            opened.append(SealedFile(stream, LEDGER, at=moment.at))
+            opened.append(SealedFile(stream, LEDGER, at=moment.at, head=head))
             return partial(_copy, opened[0])
 
         yield watch

@@ -1,0 +1,3 @@
+"""The fixtures of these tests."""
+
+from tests.support.site import cup  # noqa: F401 - a fixture

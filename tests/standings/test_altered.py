@@ -1,0 +1,354 @@
+"""The server itself publishes an altered document, so the ledger has its digest. The checker still names the difference."""
+
+import json
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from threading import Event
+from unittest.mock import patch
+
+import pytest
+from django.db import connections, transaction
+
+from contests import publishing
+from contests.models import Activity, Assignment, Override, Participant, Publication
+from contests.pools.routing import assign
+from contests.problems.sharing import unshare
+from contests.publishing.standings import as_version_1, as_version_2
+from contests.standings import Scoring
+from contests.standings.published import moment
+from contests.submissions import rulings
+from contests.submissions.erase import erase_participant
+from judging import queue
+from judging.ledger.replay.export_file import read_record, record_line
+from judging.models import Job, LedgerRecord, ProblemVersion, Submission, Thread, VersionFacts
+from judging.queue import NewSubmission, exclude
+from judging.text import instant
+from runners.database import database_now
+from tests import factories
+from tests.support.checker import PUBLISH, checked, publish, publish_altered
+
+pytestmark = pytest.mark.slow
+BY = {"by": "user:1", "reason": "the jury's decision"}
+EQUAL = "equal: 2 teams, 2 submissions\n"
+
+
+@pytest.fixture
+def olympiad(cup):
+    """The Ravens have 100 points and the Otters 40."""
+    cup.activity.scoring = Scoring.BEST
+    cup.at("running")
+    for team, verdict, score in ((cup.ravens, "Accepted", 100), (cup.otters, "Wrong answer", 40)):
+        cup.sent(team)
+        cup.judge(verdict, score=score, most=100)
+    return cup
+
+
+def of_ravens(cup) -> Submission:
+    return Submission.objects.filter(author=cup.ravens.id).earliest("created_at")
+
+
+def overrule(cup) -> None:
+    queue.rejudge(of_ravens(cup).id, **BY)
+    cup.judge("Wrong answer", score=40, most=100)
+
+
+def test_a_deleted_submission_does_not_count(olympiad, tmp_path):
+    before = publish(olympiad.activity)
+    queue.delete_submission(of_ravens(olympiad).id, **BY)
+
+    document = publish_altered(olympiad.activity, lambda it: it.update(results=before["results"]))
+
+    assert "was deleted before the publication" in checked(document, tmp_path)
+
+
+def test_an_earlier_date_does_not_bring_back_an_overruled_verdict(olympiad, tmp_path):
+    before = publish(olympiad.activity)
+    overrule(olympiad)
+    earlier = instant(LedgerRecord.objects.filter(type="reported").latest("id").at - timedelta(microseconds=1))
+
+    document = publish_altered(olympiad.activity, lambda it: it.update(results=before["results"], at=earlier))
+
+    assert checked(document, tmp_path).startswith(f"different: the results are dated {earlier}; the ledger has")
+
+
+@pytest.mark.parametrize("change", [overrule, lambda cup: exclude.exclude(of_ravens(cup).id, **BY)], ids=["rejudged", "excluded"])
+def test_results_that_agree_with_their_own_earlier_date_and_anchor_are_outdated_when_they_are_recorded(olympiad, tmp_path, change):
+    publishing.check_log(olympiad.activity.id)
+    with patch.object(PUBLISH.Publication.objects, "create", lambda **columns: columns):
+        prepared = publishing.publish(olympiad.activity.id, **BY, despite=[Override.OPEN])
+    change(olympiad)
+
+    document = json.loads(Publication.objects.create(**prepared).document)
+
+    assert "but before the ledger recorded their publication" in checked(document, tmp_path)
+
+
+@pytest.mark.parametrize("older", [lambda it: as_version_1(it) | {"version": 1}, as_version_2], ids=["1", "2"])
+def test_a_document_cannot_have_an_older_version_than_its_release_writes(olympiad, tmp_path, older):
+    document = publish_altered(olympiad.activity, lambda it: it.update(older(it)))
+
+    assert "the release that published them writes version 3" in checked(document, tmp_path)
+
+
+def without_the_recorded_version(line):
+    """Return a publication's record as an earlier release wrote it. It is its thread's last, so no other hash changes."""
+    if line["data"].get("table") != "publication":
+        return line
+    del line["data"]["now"]["document_version"]
+    previous = LedgerRecord.objects.get(thread=line["thread"], n=line["n"] - 1)
+    record = read_record(line)
+    return record_line(record._replace(hash=record.chained(bytes(previous.hash))))
+
+
+def checked_as_of_release_3(cup, folder, older=as_version_2) -> str:
+    document = publish_altered(cup.activity, lambda it: it.update(older(it)))
+    return checked(document, folder, keep=without_the_recorded_version)
+
+
+def test_the_records_of_the_release_before_prove_version_2(olympiad, tmp_path):
+    said = checked_as_of_release_3(olympiad, tmp_path, lambda it: as_version_1(it) | {"version": 1})
+
+    assert "the release that published them writes version 2" in said
+
+
+def test_a_document_cannot_pass_for_one_without_a_ranking(olympiad, tmp_path):
+    kept = ("format", "activity", "title", "number", "at", "anchor", "auditedAt")
+    honest = PUBLISH._document
+
+    def emptied(*given, **more):
+        return {name: honest(*given, **more)[name] for name in kept} | {"version": 1, "results": []}
+
+    with patch.object(PUBLISH, "_document", emptied):
+        document = publish(olympiad.activity)
+
+    assert "a later release than the first has published it" in checked(document, tmp_path)
+
+
+def test_a_submission_cannot_be_left_out_of_both_files(olympiad, tmp_path):
+    thread = str(of_ravens(olympiad).thread_id)
+    document = publish_altered(olympiad.activity, lambda it: it["results"].pop(0))
+
+    assert "is missing from the results" in checked(document, tmp_path)
+    assert "do not give the published anchor" in checked(document, tmp_path, keep=lambda line: line["thread"] != thread and line)
+
+
+def test_a_rejudging_cannot_be_cut_off_its_thread(olympiad, tmp_path):
+    before, last = publish(olympiad.activity), of_ravens(olympiad).thread
+    overrule(olympiad)
+    document = publish_altered(olympiad.activity, lambda it: it.update(results=before["results"]))
+
+    said = checked(document, tmp_path, keep=lambda line: (line["thread"] != str(last.id) or line["n"] <= last.n) and line)
+
+    assert "do not give the published anchor" in said
+
+
+def test_a_submission_cannot_be_left_out_of_the_anchor_too(olympiad, tmp_path):
+    others = Thread.objects.exclude(id=of_ravens(olympiad).thread_id)
+    with patch("contests.publishing.anchor.threads_of_teams", lambda _: others):
+        document = publish_altered(olympiad.activity, lambda it: it["results"].pop(0))
+
+    assert "is missing from the results" in checked(document, tmp_path)
+
+
+def first(kind, **members):
+    return lambda it: it[kind][0].update(members)
+
+
+ALTERED = {
+    "the format is published as": lambda it: it.update(format="results"),
+    "the title is published as Autumn cup": lambda it: it.update(title="Autumn cup"),
+    "do not give the published anchor": lambda it: it.update(anchor="0" * 64),
+    "name an audit of 2999": lambda it: it.update(auditedAt="2999-01-01T00:00:00.000000Z"),
+    "the results are published despite []": lambda it: it.update(despite=[]),
+    "the team's name is published as Otters": first("results", name="Otters"),
+    "the state is published as voided": first("results", state="voided"),
+    "the attempt is published as 2": first("results", attempt=2),
+    "the problem's version is published as 7": first("results", version="7"),
+    "the list of subtask points is published as [100]": first("results", subtasks=[100]),
+    "the list of problems is published as ['1/A', '1/A']": lambda it: it["problems"].append(it["problems"][0]),
+    "the points of subtasks are missing or too many": lambda it: it["subtasks"].update(other=[1]),
+    "no member winner in the results": lambda it: it.update(winner="Otters"),
+    "no member bonus in the rules": lambda it: it["rules"].update(bonus=5),
+    "no member note in a team": first("teams", note="cheated"),
+    "the affiliation of Otters is published as": lambda it: [team.pop("affiliation") for team in it["teams"]],
+}
+
+
+def test_every_other_member_is_compared(olympiad, tmp_path, subtests):
+    Participant.objects.filter(name="Otters").update(affiliation="River school")
+    assert checked(publish(olympiad.activity), tmp_path) == EQUAL
+    for words, change in ALTERED.items():
+        with subtests.test(words):
+            said = checked(publish_altered(olympiad.activity, change), tmp_path)
+            assert said.startswith("different: ")
+            assert words in said
+
+
+def test_results_cannot_pass_for_final_although_the_row_says_the_same(olympiad, tmp_path):
+    olympiad.sent(olympiad.otters)
+    for hidden, words in ((Override.OPEN, "still took submissions"), (Override.UNJUDGED, "still waited for a verdict")):
+        publishing.check_log(olympiad.activity.id)
+        named = [each for each in (Override.OPEN, Override.UNJUDGED) if each != hidden]
+        with patch.object(publishing.Readiness, "unfinished", named):
+            made = publishing.publish(olympiad.activity.id, **BY, despite=named)
+
+        assert words in checked(json.loads(made.document), tmp_path)
+
+
+def add_facts(version, *points):
+    subtasks = [{"id": f"g{place}-{each}", "name": f"g{place}", "points": each} for place, each in enumerate(points)]
+    VersionFacts.objects.create(version=version, tests=len(points), max_score=sum(points), subtasks=subtasks)
+
+
+def test_the_facts_of_versions_are_compared(olympiad, tmp_path, subtests):
+    old = ProblemVersion.objects.get()
+    olympiad.new_version()
+    new = ProblemVersion.objects.get(number=2)
+    add_facts(old, 40, 60)
+    add_facts(new, 20, 30)
+
+    def versions(document):
+        return document["problems"][0]["versions"]
+
+    def back_to_old(document):
+        document["problems"][0]["version"] = str(old.id)
+        del versions(document)[str(new.id)]
+
+    def to_unknown(document):
+        back_to_old(document)
+        document["problems"][0]["version"] = "unknown"
+
+    altered = {
+        "different: the version of problem 1/A is published as": back_to_old,
+        "different: the list of versions of problem 1/A": lambda it: versions(it).pop(str(new.id)),
+        "different: version 2 of problem 1/A": lambda it: versions(it)[str(new.id)].update(maxScore="100.0"),
+        "different: version 1 of problem 1/A": lambda it: versions(it)[str(old.id)]["subtasks"][0].update(id="g0-20"),
+        "so runners told its highest score\npartly equal": to_unknown,
+    }
+    honest = publish(olympiad.activity)
+    assert (honest["standings"][0]["score"], checked(honest, tmp_path)) == ("50.0", EQUAL)
+    for words, change in altered.items():
+        with subtests.test(words):
+            assert words in checked(publish_altered(olympiad.activity, change), tmp_path)
+
+
+def test_a_contest_s_own_points_leave_the_facts_out(olympiad, tmp_path):
+    add_facts(ProblemVersion.objects.get(), 20, 30)
+    lane = Assignment.objects.get().lane
+    lane.config = '{"groups":{}}'
+    lane.save()
+
+    document = publish(olympiad.activity)
+
+    assert (document["problems"][0]["versions"], checked(document, tmp_path)) == ({}, EQUAL)
+
+
+def test_a_copy_of_a_shared_problem_is_proved_with_the_original_s_facts(olympiad, tmp_path):
+    task = Assignment.objects.get()
+    add_facts(ProblemVersion.objects.get(), 40, 60)
+    shared = publish(olympiad.activity)
+    assign(factories.RoundFactory(activity=factories.ActivityFactory()), task.problem, slug="A")
+    with transaction.atomic():
+        unshare(task)
+
+    copied = publish(olympiad.activity)
+
+    assert copied["results"][0]["version"] in copied["problems"][0]["versions"]
+    assert copied["results"][0]["version"] != copied["problems"][0]["version"]
+    assert checked(copied, tmp_path) == EQUAL
+    assert checked(shared, tmp_path).endswith(f"\n{EQUAL}")
+
+
+IMPOSSIBLE = {
+    "Ravens has 160 of 100 for problem 1/A": [(100, [40, 60]), (100, [20, 20, 60])],
+    "Ravens has 210 of 100 for problem 1/A": [(100, [10, 100, 100])],
+    "Ravens has 80 for problem 1/A, from subtasks that do not add up to their submission's score; the scores give 40": [(40, [40, 40])],
+    "Ravens has 100 for problem 1/A, from subtasks that do not add up": [(0, [50, 0]), (0, [0, 50])],
+}
+
+
+@pytest.mark.parametrize("words", IMPOSSIBLE)
+def test_impossible_points_of_an_older_document_are_not_equal(cup, tmp_path, words):
+    cup.activity.scoring = Scoring.SUBTASKS
+    cup.at("running")
+    for score, subtasks in IMPOSSIBLE[words]:
+        cup.sent(cup.ravens)
+        cup.judge("Wrong answer", score=score, most=100, props={"groupScores": subtasks})
+
+    assert checked_as_of_release_3(cup, tmp_path).startswith(f"different: impossible points: {words}")
+
+
+def test_points_by_hand_above_a_pass_fail_problem_s_are_impossible_in_an_older_document(cup, tmp_path):
+    cup.activity.scoring = Scoring.BEST
+    cup.at("running")
+    cup.sent(cup.otters)
+    cup.judge("Accepted", score=1, most=1)
+    rulings.set_verdict(cup.sent(cup.ravens).id, verdict="Accepted", points=[100], max_score=100, **BY)
+    Assignment.objects.update(points=10)
+
+    assert "impossible points: Ravens has 100 of 10" in checked_as_of_release_3(cup, tmp_path)
+
+
+def test_subtasks_that_do_not_add_up_but_changed_no_cell_leave_an_older_document_possible(cup, tmp_path):
+    cup.activity.scoring = Scoring.SUBTASKS
+    cup.at("running")
+    for score, subtasks in ((0, [40, 0]), (100, [40, 60])):
+        cup.sent(cup.ravens)
+        cup.judge("Wrong answer", score=score, most=100, props={"groupScores": subtasks})
+
+    assert checked_as_of_release_3(cup, tmp_path).endswith(f"partly {EQUAL}")
+
+
+def test_honest_results_still_check_after_everything_has_changed(olympiad, tmp_path, clock):
+    unused = assign(olympiad.activity.rounds.get(), factories.ProblemFactory(), slug="B", config='{"limits":{"timeMs":5}}')
+    lane = Assignment.objects.get(slug="A").lane_id
+    by_jury = queue.submit(NewSubmission(lane=lane, version=ProblemVersion.objects.get().id, files=()), actor="user:1")
+    queue.cancel(by_jury.job, **BY)
+    document = publish(olympiad.activity)
+    unused.delete()
+    overrule(olympiad)
+    erase_participant(olympiad.otters.id, **BY)
+    Activity.objects.update(title="Another cup", penalty_minutes=5)
+    publishing.withdraw(Publication.objects.get().id, **BY)
+    clock.forward(days=400)
+    assert queue.prune(before=database_now(), lanes=[lane])
+    notes = [
+        "note: for 1 of the submissions another judging counts since these results were published",
+        "note: 1 submission began or ceased to count since these results were published",
+        "note: the contest's settings, problems or teams have changed since these results were published",
+        "note: the jury has withdrawn these results",
+    ]
+
+    assert checked(document, tmp_path).splitlines() == [*notes, EQUAL.strip()]
+    assert checked(publish(olympiad.activity), tmp_path) == "equal: 1 teams, 1 submissions\n"
+    queue.restore(lanes=[lane])
+    assert Job.objects.exists()
+    assert checked(document, tmp_path).splitlines() == [*notes, EQUAL.strip()]
+
+
+def test_honest_results_check_although_a_submission_was_being_stored_meanwhile(olympiad, tmp_path):
+    publishing.check_log(olympiad.activity.id)
+    written, published = Event(), Event()
+
+    def wait_before_committing(execute, sql, *more):
+        result = execute(sql, *more)
+        if "judge_write" in sql:
+            written.set()
+            assert published.wait(60)
+        return result
+
+    def send():
+        with connections["default"].execute_wrapper(wait_before_committing):
+            olympiad.sent(olympiad.otters)
+        connections.close_all()
+
+    with ThreadPoolExecutor(1) as pool:
+        sending = pool.submit(send)
+        assert written.wait(60)
+        made = publishing.publish(olympiad.activity.id, **BY, despite=[Override.OPEN])
+        published.set()
+        sending.result()
+    document = json.loads(made.document)
+
+    assert LedgerRecord.objects.filter(type="submitted", at__lt=moment(document["at"])).count() == 3
+    assert checked(document, tmp_path).endswith(f"\n{EQUAL}")

@@ -1,0 +1,49 @@
+"""What a release published is proved by the ledger that today's server hands out, and its anchor is compared."""
+
+import json
+
+import pytest
+from django.contrib.auth.models import User
+from django.core.management import call_command
+
+from contests.models import Publication
+from contests.standings import __main__ as standings
+from contests.submissions.erase import erase_participant
+from tests.support.checker import seal_again
+from tests.support.contests import logged_in
+from tests.support.releases import FIRST
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.django_db(transaction=True)
+def test_each_publication_is_equal_to_its_download_and_to_an_export_after_a_team_was_erased(upgraded_site, release, tmp_path, capsys):
+    jury = logged_in(User.objects.create_superuser("auditor"))
+    results, download, export = (tmp_path / name for name in ("results", "download", "export"))
+    for publication in Publication.objects.all():
+        results.write_text(publication.document)
+        erase_participant(json.loads(publication.document)["results"][0]["participant"], by="user:1", reason="asked for it")
+        download.write_bytes(jury.get(f"/admin/contests/publication/{publication.id}/ledger.jsonl").getvalue())
+        call_command("audit", activity=publication.activity.slug, export=export)
+        capsys.readouterr()
+
+        assert standings.main([str(results), str(download)]) == 0
+        said = capsys.readouterr()
+        assert (said.out.startswith("equal: "), said.err) == (True, "")
+        assert standings.main([str(results), str(export)]) == 0
+
+
+def test_an_export_without_one_of_the_anchored_threads_is_not_equal(release, tmp_path, capsys):
+    results, ledger = release.folder / "results.json", tmp_path / "ledger.jsonl"
+    ledger.write_bytes((release.folder / "ledger.jsonl").read_bytes())
+    # No result names the deleted submission, so only the anchor can miss its thread.
+    lines = map(json.loads, ledger.read_text().splitlines())
+    deleted = next(line["thread"] for line in lines if line.get("type") == "delete_marked")
+    assert standings.main([str(results), str(ledger)]) == 0
+    assert capsys.readouterr().out.startswith("equal: ")
+    seal_again(ledger, lambda line: line["thread"] != deleted and line)
+
+    standings.main([str(results), str(ledger)])
+
+    # The first release's export of a whole site does not say which lanes a contest has.
+    assert capsys.readouterr().out.startswith("partly equal: " if release.name == FIRST else "different: the ledger's records")
