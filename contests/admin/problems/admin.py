@@ -10,8 +10,9 @@ from django.urls import reverse
 from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
-from contests.admin.problems.adjusting import Adjusting, MoveForm, Replacing, already
+from contests.admin.problems.adjusting import Adjusting, Replacing, already
 from contests.admin.problems.converting_again import ConvertAgainForm, offer_rejudging
+from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
@@ -23,7 +24,6 @@ from contests.importing.problems import converting_again
 from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import packages as problem_packages
-from contests.schedule.parts import move_problem
 from judging.health import queries
 from judging.models import ProblemVersion
 
@@ -132,8 +132,9 @@ class AssignmentPages(WithJuryPage):
         fits=lambda row: row.round.activity.rounds.count() > 1,
     )
     def move(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        move_problem(row, to=said["part"])
-        return f"Problem {row.slug} is in {said['part'].title} now."
+        saved = said["save"]()
+        message: str = saved.message(f"Problem {row.slug} is in {said['part'].title} now.")
+        return message
 
     @act(
         "Replace ZIP",

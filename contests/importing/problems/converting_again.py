@@ -92,5 +92,5 @@ def convert_again(assignment: Assignment) -> None:
         package, kept = prepare(replace(found, entry=entry))
     # The jury may have changed the title since.
     package = replace(package, title=assignment.problem.title)
-    if not packages.replace(assignment, package, kept):
+    if not packages.replace(assignment, package, kept, expected=wrong.version):
         VersionOrigin.objects.filter(version=wrong.version).update(revision=CONVERSION_REVISION)
