@@ -50,20 +50,24 @@ class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
 
     def counting(self) -> Self:
         """Keep those that the ranking gets."""
-        return self.filter(kind=SubmissionKind.COUNTING)
+        # PostgreSQL has no statistics of the kind and takes every value for rare. Asked so, it expects most rows to stay.
+        return self.exclude(kind__in=[kind for kind in SubmissionKind if kind != SubmissionKind.COUNTING])
+
+    def among(self, ids: models.QuerySet[Any, Any]) -> Self:
+        """Keep the few whose ids this query gives. They are looked up first, so that no other's verdict is computed."""
+        return self.filter(_InArray(models.F("id"), ArraySubquery(ids)))
 
     def set_by_hand(self) -> Self:
-        """Keep those whose verdict the jury set. Asked in this way, PostgreSQL begins with those few."""
-        return self.filter(manual_verdict__isnull=False)
+        """Keep those whose verdict the jury set."""
+        return self.among(self.filter(manual_verdict__isnull=False).order_by().values("id"))
 
     def newest(self, count: int) -> Self:
         """Keep the newest few. Call it last. A slice would find the verdict of every row before it sorts them."""
         ordered = self.order_by("-created_at", "-id")
-        ids = ArraySubquery(ordered.values("id")[:count])
         # The conditions choose the ids. Asked again of those few, they could only mislead the planner.
         chosen = ordered.all()
         chosen.query.clear_where()
-        return chosen.filter(_InArray(models.F("id"), ids))
+        return chosen.among(ordered.values("id")[:count])
 
 
 class ContestSubmission(models.Model):

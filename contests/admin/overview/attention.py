@@ -217,9 +217,8 @@ def _packages(contest: Activity, versions: Versions) -> Iterator[Line]:
 
 def _errors(contest: Activity) -> Iterator[Line]:
     """Submissions that were given up without a verdict."""
-    # Few jobs fail, so those are looked up first.
-    failed = Job.objects.filter(state=JobState.FAILED, **_jobs(contest)).values("submission")
-    wanted = contest.submissions.filter(id__in=failed, kind__in=(SubmissionKind.COUNTING, SubmissionKind.JURY))
+    failed = Job.objects.filter(state=JobState.FAILED, **_jobs(contest)).order_by().values("submission")
+    wanted = contest.submissions.among(failed).filter(kind__in=(SubmissionKind.COUNTING, SubmissionKind.JURY))
     unjudged = wanted.filter(verdict=None, state=JobState.FAILED).select_related("assignment", "team", "job")
     by_problem: dict[str, list[ContestSubmission]] = defaultdict(list)
     for sent in unjudged.order_by("job__finished_at")[:200]:

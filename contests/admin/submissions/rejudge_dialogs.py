@@ -135,5 +135,5 @@ def _plain(name: str) -> str:
 
 def manual_verdicts_among(submissions: Sequence[UUID]) -> Iterator[str]:
     """Yield a warning if the jury has overruled any of these submissions."""
-    if count := ContestSubmission.objects.set_by_hand().filter(id__in=submissions).count():
+    if count := ContestSubmission.objects.filter(id__in=submissions, by_hand=True).count():
         yield f"This does not change {many(count, 'verdict')} that the jury set by hand."
