@@ -18,10 +18,9 @@ from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.teams.changing_team import PROFILE_FIELDS, Changing, refuse_control_characters
 from contests.admin.teams.erasing import Erasing
-from contests.admin.teams.extra_time import ExtraTimeForm
+from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
 from contests.admin.teams.team_sheet import Renewing, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
-from contests.schedule.parts import give_extra_time
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound, StillUsed
@@ -104,15 +103,13 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Extra time",
         permission="contests.change_participant",
-        text="This team's deadline, and its window if it has one, end later. What it has sent too late before stays uncounted.",
+        text="This team's deadline, and its window if it has one, end later.",
         submit="Save",
         form=ExtraTimeForm,
         icon="more_time",
     )
     def extra_time(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        part = said.get("part")
-        give_extra_time(row, minutes=said["minutes"], part=part)
-        return f"{row.name} has {many(said['minutes'], 'extra minute')}{f' in {part.title}' if part else ''}."
+        return save_extra_time(row, said)
 
     @act(
         "New password",
