@@ -21,7 +21,7 @@ from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
 from contests.standings.timetable import Timetable
 from judging.errors import NotFound
-from judging.models import Delivery, Job, Result, Submission
+from judging.models import Delivery, Job, Result
 from judging.models.counting import on_hold
 from judging.rules.states import OPEN
 from judging.transactions import sign
@@ -104,12 +104,6 @@ def shows_verdict(sent: ContestSubmission) -> bool:
     if sent.kind == SubmissionKind.PRACTICE:
         return not getattr(sent, "contested", True)
     return sent.submission.excluded_at is None
-
-
-def sent_to(activity: Activity, *, author: UUID | None) -> QuerySet[Submission]:
-    """Return everything that was sent to an activity, deleted submissions too; by everybody when `author` is None."""
-    found = Submission.objects.filter(lane__assignment__round__activity=activity)
-    return found if author is None else found.filter(author=author)
 
 
 def one_of(submissions: ContestSubmissionQuerySet, submission: UUID) -> ContestSubmission:

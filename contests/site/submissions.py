@@ -101,7 +101,7 @@ def _entry(contest: Activity, sent: ContestSubmission, balloon: Balloon, board: 
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
     if not shows_verdict(sent):
         return Entry(**start, mark="cross", title=_("Not counted"), notes=(_("The jury: “%s”") % sent.submission.excluded_reason,))
-    if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent.submission, board.rules, board.start)):
+    if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent, board.rules, board.start)):
         return _outside(side, start)
     if sent.verdict is None:
         return _unjudged(contest, sent, start, following)

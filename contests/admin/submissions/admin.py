@@ -24,7 +24,7 @@ from contests.admin.submissions.downloads import READ_SOURCE, Downloads
 from contests.admin.submissions.manual_verdict import SetVerdict, can_be_overruled
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
 from contests.admin.submissions.submission_filters import ByParticipant, Counted, JudgedBy, LanguageWord, State, VerdictWord
-from contests.models import Activity, ContestSubmission, manual_verdict_of
+from contests.models import ContestSubmission, manual_verdict_of
 from contests.scoreboard.board import rules_of
 from contests.scoreboard.outside_time import outside_time
 from contests.submissions import rulings
@@ -181,8 +181,8 @@ class SubmissionPages(WithJuryPage, Downloads):
     )
     def count_again(self, request: HttpRequest, row: Submission, said: Said) -> str:
         exclude.include(row.id, by=actor(request), reason=said["reason"])
-        contest = Activity.objects.filter(rounds__assignments__lane=row.lane_id).first()
-        if contest and (side := outside_time(row, rules_of(contest, clock_start(contest)), clock_start(contest))):
+        sent = ContestSubmission.objects.filter(id=row.id, contest__isnull=False).first()
+        if sent and (side := outside_time(sent, rules_of(sent.contest, clock_start(sent.contest)), clock_start(sent.contest))):
             return f"The submission is no longer left out, but it still does not count: it was {side}."
         return "The submission counts again."
 

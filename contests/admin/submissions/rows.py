@@ -47,7 +47,7 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
             at=contest_time(played),
             state=state_of(sent, board.problems[lane] if board.has_points else None, now=now),
             is_disqualified=disqualification_of(sent.team) is not None,
-            outside=outside_time(sent.submission, board.rules, board.start),
+            outside=outside_time(sent, board.rules, board.start),
         )
         rows.append(row)
     return rows
