@@ -156,6 +156,35 @@ def test_a_pass_fail_problem_gives_its_point_by_the_whole_verdict(tmp_path):
     assert (accepted.verdict, accepted.score, scores(accepted)) == ("Accepted", 1, [0, 1])
 
 
+@pytest.mark.parametrize(("each", "total"), [(0.1, 0.3), (33.3333333, 100)])
+def test_a_sum_that_misses_the_end_of_its_range_by_rounding_is_the_full_score(tmp_path, each, total):
+    package = package_of(tmp_path, "secret/1 secret/2 secret/3", {".": ROOT, "secret": f"accept_score: {each}\nrange: 0 {total}"})
+
+    assert (judged(package).verdict, judged(package).score, package.max_score) == ("Accepted", total, total)
+
+
+def test_the_default_grader_inherits_flags_from_a_folder_with_a_custom_one(tmp_path):
+    settings = {"secret": "grading: custom\ngrader_flags: min own", "secret/a": "grading: default"}
+    package = package_of(tmp_path, "secret/a/1 secret/a/2", settings, **{"graders/g.py": "print('AC 1')"})
+
+    assert [folder.grading.scores for folder in package.root_folder.folders if folder.name == "secret/a"] == ["min"]
+
+
+@pytest.mark.parametrize(
+    ("tests", "settings", "note"),
+    [
+        (TWO, {}, ""),
+        (f"{TWO} secret/a/1-big", {}, "data/secret/a/1: is judged before secret/a/1-big"),
+        (TWO, {".": "grader_flags: ignore_sample"}, "data: ignore_sample needs on_reject: continue"),
+        (TWO, {"secret": "grader_flags: sum"}, "warning: data/secret: a submission that fails one subtask gets no points"),
+    ],
+)
+def test_grading_that_may_surprise_the_author_is_noted(tmp_path, tests, settings, note):
+    notes = [one for one in package_of(tmp_path, tests, NESTED | settings).notes if one.startswith(("data", "warning"))]
+
+    assert [one[: len(note)] for one in notes] == ([note] if note else [])
+
+
 def legacy_settings(chance):
     verdicts = chance.choice(["worst_error", "first_error", "always_accept", "accept_if_any_accepted"])
     flags = f"{verdicts} {chance.choice(['sum', 'sum', 'min', 'max', 'avg'])} {chance.choice(['', 'ignore_sample'])}"

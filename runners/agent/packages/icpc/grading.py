@@ -26,6 +26,8 @@ AGGREGATES: Mapping[str, Callable[[Sequence[float]], float]] = {
 WORST, FIRST, ALWAYS = "worst_error", "first_error", "always_accept"
 VERDICTS = {WORST: WORST, "no_errors": WORST, FIRST: FIRST, ALWAYS: ALWAYS}
 IGNORE_SAMPLE, ANY_ACCEPTED = "ignore_sample", "accept_if_any_accepted"
+ROUNDING = 1e-6
+"""The format's own grader writes six decimals."""
 KEYS = frozenset({"on_reject", "grading", "grader_flags", "accept_score", "reject_score", "range"})
 IN_PROBLEM_YAML = {"first_error": True, "worst_error": None, "grade": False}
 """The values of `grading.on_reject` before `testdata.yaml` existed: True for break."""
@@ -67,7 +69,12 @@ class Grading:
     @property
     def is_plain(self) -> bool:
         """True if the first failed test decides, which is the default."""
-        return self.breaks and not (self.custom or self.any_accepted or self.ignores_sample or self.verdicts == ALWAYS)
+        return self.breaks and not self.forgives and not self.ignores_sample
+
+    @property
+    def forgives(self) -> bool:
+        """True if the folder can be accepted although something in it is not."""
+        return self.custom or self.any_accepted or self.verdicts == ALWAYS
 
     def grade_of(self, one: Judged) -> Grade:
         """A test's: what a validator said it is worth, else what the folder says."""
@@ -82,6 +89,10 @@ class Grading:
         if not bad or self.verdicts == ALWAYS or (self.any_accepted and len(bad) < len(grades)):
             return Verdict.ACCEPTED
         return bad[0] if self.verdicts == FIRST else min(bad, key=WORST_FIRST.index)
+
+    def snapped(self, score: float) -> float:
+        """Return an end of the range for a score that misses it only by rounding: in binary, 0.1 + 0.2 is more than 0.3."""
+        return next((end for end in (self.high, self.low) if abs(score - end) <= ROUNDING), score)
 
     def score_of(self, scores: Sequence[float]) -> float:
         """The default grader's; of nothing, nothing."""
@@ -103,8 +114,9 @@ def read_grading(members: Mapping[str, Any], where: str, above: Grading, reading
         said["custom"] = members["grading"] == "custom"
     flags = words(members["grader_flags"], f"{where}: grader_flags", reading) if "grader_flags" in members else list(above.flags)
     said["flags"] = tuple(flags)
-    if not said.get("custom", above.custom) and "grader_flags" in members:
-        said |= _of_flags(flags, where, reading)
+    if not said.get("custom", above.custom) and ("grader_flags" in members or above.custom):
+        # Below a custom grader, the default one inherits flags that have not been read yet.
+        said |= _of_flags(flags, where, reading if "grader_flags" in members else Reading())
     for key, name in (("accept_score", "accept"), ("reject_score", "reject")):
         if key in members:
             said[name] = _number(members[key], f"{where}: {key}", reading)

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
 from typing import Any
@@ -15,6 +15,7 @@ from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
+from runners.agent.packages.icpc.grading_notes import notes_on_grading
 from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.own_file import OWN_FILE, Declared, read_declared
@@ -160,7 +161,10 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
         _warn_of_unused_checker(root, reading)
     if reading.faults:
         raise Invalid("package", reading.faults)
-    return Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, declared)
+    package = Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, declared)
+    if points:
+        return package
+    return replace(package, notes=(*package.notes, *notes_on_grading(tree, package.subtasks)))
 
 
 def default_flags(case: Case) -> Flags:

@@ -83,6 +83,7 @@ class Folder:
     def within(self, grade: Grade, grades: Sequence[Grade]) -> Grade:
         """Return the grade. Raises OutOfRange if the folder says that there cannot be such a score."""
         low, high = self.grading.low, self.grading.high
+        grade = replace(grade, score=self.grading.snapped(grade.score))
         if grade.accepted and grades and not low <= grade.score <= high:
             raise OutOfRange(f"data/{self.name} got {grade.score:g} points, outside of its range from {low:g} to {high:g}")
         return grade
@@ -92,7 +93,7 @@ class Folder:
         if self.grading.custom:
             return self.grading.low, self.grading.high
         found = [self.bounds_of(item, by_validator=by_validator) for item in self.counted]
-        low, high = (self.grading.score_of([ends[place] for ends in found]) for place in (0, 1))
+        low, high = (self.grading.snapped(self.grading.score_of([ends[place] for ends in found])) for place in (0, 1))
         return max(low, self.grading.low), min(high, self.grading.high)
 
     def bounds_of(self, item: Case | Folder, *, by_validator: bool) -> tuple[float, float]:
