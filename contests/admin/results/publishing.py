@@ -87,6 +87,10 @@ class Publishing(Seen, Reason):
         for one in publishing.held_rejudgings(self.row):
             yield html.part("results/on_hold", contest=self.row, rejudging=one)
         yield from _audited(ready)
+        yield (
+            "Everybody who reads the results can download the contest's audit log. It shows the reasons that the jury gave for "
+            "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages."
+        )
         yield from cut_offs(self.row, self.medals)
 
 
