@@ -53,7 +53,7 @@ def test_the_hall_shows_a_group_only_if_it_shows_the_scoreboard():
 
     page = Client().get(f"/contests/cup/hall{YEAR_9}")
 
-    assert texts(page, "h1") == ["Spring cup · Year 9 & é"]
+    assert texts(page, "h1") == ["Spring cup: Year 9 & é"]
     assert (texts(page, "tbody .rank"), texts(page, "tbody .team")) == (["1"], ["Otters"])
 
 

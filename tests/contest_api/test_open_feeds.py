@@ -5,6 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
+from contests import clarifications
 from contests.models import ApiKey
 from tests.support.contest_api import Tool, changes
 from tests.support.live_server import Server
@@ -49,3 +50,21 @@ def test_open_feeds_get_changes_until_their_key_is_revoked_or_the_server_stops(c
 
     cup.judge("Accepted")
     assert changes(team.follow(), without=("awards", "problems")) == ["judgements"]
+
+
+@pytest.mark.slow
+def test_the_server_sends_the_older_forms_and_nothing_after_the_end_of_updates(cup, server):
+    cup.at("results shown")
+    cup.publish(winner="Otters")
+    jury = Tool.with_key(cup.activity)
+    address = f"http://127.0.0.1:{server.port}/api/ccs/2023-06/contests/cup/event-feed"
+
+    def read():
+        query = {"stream": "false"} | ({"since_id": jury.token, "since_token": jury.token} if jury.token else {})
+        answer = server.http.get(address, params=query, headers=jury.headers)
+        return [jury.take(line) for line in answer.text.splitlines() if line]
+
+    first, *_, last = read()
+    assert (first["data"]["penalty_time"], bool(last["data"]["end_of_updates"])) == (20, True)
+    clarifications.ask(cup.ravens, "Why?", about=None)
+    assert read() == []
