@@ -61,7 +61,7 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
     assert sent.status_code == 201
     assert f"{WRONG} Pretests earn points" in words(overview)
     assert dialog_of(assignment) in attributes(overview, "a[hx-get]", "hx-get")
-    assert "This is corrected: Pretests earn points" in words(director.get(dialog_of(assignment)))
+    assert "Wrong until now: Pretests earn points" in words(director.get(dialog_of(assignment)))
     assert present_version(assignment).number == 1
 
     after = director.post(dialog_of(assignment), follow=True)

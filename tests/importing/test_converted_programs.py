@@ -4,6 +4,7 @@ import json
 
 import pytest
 
+from runners.agent.judging.compilation import main_class
 from tests.support.converted_problems import result
 from tests.support.foreign_problems import ADD, cms, converted, dmoj, tps
 
@@ -143,3 +144,20 @@ def test_the_checker_of_tps_judges_what_the_manager_printed(runner, tmp_path, is
 )
 def test_an_interactor_of_dmoj_does_not_have_to_flush(runner, tmp_path, name, interactor):
     assert judged(runner, tmp_path, dmoj(f"interactive: {{files: {name}}}") | {name: interactor}, ADD) == [FULL]
+
+
+def test_a_program_reads_until_an_interactor_closes_its_output(runner, tmp_path):
+    interactor = """import os, sys
+os.write(1, open(sys.argv[1], 'rb').read())
+os.close(1)
+sys.exit(int(input()) != int(open(sys.argv[2]).read()))"""
+
+    assert judged(
+        runner, tmp_path, dmoj("interactive: {files: i.py}") | {"i.py": interactor}, ADD.replace("input()", "open(0).read()")
+    ) == [FULL]
+
+
+def test_a_namesake_in_a_package_does_not_replace_the_java_starter():
+    with_main = b"\x00\x04main\x00\x16([Ljava/lang/String;)V"
+
+    assert main_class({"A/AssizeStart.class": with_main, "AssizeStart.class": with_main}, "AssizeStart") == "AssizeStart"

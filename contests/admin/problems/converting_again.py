@@ -25,7 +25,7 @@ class ConvertAgainForm(Dialog):
     def effects(self) -> Iterable[object]:
         """Yield what is corrected, and the other contests that have this problem."""
         for mistake in self.wrong.mistakes if self.wrong else ():
-            yield f"This is corrected: {mistake.value}"
+            yield f"Wrong until now: {mistake.value}"
         for other in contests_with(self.row.problem_id):
             if other.id != self.row.round.activity_id:
                 yield f"{other.title} keeps the old package until you convert it there too."

@@ -12,7 +12,7 @@ from contests.importing.formats.source import Source, Unconvertible, number
 
 PIPES = Streams("assize-from-manager", "assize-to-manager", are_pipes=True)
 WRITES_FIRST_PIPE = rb'argv\[1\]\s*,\s*(?:["\'][wa]|O_WRONLY)|ofstream\s+\w+\s*[({]\s*argv\[1\]'
-OPENS_ARGUMENTS = rb"\barg[sv]\s*\[\s*(?:2|1\s*:)|(?:open|stream\s+\w+|File\w*)\s*[({]\s*[\w.]+\s*\[|=\s*(?:sys\.)?argv\s*\n"
+OPENS_ARGUMENTS = rb"\barg[sv]\s*\[\s*(?:2|1\s*:)|(?:open|stream\s+\w+|File\w{0,20})\s*[({]\s*[\w.]+\s*\[|=\s*(?:sys\.)?argv\s*\n"
 """A stub that reads its second argument, opens a member of an array, or unpacks its arguments."""
 
 CLOSES_FILES = rb"close\s*\(|\bofstream\b|\bwith\s+open\b|\btry\s*\(|\A\x7fELF"

@@ -15,7 +15,7 @@ class Mistake(Enum):
     ANSWER_NAMES = "Answers with CMS's file names, output_NAME.txt, are not found."
     JAVA_MAIN = "A team's main method in Java starts in place of the grader."
     STUB_OUTPUT = "A program that prints to its standard output disturbs the dialogue with the manager."
-    MANAGER_END = "A program does not notice that the manager has closed its pipe."
+    MANAGER_END = "A program does not notice that the manager or interactor has closed its output."
     LOST_CHECKER = "The checker does not judge what the manager prints."
     PRETEST_POINTS = "Pretests earn points, and a program that fails one is judged further."
     TEST_POINTS = "Tests have other points or dependencies than on DMOJ."

@@ -5,6 +5,7 @@ import re
 import shlex
 from pathlib import Path
 
+from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
 from runners.agent.judging.language_table import language_of
@@ -14,6 +15,7 @@ HEADERS = frozenset({".h", ".hpp", ".hh"})
 COMPILERS = {"c": ["gcc"], "cpp": ["g++ -std=gnu++17", "g++ -std=gnu++2b", "g++ -std=gnu++11"]}
 """Tried in turn: most formats do not say which standard a program needs."""
 
+CLOSES_OUTPUT = rb"close\s*\(\s*(?:stdout|1|STDOUT_FILENO|fileno\s*\(\s*stdout|sys\.stdout\.fileno)\b"
 UNBUFFERED = "assize_unbuffered.c"
 LINES_IGNORED = "Output is compared word by word. Unlike in the original system, a line break counts as a space."
 
@@ -40,10 +42,14 @@ def output_validator(checking: Checking, source: Source) -> Files:
     """Return the files of an output validator that builds and calls the checker and the interactor."""
     files: Files = {**{path.name: path for path in checking.resources}, **checking.extra_files}
     script = ["#!/bin/sh", "set -e"]
+    closes_output = checking.protocol != "cms" and mentions(checking.interactor, CLOSES_OUTPUT)
+    if closes_output:
+        source.mended.add(Mistake.MANAGER_END)
     settings: dict[str, object] = {
         "protocol": checking.protocol,
         "percent": checking.percent,
         "swapped_pipes": checking.swapped_pipes,
+        "closes_output": closes_output,
         "passes_without_points": checking.passes_without_points,
     }
     flags = "-O2 -I. -DCMS" if checking.protocol == "cms" else "-O2 -I."  # CMS's testlib prints shares only with this macro.

@@ -220,6 +220,8 @@ def main_class(classes: Mapping[str, bytes], stem: str) -> str | None:
     """The class to start: the one called like the source, else `Main`, else the first that has a main method."""
     able = [name.removesuffix(".class") for name in sorted(classes) if _has_main(classes[name])]
     for wanted in (stem, "Main"):
+        if wanted in able:
+            return wanted  # A namesake in a package must not replace the problem's grader.
         for name in able:
             if PurePosixPath(name).name == wanted:
                 return name.replace("/", ".")

@@ -35,6 +35,7 @@ OUTPUT = "./team-output"
 TO_PROGRAM = "./to-program"
 MESSAGE_BYTES = 4000
 PIPE_BYTES = 1 << 16
+ENDING_SECONDS = 0.05
 CMS_RESULT = re.compile(rb"[01](?:\.\d+)?\n(?:OK\n|Correct|Partial|Wrong|Presentation|\w+ Violation|Output is|translate:|Judge F|FAILURE)")
 """A share and a message, as from a testlib that was patched for CMS. It ends with 0 even if it rejects."""
 
@@ -91,7 +92,12 @@ class Validation:
     def run(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> subprocess.CompletedProcess[bytes]:
         # The input and the answer are links to inherited descriptors, which must stay open.
         command = [*self.settings[role], *arguments]
-        return subprocess.run(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False, check=False)
+        with subprocess.Popen(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, close_fds=False) as process:
+            # Any other interactor ends before we do, and the submission must not see that before our verdict.
+            if role == "interactor" and self.settings["closes_output"]:
+                close_output()
+            printed, message = process.communicate()
+        return subprocess.CompletedProcess(command, process.returncode, printed, message)
 
     def call(self, role: str, *arguments: str, stdin: IO[bytes] | int | None, stdout: int | None) -> float:
         done = self.run(role, *arguments, stdin=stdin, stdout=stdout)
@@ -142,11 +148,13 @@ def pipe_to_program() -> Iterator[str]:
     A name for our own output would not do: it would have to stay open, since nothing tells when the manager has opened it.
     """
     os.mkfifo(TO_PROGRAM)
-    relay = threading.Thread(target=_relay, daemon=True)
+    ended = threading.Event()
+    relay = threading.Thread(target=_relay, args=(ended,), daemon=True)
     relay.start()
     try:
         yield TO_PROGRAM
     finally:
+        ended.set()
         # The relay still waits for a writer if the manager never opened the pipe.
         while relay.is_alive():
             with contextlib.suppress(OSError):
@@ -154,14 +162,20 @@ def pipe_to_program() -> Iterator[str]:
             relay.join(0.01)
 
 
-def _relay() -> None:
+def _relay(ended: threading.Event) -> None:
     pipe = os.open(TO_PROGRAM, os.O_RDONLY)
     with contextlib.suppress(BrokenPipeError):
         while piece := os.read(pipe, PIPE_BYTES):
             while piece:
                 piece = piece[os.write(1, piece) :]
     os.close(pipe)
-    # This closes our output, and keeps other files from getting its number.
+    # If the manager closed the pipe because it ends, the submission must not see that before our verdict.
+    if not ended.wait(ENDING_SECONDS):
+        close_output()
+
+
+def close_output() -> None:
+    """Close our output, and keep other files from getting its number."""
     os.dup2(os.open(os.devnull, os.O_WRONLY), 1)
 
 
