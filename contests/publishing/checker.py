@@ -24,7 +24,7 @@ from judging.ledger.replay.exit_codes import exit_after
 
 # A terminal that cannot show a team's name must still show the answer.
 sys.stdout.reconfigure(errors="backslashreplace")
-exit_after(lambda: main(program="python3 {NAME}"))
+exit_after(main)
 """
 
 

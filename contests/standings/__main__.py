@@ -17,8 +17,9 @@ from judging.ledger.replay.export_file import Unreadable
 EQUAL, DIFFERENT, FAILED, UNPROVED = range(4)
 
 
-def main(arguments: list[str] | None = None, *, program: str = "python -m contests.standings") -> int:
+def main(arguments: list[str] | None = None) -> int:
     """Compare and say what came of it; return the exit code."""
+    program = f"python3 {sys.argv[0]}" if sys.argv[0].endswith(".pyz") else "python -m contests.standings"
     parser = argparse.ArgumentParser(prog=program, description="Check a published ranking.")
     parser.add_argument("results", type=Path, help="the published results, a JSON file")
     parser.add_argument("ledger", type=Path, help="the contest's ledger, from the page of results or from `assize audit --export`")

@@ -4,6 +4,7 @@ import re
 from datetime import timedelta
 
 import pytest
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.core.management import call_command
 from django.db import DatabaseError, connection, transaction
@@ -22,7 +23,7 @@ from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, sql
 from judging.ledger.audit import Scope, audit, thread_state
 from judging.ledger.replay import Kind
-from judging.models import Audit, AuditScope, LedgerRecord, RejudgingItem, Submission
+from judging.models import Audit, AuditScope, LedgerRecord, ProblemVersion, RejudgingItem, Submission, VersionFacts
 from judging.queue.run_rejudgings import work_off
 from judging.rejudging import Wanted
 from judging.text import instant
@@ -35,8 +36,14 @@ from tests.support.queue import ACCEPTED
 __all__ = ["unconstrained"]
 pytestmark = pytest.mark.django_db(transaction=True)
 
-ALIASES = {"j": "judging_job", "r": "judging_result", "s": "judging_submission", "i": "judging_rejudgingitem"}
-"""What judging/sql/counting.sql calls the tables from which it chooses the attempt that counts."""
+ALIASES = {
+    "j": "judging_job",
+    "r": "judging_result",
+    "s": "judging_submission",
+    "i": "judging_rejudgingitem",
+    "m": "contests_manualverdict",
+}
+"""What judging/sql/counting.sql and contests/sql/submissions.sql call the tables from which they choose the verdict that counts."""
 NOT_COMPUTED_FROM = re.compile(
     # Of a problem of the library only the title is shown, and no place depends on it.
     r"judging_problem\.(?!id$)"
@@ -45,7 +52,12 @@ NOT_COMPUTED_FROM = re.compile(
     # Open questions change no result either, and the numbers of medals are recorded with the publication.
     r"|contests_(clarification|contestoptions)\."
     # Where audits and the ledger end, and what was published before.
-    r"|judging_(audit|thread|threadtail)\.|contests_publication"
+    r"|judging_(audit|thread|threadtail)\.|contests_publication|judging_ledgerrecord\.id$"
+    # The view's own columns cannot be changed. `columns_read` has those that it reads.
+    r"|contests_contestsubmission\."
+    # Of a version only its place among the problem's versions and the points in its facts decide. A lane's id only joins.
+    r"|judging_problemversion\.(?!(id|number|problem_id)$)|judging_versionfacts\.(?!(version_id|max_score|subtasks)$)"
+    r"|judging_storedfile\.|judging_lane\.id$"
 )
 """Columns that a publication reads for something else."""
 
@@ -82,6 +94,7 @@ def columns_read(contest) -> set[tuple[str, str]]:
         publish(contest)
     read = {pair for query in asked for pair in re.findall(r'"((?:contests|judging)_\w+)"\."(\w+)"', query["sql"])}
     counting = re.findall(r"\b([jrsi])\.([a-z_]+)\b", (sql.FOLDER / "counting.sql").read_text())
+    counting += re.findall(r"\b([jsm])\.([a-z_]+)\b", (settings.BASE_DIR / "contests/sql/submissions.sql").read_text())
     return read | {(ALIASES[alias], column) for alias, column in counting}
 
 
@@ -96,6 +109,8 @@ def test_an_audit_names_any_column_that_results_are_computed_from(finished, stud
     judge(factories.box())
     rulings.set_verdict(other, verdict="Partial", points=[1, 2], max_score=10, by="user:1", reason="appeal")
     rulings.disqualify(Participant.objects.get().id, by="user:1", reason="copied")
+    subtasks = [{"id": "all", "name": "all", "points": 10}]
+    VersionFacts.objects.create(version=ProblemVersion.objects.get(), tests=1, max_score=10, subtasks=subtasks)
     part = {"activity": finished.activity, "round": finished.activity.rounds.get()}
     WindowLength.objects.create(**part, minutes=300)
     PersonalTime.objects.create(**part, team=Participant.objects.get(), started_at=Now() - timedelta(hours=1), extra_minutes=5)
