@@ -47,6 +47,9 @@ SELECT s.id, s.id, s.number, s.created_at,
     CASE WHEN m.id IS NULL THEN c.max_score ELSE m.max_score END,
     coalesce(
         CASE WHEN m.id IS NULL THEN (SELECT j.version_id FROM judging_job j WHERE j.id = c.job) ELSE m.version_id END,
+        -- An earlier release may have pruned the job's row. Its first record has the version too.
+        CASE WHEN m.id IS NULL THEN (SELECT (o.data->>'version')::uuid FROM judging_ledgerrecord o
+            WHERE o.job = c.job AND o.type IN ('submitted', 'baseline') ORDER BY o.n LIMIT 1) END,
         s.version_id),
     CASE WHEN m.id IS NOT NULL THEN m.subtasks
         WHEN c.verdict <> '' THEN contest_reported_subtasks((SELECT r.props FROM judging_result r WHERE r.job_id = c.job))

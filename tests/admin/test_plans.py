@@ -4,6 +4,7 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from contests.models import Activity
 from judging.models import Job, Submission
 from runners.models import Runner
 from tests.benchmarks.population import populate
@@ -63,3 +64,17 @@ def test_no_list_reads_a_large_table_whole(large):
     assert {address: pages for address, pages in read.items() if pages > MOST_PAGES} == {}
     # Every list that nothing narrows down has read some: or the statements that fetch rows were not the ones counted.
     assert all(pages for address, pages in read.items() if "?" not in address)
+
+
+@pytest.mark.slow
+def test_no_page_of_a_contest_finds_the_verdict_of_every_submission(large):
+    """The contest has 1,200 submissions, and a verdict costs some fifteen pages."""
+    desk = f"/admin/contest/{Activity.objects.earliest('slug').slug}/"
+    read = {}
+    for address in (desk, f"{desk}submissions/", f"{desk}submissions/?kind=manual", f"{desk}balloons/"):
+        with CaptureQueriesContext(connection) as asked:
+            assert large.get(address).status_code == 200
+        statements = [query["sql"] for query in asked.captured_queries if 'FROM "contests_contestsubmission"' in query["sql"]]
+        read[address] = max(map(pages_read, statements))
+
+    assert {address: pages for address, pages in read.items() if pages > 3 * MOST_PAGES} == {}

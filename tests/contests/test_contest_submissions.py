@@ -1,6 +1,8 @@
 """`ContestSubmission` is the one way to read a contest's submissions and the verdicts that count."""
 
 import json
+import re
+from pathlib import Path
 from uuid import UUID
 
 import pytest
@@ -9,11 +11,12 @@ from django.db import connection, transaction
 from contests.models import ContestOptions, ContestSubmission, ManualVerdict, Participant, SubmissionKind
 from contests.standings.points import Problem
 from contests.standings.published import subtasks_in
-from judging import queue
+from judging import queue, sql
 from judging.queue import Report, exclude
 from runners.database import Clock
 from tests import factories
 from tests.support.contests import send
+from tests.support.ledger import damage
 
 pytestmark = pytest.mark.django_db(transaction=True)
 BY = "user:1"
@@ -72,6 +75,8 @@ def test_the_version_is_that_of_the_verdict_that_counts(contest, student):
     queue.rejudge(sent, by=BY, reason="new tests")
     assert numbers.get() == 1
     judge(box, "Partial", 20.0)
+    assert numbers.get() == 2
+    damage("DELETE FROM judging_job")  # as `prune` of an earlier release did
     assert numbers.get() == 2
     overrule(contest, sent)
     assert numbers.get() == 1
@@ -149,3 +154,46 @@ def test_the_view_does_not_block_a_change_of_its_tables():
         cursor.execute("ALTER TABLE contests_manualverdict ALTER verdict TYPE text")
         assert not ContestSubmission.objects.filter(verdict="Accepted").exists()
         transaction.set_rollback(True)
+
+
+def test_the_audit_notices_a_view_that_was_replaced():
+    assert list(sql.altered()) == []
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute("CREATE OR REPLACE VIEW contests_contestsubmission AS SELECT * FROM contest_submissions() WHERE NOT by_hand")
+        assert list(sql.altered()) == [("view", "contests_contestsubmission", "another text")]
+        transaction.set_rollback(True)
+
+
+PROJECT = Path(__file__).parents[2]
+# Whoever restates the rule must read one of its two sides: the runners' attempt that counts, or the jury's verdict.
+RESTATEMENTS = {
+    "the runners' attempt that counts": (r"\bjudge_counting\b|\bjudging\.models\.counting import .*(Counting|counting_attempt)", set()),
+    "a member of the jury's verdict": (r"manual(_verdict)?(\.|__)(verdict|score|max_score)\b", set()),
+    "the table of the jury's verdicts": (
+        r"ManualVerdict\.objects|\.manual_verdicts\b|contests_manualverdict|manual_verdict_of\(",
+        {
+            "contests/submissions/rulings.py",  # writes it
+            "contests/models/rulings.py",
+            "contests/audited.py",  # compares it with the ledger
+            "contests/site/refresh.py",  # notices that it changed
+            "contests/admin/submissions/admin.py",  # offers to take one back
+        },
+    ),
+    "the language in a stored submission's JSON": (r"\.props\)\.get\(.language.\)|props.{0,9}->>'language'", set()),
+}
+
+
+def test_no_code_outside_the_view_says_which_verdict_counts():
+    sources = [*PROJECT.glob("contests/**/*.py"), *PROJECT.glob("config/**/*.py"), *PROJECT.glob("templates/**/*.html")]
+    texts = {path.relative_to(PROJECT).as_posix(): path.read_text() for path in sources}
+    # The checker of results has its own code on purpose.
+    own = ("contests/standings/", "contests/migrations/")
+
+    found = [
+        f"{name} reads {what}"
+        for what, (pattern, allowed) in RESTATEMENTS.items()
+        for name, text in texts.items()
+        if name not in allowed and not name.startswith(own) and re.search(pattern, text)
+    ]
+
+    assert found == [], "Read ContestSubmission instead."
