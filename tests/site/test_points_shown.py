@@ -82,10 +82,10 @@ def test_a_verdict_by_hand_follows_the_worth_of_its_problem(cup, team, jury):
 
 
 @pytest.mark.parametrize(
-    ("score", "most", "written", "out_of"),
-    [(1234567, 10_000_000, "1234567", "10000000"), (100 / 3, 100, "33.33", "100"), (sum([100 / 7] * 7), 100, "100", "100")],
+    "case", [(1234567, 10_000_000, "1234567", "10000000"), (100 / 3, 100, "33.33", "100"), (sum([100 / 7] * 7), 100, "100", "100")]
 )
-def test_points_are_written_alike_on_every_page(cup, team, jury, score, most, written, out_of):
+def test_points_are_written_alike_on_every_page(cup, team, jury, case):
+    score, most, written, out_of = case
     gives(most)
     sent = judged(cup, "Partial", score, most)
 
