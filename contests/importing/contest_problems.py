@@ -18,7 +18,7 @@ from contests.problems.statements import statement_of
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
 from judging.files import store
-from judging.models import StoredFile
+from judging.models import StoredFile, present_version
 from judging.text import cut
 
 
@@ -108,7 +108,7 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=problem.points or task.points)
     keep_problem_id(task, problem.external_id)
     set_limits(task, problem.limits)
-    version = packages.newest_version(task)
+    version = present_version(task)
     own = statement_of(version, task.lane.config).pdfs if version and problem.statements else {}
     for language, file in problem.statements.items():
         # A copy of the package's own PDF would hide the statement as a page, and that of a later package.

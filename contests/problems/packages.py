@@ -238,7 +238,7 @@ def from_file(contest: Activity, name: str) -> Assignment | None:
 
 
 newest_version = present_version
-"""Its earlier name."""
+"""Its name in earlier releases, for programs of others."""
 
 
 def _new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:

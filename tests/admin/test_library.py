@@ -9,7 +9,8 @@ from django.urls import reverse
 
 from contests.demo.packages import package
 from judging.files.package_check import faults
-from judging.models import Problem, ProblemVersion, StoredFile
+from judging.ledger.audit import audit
+from judging.models import AuditResult, Problem, ProblemVersion, StoredFile, VersionFacts
 from runners.agent.packages.zip_reader import is_archive
 from tests import factories
 from tests.factories import LaneFactory
@@ -164,6 +165,21 @@ def test_the_form_of_a_problem_says_what_its_words_mean(client):
 
     assert "How long judging a submission may take" in page
     assert "standard-io@1, icpc@1 and output-only@1" in page
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_corrected_type_reads_the_facts_of_its_packages_again(client):
+    said = {"slug": "sum", "title": "Sum", "problem_type": "standard-io@1", "max_deliveries": 3, "timeout_seconds": 60, "adapter": "json"}
+    client.post("/admin/judging/problem/add/", said)
+    problem = Problem.objects.get(slug="sum")
+    publish(client, problem, SUM)
+    publish(client, problem, zipped(**ICPC), anyway="on")
+    assert list(VersionFacts.objects.values_list("version__number", "time_limit_ms")) == [(1, 1000)]
+
+    client.post(reverse("admin:judging_problem_change", args=[problem.id]), said | {"problem_type": "icpc@1"})
+
+    assert list(VersionFacts.objects.values_list("version__number", "time_limit_ms")) == [(2, None)]
+    assert audit().result == AuditResult.EQUAL
 
 
 def test_a_problem_s_type_can_be_corrected_until_a_contest_uses_it(client):

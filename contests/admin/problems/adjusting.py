@@ -15,8 +15,7 @@ from unfold.widgets import (
 )
 
 from contests.access import has_started
-from contests.admin.shared.actions import Dialog, Reason
-from contests.admin.shared.part_field import PartField
+from contests.admin.shared.actions import Reason
 from contests.importing.problems import prepare_one
 from contests.models import HEX, Assignment, Round
 from contests.problems.limits import limits_of
@@ -85,14 +84,6 @@ class Adjusting(Reason):
         if taken := already(letter, self.row.round, but=self.row.id):
             raise forms.ValidationError(taken)
         return letter
-
-
-class MoveForm(Dialog):
-    """Another part of the same contest, in which the problem's letter is free."""
-
-    def __init__(self, *given: Any, **about: Any) -> None:
-        super().__init__(*given, **about)
-        self.fields["part"] = PartField(self.row.round.activity.rounds.exclude(assignments__slug=self.row.slug))
 
 
 class Replacing(Reason):
