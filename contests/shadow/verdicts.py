@@ -90,7 +90,7 @@ def compare_verdicts(shadow: Shadow) -> list[Comparison]:
     copies = contest.submissions.only("job", "verdict", "score", "max_score", "by_hand", "contest").in_bulk()
     found = []
     for row, team, task, at in _submissions(shadow):
-        copy = copies.get(row.submission_id)
+        copy = copies.get(row.submission_id) if row.submission_id else None
         ours = _our_outcome(contest, copy, problems[task.lane_id], times.get(copy.job_id)) if copy else Outcome()
         found.append(Comparison(row, team, task, at, theirs.get(row.external_id, Outcome()), ours))
     return sorted(found, key=lambda one: (one.at, one.row.id))
