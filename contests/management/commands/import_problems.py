@@ -10,10 +10,10 @@ from django.core.management.base import BaseCommand, CommandError
 from contests.importing.problems import Outcome, State, drop
 from contests.models import Activity, Assignment
 from contests.problems import trials
-from judging.models import present_version
 from contests.problems.review import notes_on
 from contests.problems.statements import statement_of
 from judging.errors import Refusal
+from judging.models import present_version
 from judging.text import many
 
 
