@@ -1,21 +1,16 @@
 """Short forms of the changes to parts and personal time, for scripts that show no dialog."""
 
 from contests.access import Window
-from contests.models import Assignment, Participant, Round
-from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
+from contests.models import Participant, Round
+from contests.schedule.part_changes import GiveExtraTime, SavePart
 from contests.schedule.store import change_times, start_window
 
-__all__ = ["give_extra_time", "move_problem", "save_part", "start_window"]
+__all__ = ["give_extra_time", "save_part", "start_window"]
 
 
 def save_part(part: Round, *, title: str, period: Window, minutes: int | None) -> None:
     """Add a part as the last one, or change it. `minutes` is the length of each team's window."""
     change_times(part.activity_id, SavePart(part.id, title, period, minutes))
-
-
-def move_problem(task: Assignment, *, to: Round) -> None:
-    """Make a problem the last one of another part."""
-    change_times(task.round.activity_id, MoveProblem(task.id, to.id))
 
 
 def give_extra_time(team: Participant, *, minutes: int, part: Round | None = None) -> None:

@@ -190,6 +190,7 @@ def _preview_attributes(address: str) -> dict[str, str]:
         "hx-target": "#consequences",
         "hx-select": "#consequences > *",
         "hx-swap": "innerHTML",
-        "hx-sync": "closest form:abort",
+        # In turn, so that an older answer cannot replace a newer one.
+        "hx-sync": "#consequences:queue last",
         "hx-disabled-elt": "unset",
     }
