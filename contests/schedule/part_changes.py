@@ -7,7 +7,7 @@ from uuid import UUID
 
 from contests.access import Window, window_of
 from contests.errors import TimesRefused
-from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule, SentSubmission
+from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule, SentSubmission, TeamInPart
 from contests.standings.compute import MINUTE
 from judging.errors import NotFound
 
@@ -101,7 +101,7 @@ class GiveExtraTime(Change):
         team = str(self.team)
         part = str(schedule.part(self.part).id) if self.part else None
         minutes = self._minutes_from(now, schedule) if self.from_now else self.minutes
-        changed = {(team, part): minutes}
+        changed: dict[TeamInPart, int] = {(team, part): minutes}
         if part is None and len(schedule.parts) == 1:
             # Minutes in the only part would override those for each part.
             changed[team, str(schedule.parts[0].id)] = 0

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import replace
 from datetime import datetime
+from typing import Any
 from uuid import UUID
 
 from django.db.models import Max, Q
@@ -102,7 +103,7 @@ def start_window(team: Participant, *, position: int) -> None:
     It changes nothing for other teams, and thousands may start at once, so it locks only the team.
     """
     with signed(f"user:{team.user_id}"), one_transaction():
-        _lock_teams([str(team.id)])
+        _lock_teams([team.id])
         times, now = Activity.objects.get(id=team.activity_id).timetable(team.id), database_now()
         part = next((part for part in times.parts if part.position == position), None)
         if part is None:
@@ -217,11 +218,12 @@ def _write_extra_minutes(row: Activity, before: Schedule, after: Schedule) -> No
     changed = {key for key, _ in before.extra_minutes.items() ^ after.extra_minutes.items()}
     if not changed:
         return
-    teams = {team for team, _ in changed if team}
+    teams = {UUID(team) for team, _ in changed}
     _lock_teams(teams)
     for team, part in changed:
+        key: dict[str, Any] = {"team_id": team, "round_id": part}
         minutes = after.extra_minutes.get((team, part), 0)
-        row.personal_times.update_or_create(team_id=team, round_id=part, defaults={"extra_minutes": minutes})
+        row.personal_times.update_or_create(**key, defaults={"extra_minutes": minutes})
     row.personal_times.filter(team__in=teams, extra_minutes=0, started_at=None).delete()
 
 
@@ -236,7 +238,7 @@ def _write_places(before: Schedule, after: Schedule) -> None:
         routing.align(Round.objects.filter(id=problem.part))
 
 
-def _lock_teams(teams: Iterable[str]) -> None:
+def _lock_teams(teams: Iterable[UUID]) -> None:
     """Lock teams against their own start and against erasing. Raises NotFound if one was erased."""
     wanted = set(teams)
     locked = Participant.objects.select_for_update(no_key=True).filter(id__in=wanted).order_by("id")

@@ -107,6 +107,8 @@ class Timetable:
 
     def whole(self, part: Part) -> Window:
         """Return the time in which any team may work."""
+        if part.is_cancelled:
+            return part.period
         ends = [end for team, _ in self.extras if (end := self.window(part, team).end)]
         return Window(part.period.start, part.period.end and max([part.period.end, *ends]))
 

@@ -310,7 +310,7 @@ def test_a_freeze_that_has_begun_stays_when_the_contest_gets_longer(client, runn
     address = f"/admin/contests/activity/{contest.id}/change-times/"
     said = {"title": "Finals", "opens_at": contest.opens_at.isoformat()[:19], "length": "5:10", "reason": "power cut"}
 
-    assert "and stays frozen" in words(client.get(address))
+    assert "The scoreboard stays frozen" in words(client.get(address))
     client.post(address, said | {"freeze": "10"})
 
     assert Activity.objects.get(id=contest.id).freeze_at == frozen

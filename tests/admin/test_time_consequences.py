@@ -162,6 +162,7 @@ def test_a_day_after_the_new_end_is_called_off_and_never_opens(cup, start, clien
         assert send(client, dialog(way)).status_code == 302
     else:
         warning = confirmed(client, dialog(way), length="3:00")
+        assert "Day 2 is called off." in words(client.get("/admin/contest/cup/"))
     clock.forward(hours=30)
 
     assert "Day 2 is called off" in warning

@@ -42,7 +42,6 @@ def save(page, name):
         dialog.locator("button[type=submit]", has_text=name).click()
 
 
-
 def test_the_dialogs_follow_what_is_typed_and_ask_before_harm(contest, visit, log_in, shoot):
     start = database_now().replace(second=0, microsecond=0) + HOUR
     Activity.objects.update(opens_at=start, closes_at=start + 29 * HOUR, freeze_at=None, thaw_at=None)

@@ -97,7 +97,6 @@ class ActivityPages(Settled):
         ("priority", "grain"),
         "demo",
         "published",
-        "seen",
     ]
     settled = ("slug", "organization", "pools", "priority", "grain")
     inlines = [RoundsOf]
@@ -149,6 +148,11 @@ class ActivityPages(Settled):
     closes = column("End", lambda row: html.NOTHING if row.is_postponed else html.moment(row.closes_at))
     state = column("State", lambda row: html.badge(*_state(row, at=row.now)))
     runners = column("Judged by", lambda row: ability(following(row)) if row.pk else html.NOTHING)
+
+    def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Add the hidden mark of what was confirmed, which an account that can only read would see as a row."""
+        fields = super().get_fields(request, obj)
+        return [*fields, "seen"] if self.has_change_permission(request, obj) else fields
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         return [*super().get_readonly_fields(request, obj), "published"]

@@ -76,7 +76,7 @@ class TakingBack(TimeChange, Reason):
 
     def facts(self) -> Iterator[object]:
         if "ends_sooner" in self.fields:
-            yield format_html("It ends at {} now.", html.minute(self.row.closes_at))
+            yield format_html("At present it ends at {}.", html.minute(self.row.closes_at))
 
     def describe(self, said: Said) -> Change:
         return TakeBack(said["interruption"].id, ends_sooner=said.get("ends_sooner", False))

@@ -40,7 +40,7 @@ class NewContest(ContestTimes):
         super().__init__(*given, **about)
         tomorrow = timezone.localtime() + timedelta(days=1)
         start = tomorrow.replace(hour=10, minute=0, second=0, microsecond=0)
-        self.initial |= {"opens_at": start, "length": USUAL_LENGTH, "freeze": USUAL_FREEZE}
+        self.initial = {"opens_at": start, "length": USUAL_LENGTH, "freeze": USUAL_FREEZE}
 
     def times(self) -> SetTimes:
         """Return the name and the times of a valid form."""

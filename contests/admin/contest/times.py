@@ -104,7 +104,7 @@ class Times(TimeChange, ContestTimes, Reason):
         if self.is_postponed:
             yield "The start is postponed. A new start resumes the countdown."
         elif self.contest.closes_at:
-            yield format_html("It ends at {} now.", html.minute(self.contest.closes_at))
+            yield format_html("At present it ends at {}.", html.minute(self.contest.closes_at))
 
     def is_freeze_checked(self) -> bool:
         """A running contest can be shortened below its freeze, which then begins at once."""
@@ -160,7 +160,7 @@ class ByMinutes(TimeChange, Reason):
             self.fields["windows_stay"] = switch("Running windows keep their ends", "Otherwise they get the minutes too, as extra time.")
 
     def facts(self) -> Iterator[object]:
-        yield format_html("It ends at {} now.", html.minute(self.contest.closes_at))
+        yield format_html("At present it ends at {}.", html.minute(self.contest.closes_at))
 
     def proposed(self) -> Change:
         return AddMinutes(USUALLY_ADDED * MINUTE)

@@ -22,14 +22,17 @@ def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
     if is_over and contest.publications.exists():
         return
     schedule = store.schedule_of(contest)
-    for part in parts_outside(schedule):
+    outside = parts_outside(schedule)
+    # A contest that was ended and then extended again still has its parts called off.
+    cancelled = [part for part in schedule.parts if not is_over and schedule.timetable().part(part.id).is_cancelled]
+    for part in dict.fromkeys([*outside, *cancelled]):
         yield Line(
             matter=f"part outside {part.id}",
-            bold=f"{part.title} lies outside the contest.",
+            bold=f"{part.title} lies outside the contest." if part in outside else f"{part.title} is called off.",
             rest=_harm(part, schedule),
             button=f"Change {part.title}",
             address=reverse("admin:contests_round_adjust", args=[part.id]),
-            red=not is_over,
+            red=part in outside and not is_over,
             icon="schedule",
             permission="contests.change_round",
         )
@@ -53,5 +56,5 @@ def _harm(part: PartTimes, contest: Schedule) -> str:
     if part.opens_at and contest.opens_at and part.opens_at < contest.opens_at:
         return "It starts before the contest, so its problems open with the contest."
     if part.opens_at and has_ended(contest, at=part.opens_at):
-        return "It starts after the end, so its problems never open."
+        return "The contest ends before it begins, so its problems never open."
     return "Its deadline lies after the end, so it ends with the contest."
