@@ -10,11 +10,12 @@ from runners.database import database_now
 from tests.browser.asking import told
 from tests.factories import RoundFactory
 from tests.support import browser
-from tests.support.browser import PHONE, contest  # noqa: F401 - a fixture
+from tests.support.browser import PHONE, contest
 from tests.support.site import cup  # noqa: F401 - a fixture
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 HOUR = timedelta(hours=1)
+__all__ = ["contest"]
 
 
 def typed(moment):
