@@ -3,6 +3,7 @@
 Triggers record every change of them (contests/sql/record_row.sql). An audit reads them here and compares each column.
 """
 
+from contextlib import suppress
 from uuid import UUID
 
 from django.db.models import QuerySet
@@ -100,4 +101,9 @@ def _changes_of_assignments(activity: UUID) -> QuerySet[LedgerRecord]:
 
 def _ids_in(changes: QuerySet[LedgerRecord], column: str) -> set[UUID]:
     """Return every id that these records give a column."""
-    return {UUID(value) for value in changes.values_list(f"data__now__{column}", flat=True) if value}
+    found = set()
+    for value in changes.values_list(f"data__now__{column}", flat=True):
+        # Most records leave the column alone. A damaged one must not stop the audit that names it.
+        with suppress(ValueError):
+            found.add(UUID(str(value)))
+    return found

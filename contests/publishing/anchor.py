@@ -11,7 +11,7 @@ from django.db.models import Q, QuerySet
 from contests.audited import ever_audited_of
 from contests.models import ContestSubmission, Publication
 from contests.standings.anchored import LONGEST_TRANSACTION
-from judging.ledger.replay.export_file import UNSEEN, Anchor, read_anchors, write_anchors
+from judging.ledger.replay.export_file import UNSEEN, Anchor, Unreadable, read_anchors, write_anchors
 from judging.models import LedgerRecord, Thread, ThreadTail
 
 
@@ -32,8 +32,11 @@ def write_anchor(audited: list[UUID], *, at: datetime) -> tuple[str, str]:
 
 
 def anchors_of(publication: Publication) -> dict[UUID, Anchor]:
-    """Return the last record of each thread that a publication saw."""
-    return read_anchors(io.StringIO(publication.anchor))
+    """Return the last record of each thread that a publication saw; none if its anchor is damaged, which an audit names."""
+    try:
+        return read_anchors(io.StringIO(publication.anchor))
+    except Unreadable:
+        return {}
 
 
 def export_head(publications: Iterable[Publication]) -> dict[str, object]:
@@ -56,4 +59,6 @@ def _unseen_by(publication: Publication) -> dict[str, int]:
     recent = LedgerRecord.objects.filter(of_contest, at__range=(publication.at - LONGEST_TRANSACTION, publication.at))
     numbers = list(recent.values_list("thread", "n"))
     anchored = {thread: anchor.n for thread, anchor in anchors_of(publication).items()} if numbers else {}
+    if not anchored:
+        return {}
     return {str(thread): anchored.get(thread, 0) for thread, n in numbers if n > anchored.get(thread, 0)}

@@ -105,8 +105,10 @@ def _write_whole(path: Path, write: Callable[[IO[str]], object]) -> None:
 def write_ledger(publication: Publication, stream: IO[str], *, with_reports: bool) -> None:
     """Write the ledger as it stood at a publication. `with_reports` adds the reports without which subtasks cannot be checked."""
     recorded_at = _recorded_at(publication)
-    file = SealedFile(stream, LEDGER, at=recorded_at, head=export_head([publication]))
-    for record in _records(publication, until=recorded_at):
+    # A reader may have saved earlier results, and the file must not call those different.
+    proved = list(Publication.objects.filter(activity=publication.activity_id, number__lte=publication.number).defer("document"))
+    file = SealedFile(stream, LEDGER, at=recorded_at, head=export_head(proved))
+    for record in _records(publication.activity_id, proved, until=recorded_at):
         file.write(record_line(record))
     document = json.loads(publication.document)
     jobs = sorted(needed_reports(document)) if with_reports and "standings" in document else []
@@ -128,11 +130,11 @@ def _recorded_at(publication: Publication) -> datetime:
     return recorded.first() or publication.at
 
 
-def _records(publication: Publication, *, until: datetime) -> Iterator[Record]:
-    """Yield the records that a publication rests on, and those that came while it was written: they show whether it was current."""
-    contest = publication.activity_id
+def _records(contest: UUID, publications: list[Publication], *, until: datetime) -> Iterator[Record]:
+    """Yield the records that publications rest on, and those that came while they were written: these show if they were current."""
+    anchored = {thread for publication in publications for thread in anchors_of(publication)}
     submitted = threads_of_teams(ever_audited_of(contest)).values_list("id", flat=True)
-    threads: list[UUID] = sorted({contest, *anchors_of(publication), *lanes_of(contest), *submitted})
+    threads = sorted({contest, *anchored, *lanes_of(contest), *submitted})
     for start in range(0, len(threads), AT_ONCE):
         found = LedgerRecord.objects.filter(thread__in=threads[start : start + AT_ONCE], at__lte=until).order_by("thread", "n")
         for row in found.values_list(*Record._fields):

@@ -17,7 +17,7 @@ from judging.rules.states import RecordType
 from judging.text import instant
 
 LONGEST_PUBLISHING = timedelta(minutes=30)
-"""From reading the results to recording the publication. The largest contests take under a minute."""
+"""From reading the results to recording the publication."""
 LONGEST_TRANSACTION = timedelta(minutes=1)
 """A record can have an earlier time than a publication that did not see it, by this much."""
 WITH_FACTS = 3
@@ -58,8 +58,6 @@ def find_publication(document: Document, ledger: Ledger) -> Published:
     """Return where a document with a ranking stands. Raises Difference if the ledger should know it and does not."""
     at = moment(document["at"])
     contest = find_contest(document, ledger)
-    if contest is None:
-        raise Difference(f"the contest {document['activity']} is not in the ledger")
     record = find_record(document, ledger, contest)
     if record is not None and not at <= record.at <= at + LONGEST_PUBLISHING:
         raise Difference(f"the results are dated {document['at']}; the ledger has their publication at {instant(record.at)}")
@@ -68,8 +66,8 @@ def find_publication(document: Document, ledger: Ledger) -> Published:
     return Published(contest, record, _anchored(document, ledger, contest, n))
 
 
-def find_contest(document: Document, ledger: Ledger) -> str | None:
-    """Return the thread of the contest that had the document's short name at its time, or else got it first."""
+def find_contest(document: Document, ledger: Ledger) -> str:
+    """Return the thread of the contest that had the document's short name at its time, or else got it first. Raises Difference."""
     at = moment(document["at"])
     found: list[tuple[datetime, str]] = []
     for thread, records in ledger.threads.items():
@@ -77,7 +75,9 @@ def find_contest(document: Document, ledger: Ledger) -> str | None:
             contests = rows_of(ledger.state(thread, max(1, ledger.last_at(thread, at)))).get("activity", {})
             if contests.get(thread, {}).get("slug") == document["activity"]:
                 found.append((records[0].at, thread))
-    return min(found)[1] if found else None
+    if not found:
+        raise Difference(f"the contest {document['activity']} is not in the ledger")
+    return min(found)[1]
 
 
 def find_record(document: Document, ledger: Ledger, contest: str) -> Record | None:
@@ -167,9 +167,14 @@ def require_anchor(document: Document, ledger: Ledger, published: Published) -> 
         raise Difference("the published anchor is not the one that the ledger has for this publication")
 
 
+def digest_of(document: Document) -> str:
+    """Return the SHA-256 that the ledger has of a published document."""
+    return hashlib.sha256(canonical(document)).hexdigest()
+
+
 def require_digest(document: Document, published: Published) -> None:
     """Compare the digest of the whole document. Only that covers its numbers of medals and its problems' titles."""
-    digest = hashlib.sha256(canonical(document)).hexdigest()
+    digest = digest_of(document)
     if published.record and {published.row["document"], published.row["sha256"]} != {digest}:
         raise Difference(f"this is not the file that was published as number {document['number']}")
 

@@ -24,11 +24,19 @@ def check_verdicts(document: Document, ledger: Ledger) -> Reservations:
         require_of_result(result, _facts(result, proved, upgraded))
     members.require_format(document)
     members.require_only(members.OF_FIRST_RELEASE, document, kind="the results")
-    contest = anchored.find_contest(document, ledger)
-    if contest is None:
+    if not any(next(anchored.changes(records, "activity"), None) for records in ledger.threads.values()):
         return _check_before_upgrade(document, ledger, proved, old)
-    _check_after_upgrade(document, ledger, contest, upgraded)
+    _check_after_upgrade(document, ledger, _contest_of(document, ledger), upgraded)
     return Reservations()
+
+
+def _contest_of(document: Document, ledger: Ledger) -> str:
+    """Return the contest's thread. The ledger does not have a short name that was changed before the upgrade, but it has the digest."""
+    digest = anchored.digest_of(document)
+    for thread, records in ledger.threads.items():
+        if any(anchored.added_row(record).get("document") == digest for record in anchored.changes(records, "publication")):
+            return thread
+    return anchored.find_contest(document, ledger)
 
 
 def _facts(result: Document, proved: Proved, upgraded: Proved) -> Iterator[Fact]:
@@ -59,7 +67,7 @@ def _check_before_upgrade(document: Document, ledger: Ledger, proved: Proved, ol
 def _check_after_upgrade(document: Document, ledger: Ledger, contest: str, upgraded: Proved) -> None:
     at = moment(document["at"])
     record = anchored.find_record(document, ledger, contest)
-    if record is None or ledger.threads[contest][0].at < at:
+    if record is None or "document_version" in anchored.added_row(record) or ledger.threads[contest][0].at < at:
         raise Difference("the file has no rules and no ranking, but a later release than the first has published it")
     assignments = rows_of(ledger.state(contest, record.n)).get("assignment", {})
     lanes = {assignment["lane_id"] for assignment in assignments.values()}

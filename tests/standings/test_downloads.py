@@ -8,6 +8,7 @@ import zipfile
 from datetime import timedelta
 
 import pytest
+from django.core.management import call_command
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
@@ -26,6 +27,7 @@ from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory, StaffFactory, UserFactory, logged_in
 from tests.support.checker import publish, publish_altered
+from tests.support.ledger import damage
 from tests.support.reading import attributes, texts, words
 
 pytestmark = pytest.mark.slow
@@ -201,6 +203,14 @@ def test_a_crowd_costs_one_writing_and_nobody_waits_long_for_it(over, monkeypatc
     assert (meanwhile.status_code, "Try again in a few seconds" in words(meanwhile)) == (503, True)
     assert again == first
     assert not [query for query in queries if '"judging_ledgerrecord"."hash"' in query["sql"]]
+
+
+def test_an_export_names_a_damaged_anchor_instead_of_failing_on_it(cup, tmp_path):
+    publish(cup.activity)
+    damage("UPDATE contests_publication SET anchor = 'none'")
+
+    with pytest.raises(SystemExit, match="1"):
+        call_command("audit", activity="cup", export=tmp_path / "ledger")
 
 
 def everything(jury) -> zipfile.ZipFile:

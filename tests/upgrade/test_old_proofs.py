@@ -7,9 +7,10 @@ from django.contrib.auth.models import User
 from django.core.management import call_command
 
 from contests.models import Publication
+from contests.publishing.proof import write_ledger
 from contests.standings import __main__ as standings
 from contests.submissions.erase import erase_participant
-from tests.support.checker import seal_again
+from tests.support.checker import publish, seal_again
 from tests.support.contests import logged_in
 from tests.support.releases import FIRST
 
@@ -31,6 +32,16 @@ def test_each_publication_is_equal_to_its_download_and_to_an_export_after_a_team
         said = capsys.readouterr()
         assert (said.out.startswith("equal: "), said.err) == (True, "")
         assert standings.main([str(results), str(export)]) == 0
+
+
+@pytest.mark.django_db(transaction=True)
+def test_the_ledger_of_a_later_publication_proves_the_release_s_too(upgraded_site, release, tmp_path):
+    old = Publication.objects.get(activity__slug="final")
+    publish(old.activity)
+    with (tmp_path / "ledger").open("w", encoding="utf-8") as stream:
+        write_ledger(Publication.objects.get(activity=old.activity, number=2), stream, with_reports=False)
+
+    assert standings.main([str(release.folder / "results.json"), str(tmp_path / "ledger")]) == 0
 
 
 def test_an_export_without_one_of_the_anchored_threads_is_not_equal(release, tmp_path, capsys):
