@@ -32,7 +32,7 @@ class SubmissionKind(models.TextChoices):
 AFTER_THE_END = (SubmissionKind.PRACTICE, SubmissionKind.TOO_LATE)
 
 
-class _InArray(models.Lookup):  # type: ignore[type-arg]
+class _InArray(models.Lookup):
     """Unlike IN with a subquery, this is no join: it narrows the table down first, however many others are joined."""
 
     def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:

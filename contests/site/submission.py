@@ -84,8 +84,9 @@ def by_number(request: HttpRequest, number: int) -> HttpResponse:
     """Lead from the link that DOMjudge's submit client prints to the team's own submission. Raises LoginNeeded, Http404."""
     if not request.user.is_authenticated:
         raise LoginNeeded
-    own = ContestSubmission.objects.filter(team__user=request.user.pk).values_list("contest__slug", "id")
-    return redirect("submission_page", *get_object_or_404(own, number=number))
+    own = ContestSubmission.objects.filter(team__user=request.user.pk).select_related("contest").only("contest__slug")
+    found = get_object_or_404(own, number=number)
+    return redirect("submission_page", found.contest.slug, found.id)
 
 
 def _feedback(viewer: Viewer, sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:

@@ -41,7 +41,7 @@ def test_all_filters_of_submissions_combine_and_choose_what_is_rejudged(cup):
     jury = cup.browser(Role.JURY)
 
     def found(**query):
-        return sorted(sent.index(row.submission) for row in jury.get(SUBMISSIONS, query).context["rows"])
+        return sorted(sent.index(row.submission.submission) for row in jury.get(SUBMISSIONS, query).context["rows"])
 
     assert found(teams="Ravens, too") == [2]
     assert found(since=sent[1].created_at.isoformat(), until=sent[2].created_at.isoformat()) == [1]

@@ -164,7 +164,9 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
 def _in_points(changes: list[Change], attempts: tuple[Attempts, Attempts], board: Board) -> list[Change]:
     """Return the changes with the points that each verdict gives in place of the runners' scores."""
     jobs = [jobs.get(change.submission.id) for change in changes for jobs in attempts]
-    maxima = dict(Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score"))
+    maxima: dict[UUID | None, float | None] = dict(
+        Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score")
+    )
 
     def converted(verdict: Verdict, submission: Submission, jobs: Attempts) -> Verdict:
         problem = board.problems.get(str(submission.lane_id))

@@ -55,9 +55,9 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
     tries = list(existing.filter(team=found.team_id, lane=found.lane_id).newest(MOST_TRIES)) if found.team_id else []
     number = NUMBER.fullmatch(request.GET.get("with", "").strip())
     other = existing.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
-    earlier = next((one for one in tries if one.created_at < found.created_at), None)
+    earlier = next((one.submission for one in tries if one.created_at < found.created_at), None)
     problem = board.problems[row.balloon.id] if board.has_points else None
-    facts = facts_of(request, found, problem=problem, earlier=earlier and earlier.submission, other=other and other.submission) | {
+    facts = facts_of(request, found, problem=problem, earlier=earlier, other=other.submission if other else None) | {
         "row": row,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
