@@ -112,3 +112,13 @@ def test_published_numbers_stay_until_the_number_of_teams_changes(cup, olympiad,
 
     assert medals() == Medals(1, 2, 3, extra_bronze=1)
     assert attributes(client.get(olympiad), "input[type=number]", "value") == ["1", "2", "3", "1"]
+
+
+@pytest.mark.slow
+def test_the_settings_show_the_cut_offs_only_to_those_who_see_all_results(olympiad, client, staff):
+    assert texts(client.get(SETTINGS), "#cut-offs li")[0] == "Gold, places 1 to 2 of 13: 3 teams, down to 80 points."
+    assert attributes(client.get(SETTINGS), "[name=medal_shares]", "value") == [IOI]
+
+    page = staff("contests.view_activity").get(SETTINGS)
+
+    assert (page.status_code, texts(page, "#cut-offs")) == (200, [])
