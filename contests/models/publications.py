@@ -4,6 +4,7 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from contests.models.contests import Activity
+from contests.models.corrections import PointsCorrection
 from contests.standings.published import VERSION
 from runners.keys import new_id
 
@@ -54,6 +55,12 @@ class Publication(models.Model):
 
     def __str__(self) -> str:
         return f"results of {self.activity}, number {self.number}"
+
+    @property
+    def has_outdated_points(self) -> bool:
+        """Return True if an upgrade has corrected points in its contest since it was published."""
+        corrections = PointsCorrection.objects.filter(assignment__round__activity=self.activity_id, changes__isnull=False)
+        return corrections.filter(created_at__gt=self.at).exists()
 
 
 class PublicationWithdrawal(models.Model):

@@ -90,13 +90,14 @@ def _is_unchanged(publication: Publication) -> bool:
         verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
-    if digest(basis) == publication.results_sha256:
+    version_2 = as_version_2(basis)
+    # Today's rule for points supersedes nothing. Where it changed any, the overview asks the jury to publish again.
+    if publication.results_sha256 in (digest(basis), digest(version_2)):
         return True
-    as_published = as_version_1(basis) if ranking.medals is None else as_version_2(basis)
-    if digest(as_published) != publication.results_sha256:
-        return False
-    # Later versions count points and late submissions differently. That supersedes results only if it moves a team.
-    return [(row["place"], row["team"]) for row in table_of(basis)] == [(line.place, line.team) for line in ranking.lines]
+    if ranking.medals is None and digest(as_version_1(basis)) == publication.results_sha256:
+        # Version 2 scores pass-fail problems and late submissions differently. That matters only if it moves a team.
+        return [(row["place"], row["team"]) for row in table_of(version_2)] == [(line.place, line.team) for line in ranking.lines]
+    return False
 
 
 @lru_cache(maxsize=200)

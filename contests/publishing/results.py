@@ -3,14 +3,13 @@
 from typing import Any
 from uuid import UUID
 
-from django.db.models import F, Q
+from django.db.models import F
 
 from contests.models import Activity, Assignment, Participant, SubmissionKind
+from contests.standings.on_record import score_text
 from judging.text import instant
 
 Rows = list[dict[str, object]]
-TOO_LATE = Q(late=True, excluded_at__isnull=False)
-"""Submissions that came after the end and do not count. Final results leave them out: any team could change or delay them that way."""
 
 
 def results(activity: Activity) -> Rows:
@@ -48,8 +47,3 @@ def _row(sent: Any, task: Assignment, names: dict[UUID, str]) -> dict[str, objec
     if sent.by_hand:
         return row | {"state": "completed", "attempt": None, "byHand": True, "subtasks": sent.subtasks_by_hand}
     return row | {"job": str(sent.job_id)}
-
-
-def score_text(score: float | None) -> str | None:
-    """Return a score as the ledger has it: the shortest text that reads back to the same number."""
-    return None if score is None else repr(float(score))

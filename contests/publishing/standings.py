@@ -8,10 +8,11 @@ from uuid import UUID
 
 from contests.access import clock_start
 from contests.models import Activity, Participant, disqualification_of
-from contests.publishing.results import Rows, score_text
+from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
+from contests.standings.on_record import score_text
 from contests.standings.personal import personal_rule
 from contests.standings.points import VersionPoints
 from contests.standings.published import VERSION, problem_of, subtasks_in

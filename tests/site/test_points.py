@@ -6,6 +6,7 @@ import json
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.test import Client
 
 from contests import publishing
 from contests.access import EVERYTHING
@@ -203,16 +204,25 @@ def test_the_overview_names_points_that_an_upgrade_changed_until_they_are_rejudg
     assert compare_points() == []
 
 
-def test_results_of_version_2_are_superseded_only_if_the_rule_moves_a_team(monkeypatch, settings):
+def test_results_of_version_2_stay_and_say_that_points_were_corrected(monkeypatch, settings):
     settings.PUBLISH_PROVED = False
     olympiad = Olympiad(with_subtasks(small=30, large=70))
     olympiad.scores(olympiad.otters, 30, 70, 70, score=100)
-
-    def publish_as_released():
-        with monkeypatch.context() as patch:
-            patch.setitem(publishing.publish.__globals__, "basis_of", lambda *given: as_version_2(basis_of(*given)))
-            return publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=list(publishing.Override))
-
-    assert publishing.superseded(publish_as_released()) == ""
     olympiad.scores(olympiad.voles, 30, 70)
-    assert publishing.superseded(publish_as_released()) == "superseded by changes since"
+    Activity.objects.update(public=True, closes_at=database_now())
+    with monkeypatch.context() as patch:
+        patch.setitem(publishing.publish.__globals__, "basis_of", lambda *given: as_version_2(basis_of(*given)))
+        published = publishing.publish(olympiad.contest.id, by="user:1", reason="Final")
+    PointsCorrection.objects.create(assignment=olympiad.problem)
+    compare_points()
+
+    page = words(Client().get("/contests/olympiad/results"))
+
+    assert publishing.superseded(published) == ""
+    assert "170" in page
+    assert "Some points were corrected since." in page
+    assert "The published results have the old points: publish them again." in olympiad.overview
+
+    publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected")
+    assert "corrected since" not in words(Client().get("/contests/olympiad/results"))
+    assert "The upgrade corrected" not in olympiad.overview
