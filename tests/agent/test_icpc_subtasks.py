@@ -101,10 +101,16 @@ def test_a_rejected_submission_has_no_points_in_any_subtask(tmp_path):
 
 
 def test_a_root_that_does_not_add_is_the_only_subtask_and_samples_stay_samples(tmp_path):
-    document = details(judged(package_of(tmp_path, TWO, NESTED | {".": "grader_flags: max"})))
+    document = details(judged(package_of(tmp_path, TWO, NESTED | {".": "grader_flags: max", "sample": "accept_score: 1"})))
 
     assert [(group["group"], group["score"]) for group in document["groups"]] == [("data", 100)]
     assert [test["group"] for test in document["tests"]] == ["sample", "data", "data"]
+
+
+def test_the_greater_of_worthless_samples_and_the_secret_tests_keeps_its_subtasks(tmp_path):
+    package = package_of(tmp_path, TWO, NESTED | {".": "grader_flags: max"})
+
+    assert scores(judged(package, "secret/a/1")) == [0, 0, 70]
 
 
 PER_TEST = {"secret/g": "max_score: 100\nscore_aggregation: sum", "secret/g/1": "max_score: 33", "secret/g/2": "max_score: 67"}

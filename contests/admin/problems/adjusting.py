@@ -21,11 +21,11 @@ from contests.models import HEX, Assignment, Round
 from contests.problems.limits import limits_of
 from contests.problems.packages import time_limit, with_letter
 from contests.problems.sharing import contests_with
+from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
-from contests.scoreboard.worth import problems_of
 from contests.standings.points import PASS_FAIL
 from judging.errors import Refusal
-from judging.models import present_version
+from judging.models import ProblemVersion, facts_of, present_version
 from runners.database import database_now
 
 
@@ -33,6 +33,13 @@ def already(letter: str, part: Round, *, but: UUID) -> str:
     """Return in words which problem of the contest has this letter, in this part or another one; empty if none. `but` is left out."""
     other = with_letter(part.activity, letter, but=but)
     return f"{other.problem.title} is problem {other.slug} already." if other else ""
+
+
+def _has_own_points(version: ProblemVersion | None) -> bool:
+    if facts := facts_of(version):
+        return facts.max_score != PASS_FAIL
+    # Its facts may be yet to come.
+    return version is not None and statement_of(version).has_own_points
 
 
 class Adjusting(Reason):
@@ -66,9 +73,10 @@ class Adjusting(Reason):
         color = row.color or COLORS[place % len(COLORS)]
         limits = {"seconds": time_limit(row), "tries": row.submission_limit, "points": row.points}
         self.initial.update({"letter": row.slug, "color": color, **limits})
-        if own := limits_of(present_version(row)).seconds:
+        version = present_version(row)
+        if own := limits_of(version).seconds:
             self.fields["seconds"].help_text = f"Empty: {own} s, as the package says."
-        self.has_own_points = contest.scoring in POINTS and problems_of([row])[row.lane_id].max_score != PASS_FAIL
+        self.has_own_points = contest.scoring in POINTS and _has_own_points(version)
         if self.has_own_points:
             self.fields["points"].widget = forms.HiddenInput()
         if not has_started(contest, at=database_now()):

@@ -115,6 +115,8 @@ class Graders:
     def adds(self, folder: Folder) -> bool:
         if folder.grading.custom:
             return False
+        if folder.grading.scores == "max" and self._has_one_score(folder):
+            return True  # Some packages leave out their samples so.
         # The least, the greatest and the average of one score, or of zeros, are the sum too.
         return folder.grading.scores == "sum" or len(folder.counted) == 1 or self._is_unscored(folder)
 
@@ -123,6 +125,11 @@ class Graders:
 
     def points_of_own_tests(self, folder: Folder) -> float:
         return sum(folder.bounds_of(case, by_validator=self.by_validator)[1] for case in folder.own_cases)
+
+    def _has_one_score(self, folder: Folder) -> bool:
+        """Return True if all items but one are worth nothing, and that one is never below zero."""
+        scored = [item for item in folder.counted if not (isinstance(item, Folder) and self._is_unscored(item))]
+        return len(scored) == 1 and folder.bounds_of(scored[0], by_validator=self.by_validator)[0] >= 0
 
     def _is_unscored(self, folder: Folder) -> bool:
         if self.by_validator or folder.asks_for_grader:
