@@ -84,15 +84,22 @@ def audited_of(activity: UUID) -> list[UUID]:
     # The first release did not record which problems an assignment had.
     sent = ContestSubmission.objects.filter(lane__in=lanes, team__isnull=False).values("submission__version")
     problems |= set(VersionFacts.objects.filter(version__in=sent).values_list("version__problem", flat=True))
-    return [activity, *lanes, *sorted(problems)]
+    return [activity, *lanes, *sorted(_with_facts(problems))]
 
 
 def ever_audited_of(activity: UUID) -> list[UUID]:
     """Return `audited_of` with the lanes and problems that the contest no longer has. Its earlier publications rest on them."""
     present = audited_of(activity)
     changes = _changes_of_assignments(activity)
-    former = (_ids_in(changes, "lane_id") | _ids_in(changes, "problem_id")) - set(present)
+    former = (_ids_in(changes, "lane_id") | _with_facts(_ids_in(changes, "problem_id"))) - set(present)
     return [*present, *sorted(former)]
+
+
+def _with_facts(problems: set[UUID]) -> set[UUID]:
+    """Return the problems that have facts by the ledger or by the table. An audit must notice if either has lost them."""
+    recorded = LedgerRecord.objects.filter(thread__in=problems).values_list("thread", flat=True)
+    stored = VersionFacts.objects.filter(version__problem__in=problems).values_list("version__problem", flat=True)
+    return {*recorded, *stored}
 
 
 def _changes_of_assignments(activity: UUID) -> QuerySet[LedgerRecord]:

@@ -120,7 +120,8 @@ def write_ledger(publication: Publication, stream: IO[str], *, with_reports: boo
 
 def reports_of(jobs: list[str]) -> dict[str, dict[str, str]]:
     """Return what runners reported of these jobs besides verdict and score. The ledger has the digest of each."""
-    rows = Result.objects.filter(job__in=jobs).order_by("job").values("job", "failure_reason", "runner_version", "extra", "props")
+    found = Result.objects.filter(job__in=[UUID(job) for job in jobs]).order_by("job")
+    rows = found.values("job", "failure_reason", "runner_version", "extra", "props")
     return {str(row["job"]): {name: str(text) for name, text in row.items() if name != "job"} for row in rows}
 
 

@@ -10,7 +10,7 @@ FORMAT = "assize-results"
 OF_FIRST_RELEASE = ("format", "version", "activity", "title", "number", "at", "anchor", "auditedAt", "results")
 _OF_VERDICT = ("job", "verdict", "score", "maxScore")
 _OF_SENDING = ("submission", "participant", "name", "round", "problem", "sentAt", "counts", "late", "state", "attempt")
-ADDED = {
+ADDED: dict[str, dict[int, tuple[str, ...]]] = {
     "the results": {1: (*OF_FIRST_RELEASE, "despite", "rules", "problems", "teams", "subtasks", "standings"), 2: ("medals", "awards")},
     "the rules": {1: ("scoring", "startsAt", "endsAt", "penaltyMinutes", "compileErrorsCost", "removed"), 2: ("personal",)},
     "a problem": {1: ("id", "title", "points"), 3: ("version", "versions")},
