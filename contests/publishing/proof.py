@@ -53,8 +53,11 @@ def is_secret(publication: Publication, *, at: datetime) -> bool:
 
 
 def shows_reports(publication: Publication) -> bool:
-    """Return True if teams may have runners' reports. Those tell the first failed test, and the time and memory used."""
-    return feedback_for(options_of(publication.activity).feedback, Role.TEAM).tests
+    """Return True if teams may have runners' reports: where they read the results of subtasks, they can check them.
+
+    A report also tells the first failed test, and the time and memory used. That helps nobody once the contest is over for all.
+    """
+    return feedback_for(options_of(publication.activity).feedback, Role.TEAM).subtasks
 
 
 def open_document(publication: Publication) -> IO[bytes]:

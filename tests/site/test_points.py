@@ -212,7 +212,7 @@ def test_results_of_version_2_stay_and_say_that_points_were_corrected(monkeypatc
     Activity.objects.update(public=True, closes_at=database_now())
     with monkeypatch.context() as patch:
         patch.setitem(publishing.publish.__globals__, "basis_of", lambda *given: as_version_2(basis_of(*given)))
-        published = publishing.publish(olympiad.contest.id, by="user:1", reason="Final")
+        published = publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=[publishing.Override.OPEN])
     PointsCorrection.objects.create(assignment=olympiad.problem)
     compare_points()
 
@@ -223,6 +223,6 @@ def test_results_of_version_2_stay_and_say_that_points_were_corrected(monkeypatc
     assert "Some points were corrected since." in page
     assert "The published results have the old points: publish them again." in olympiad.overview
 
-    publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected")
+    publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=[publishing.Override.OPEN])
     assert "corrected since" not in words(Client().get("/contests/olympiad/results"))
     assert "The upgrade corrected" not in olympiad.overview

@@ -109,7 +109,7 @@ def test_the_ledger_has_only_the_needed_reports_and_nothing_of_other_contests_or
 
 
 def test_withheld_feedback_keeps_the_reports_with_the_jury_and_the_answer_says_so(over, tmp_path):
-    ContestOptions.objects.update_or_create(activity=over.activity, defaults={"feedback": Feedback.SUBTASKS})
+    ContestOptions.objects.update_or_create(activity=over.activity, defaults={"feedback": Feedback.VERDICT})
     publish(over.activity)
     team = over.browser(Role.TEAM)
 
