@@ -45,7 +45,7 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
         texts = [file.read_text() for file in sorted(folder.glob("*.sql"))]
         for text in texts:
             _create(cursor, text, using=using)
-        _drop_others(cursor, [name for text in texts for name in _NAME.findall(text)])
+        _drop_others(cursor, texts)
         cursor.execute("SELECT set_config('search_path', %s, true)", [path])
 
 
@@ -62,16 +62,19 @@ def _create(cursor: CursorWrapper, text: str, *, using: str) -> None:
         cursor.execute(text)
 
 
-def _drop_others(cursor: CursorWrapper, ours: list[str]) -> None:
+def _drop_others(cursor: CursorWrapper, texts: list[str]) -> None:
     """Drop the functions of an earlier version that no file has now. Their names begin with the same word as ours."""
-    word = ours[0].partition("_")[0]
+    files = {name: text for text in texts for name in _NAME.findall(text)}
+    word = next(iter(files)).partition("_")[0]
     cursor.execute(
-        "SELECT p.oid::regprocedure::text FROM pg_proc p"
-        " WHERE p.pronamespace = current_schema()::regnamespace AND starts_with(p.proname, %s) AND p.proname <> ALL (%s)",
-        [f"{word}_", ours],
+        "SELECT p.oid::regprocedure::text, p.proname, p.prosrc FROM pg_proc p"
+        " WHERE p.pronamespace = current_schema()::regnamespace AND starts_with(p.proname, %s)",
+        [f"{word}_"],
     )
-    for (name,) in cursor.fetchall():
-        cursor.execute(f"DROP FUNCTION {name}")
+    for signature, name, body in cursor.fetchall():
+        # A function that got other arguments was not replaced: its earlier form stands beside it, under the same name.
+        if name not in files or body not in files[name]:
+            cursor.execute(f"DROP FUNCTION {signature}")
 
 
 def altered() -> Iterator[tuple[str, str, str]]:
