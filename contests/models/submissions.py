@@ -59,7 +59,7 @@ class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
 
     def set_by_hand(self) -> Self:
         """Keep those whose verdict the jury set."""
-        return self.among(self.filter(manual_verdict__isnull=False).order_by().values("id"))
+        return self.among(ManualVerdict.objects.values("submission"))
 
     def newest(self, count: int) -> Self:
         """Keep the newest few. Call it last. A slice would find the verdict of every row before it sorts them."""

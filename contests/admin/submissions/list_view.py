@@ -35,7 +35,7 @@ _FILTERS = {
     "error": Q(verdict=None, state=JobState.FAILED),
     "accepted": Q(verdict=ACCEPTED),
     "rejected": Q(verdict__isnull=False) & ~Q(verdict=ACCEPTED),
-    "manual": Q(by_hand=True),
+    "manual": Q(manual_verdict__isnull=False),
 } | {verdict: Q(verdict=verdict) for verdict in VERDICTS}
 
 
