@@ -9,6 +9,7 @@ from pathlib import Path
 import pytest
 
 from contests.models import Activity, Publication
+from contests.standings.__main__ import main as check_results
 from judging import queue
 from runners.database import database_now
 from runners.keys import new_id
@@ -64,9 +65,21 @@ def set_part(page, button, name, start, end, *, window=""):
     click(page, re.compile("Save|Add it"))
 
 
-def add_problem(page, title, part):
+def with_subtasks(title):
+    """Return a package with subtasks of 40 and 60. Points combine only across subtasks that the package has."""
+    files = problem(title, "problem_format_version: 2025-09\ntype: scoring\nlimits: {time_limit: 2}")
+    files = {name: text for name, text in files.items() if "secret" not in name}
+    files["data/secret/test_group.yaml"] = "max_score: 100\n"
+    for points in (40, 60):
+        files[f"data/secret/{points}/test_group.yaml"] = f"max_score: {points}\nscore_aggregation: pass-fail\n"
+        files[f"data/secret/{points}/1.in"] = f"{points} 0\n"
+        files[f"data/secret/{points}/1.ans"] = f"{points}\n"
+    return files
+
+
+def add_problem(page, title, part, *, package=problem):
     page.locator("[name=package]").set_input_files(
-        {"name": f"{title}.zip", "mimeType": "application/zip", "buffer": archive(problem(title))}
+        {"name": f"{title}.zip", "mimeType": "application/zip", "buffer": archive(package(title))}
     )
     told(page, f"Choose the part for {title}.zip")
     with page.expect_navigation():
@@ -113,12 +126,12 @@ def logged_in(page, contest, name):
     return page
 
 
-def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, shoot, tmp_path):
+def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, shoot, tmp_path, capsys):
     contest = new_contest(director, "Olympiad", "olympiad")
     set_part(director, "Change", "Day 1", 2, 14, window="5:00")
     set_part(director, "Add a part", "Day 2", 26, 38, window="5:00")
-    add_problem(director, "Bridges", "Day 1")
-    add_problem(director, "Tunnels", "Day 2")
+    add_problem(director, "Bridges", "Day 1", package=with_subtasks)
+    add_problem(director, "Tunnels", "Day 2", package=with_subtasks)
     shoot(director, "parts")
     clock.forward(hours=3)
     otter, raven = logged_in(visit(), contest, "Otter"), logged_in(visit(PHONE), contest, "Raven")
@@ -152,7 +165,12 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
     clock.forward(hours=12)
     document = publish(director, contest)
     assert [(row["name"], row["score"]) for row in document["standings"]] == [("Raven", "100.0"), ("Otter", "80.0")]
-    assert checked(document, tmp_path).splitlines()[-1].startswith("equal")
+    # Only the ledger that readers download has the reports, which prove the points of subtasks.
+    results, ledger = tmp_path / "results.json", tmp_path / "ledger.jsonl"
+    results.write_text(Publication.objects.get().document)
+    ledger.write_bytes(otter.request.get("/contests/olympiad/results/ledger.jsonl").body())
+    check_results([str(results), str(ledger)])
+    assert capsys.readouterr().out.splitlines()[-1].startswith("equal")
 
 
 def test_a_class_with_a_joining_code_two_weeks_practice_and_grades(director, visit, clock, shoot, tmp_path):
