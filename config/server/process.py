@@ -92,6 +92,8 @@ class ServerProcess:
         while settings.TICKER_SECONDS:
             await asyncio.sleep(random.uniform(0.75, 1.25) * STATEMENTS_SECONDS)
             await self.hub.loop.run_in_executor(self.pools.files, run_verb, "contests.problems.statements.upkeep.prepare_statements")
+            # That also reads the packages that an upgrade could not, and their facts can change points.
+            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "contests.publishing.corrections.compare_points")
 
 
 def take_turns() -> None:

@@ -1,13 +1,17 @@
 """Compare the points of stored contests under the rule of 0.3.0 and under today's, once, so that no ranking changes in silence."""
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any
 
-from contests.models import Activity, PointsCorrection
+from django.db.models import QuerySet
+
+from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection, Publication
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_2, basis_of
 from contests.standings.points import format_points
-from contests.standings.published import table_of
+from contests.standings.published import Document, table_of
+from judging.files.facts import unread_versions
+from judging.models import Result
 from judging.transactions import one_transaction
 
 Cells = dict[tuple[str, str], float]
@@ -15,20 +19,41 @@ Cells = dict[tuple[str, str], float]
 
 
 def compare_points() -> list[Activity]:
-    """Compare the problems that wait for it. Return the contests in which points changed."""
+    """Compare the problems that wait for it, once their packages have been read. Return the contests in which points changed."""
     waiting = PointsCorrection.objects.filter(changes__isnull=True)
+    if not waiting.exists():
+        return []
+    unread = [version.problem_id for version in unread_versions()]
+    waiting = waiting.exclude(assignment__problem__in=unread)
     contests = Activity.objects.filter(id__in=waiting.values("assignment__round__activity"))
-    return [contest for contest in contests if _compare(contest)]
+    return [contest for contest in contests if _compare(contest, waiting.filter(assignment__round__activity=contest))]
 
 
-def _compare(contest: Activity) -> bool:
+def has_same_points(publication: Publication, document: Document, basis: Document) -> bool:
+    """Return True if today's `basis` gives the published points, apart from what an upgrade corrected since.
+
+    A correction supersedes nothing: the overview asks the jury to publish again.
+    """
+    published = _cells(document["standings"])
+    today = _cells(table_of(basis))
+    corrections = PointsCorrection.objects.filter(assignment__round__activity=publication.activity_id, created_at__gt=publication.at)
+    for correction in corrections.select_related("assignment__round"):
+        name = _name(correction.assignment)
+        if correction.changes is None:
+            published |= {cell: points for cell, points in today.items() if cell[0] == name}
+        else:
+            published |= {(name, change["team"]): change["after"] for change in correction.changes}
+    return published.keys() == today.keys() and not _differing(published, today)
+
+
+def _compare(contest: Activity, waiting: QuerySet[PointsCorrection]) -> bool:
+    _name_versions_of_verdicts(contest)
     basis = basis_of(contest, results(contest))
-    before, after = _cells(as_version_2(basis)), _cells(basis)
-    changed = [cell for cell in after if format_points(before[cell]) != format_points(after[cell])]
-    waiting = PointsCorrection.objects.filter(changes__isnull=True, assignment__round__activity=contest)
+    before, after = _cells(table_of(as_version_2(basis))), _cells(table_of(basis))
+    changed = _differing(before, after)
     with one_transaction():
         for correction in waiting.select_related("assignment__round"):
-            name = f"{correction.assignment.round.position}/{correction.assignment.slug}"
+            name = _name(correction.assignment)
             teams = [team for problem, team in changed if problem == name]
             correction.changes = [{"team": team, "before": before[name, team], "after": after[name, team]} for team in teams]
             if correction.changes:
@@ -38,6 +63,24 @@ def _compare(contest: Activity) -> bool:
     return bool(changed)
 
 
-def _cells(basis: Mapping[str, Any]) -> Cells:
-    table: list[dict[str, Any]] = table_of(basis)
+def _name_versions_of_verdicts(contest: Activity) -> None:
+    """Note whose subtasks the jury meant in older verdicts by hand: the dialog took them from the problem's newest report."""
+    with one_transaction():
+        older = ManualVerdict.objects.filter(activity=contest, version=None).exclude(subtasks=[])
+        for verdict in older.select_related("submission"):
+            reports = Result.objects.filter(submission__lane=verdict.submission.lane_id, created_at__lte=verdict.at).exclude(verdict="")
+            version = reports.order_by("-created_at").values_list("job__version", flat=True).first()
+            if version not in (None, verdict.submission.version_id):
+                ManualVerdict.objects.filter(id=verdict.id).update(version=version)
+
+
+def _name(assignment: Assignment) -> str:
+    return f"{assignment.round.position}/{assignment.slug}"
+
+
+def _differing(before: Cells, after: Cells) -> list[tuple[str, str]]:
+    return [cell for cell in after if format_points(before[cell]) != format_points(after[cell])]
+
+
+def _cells(table: Sequence[Mapping[str, Any]]) -> Cells:
     return {(problem, row["team"]): float(cell["score"]) for row in table for problem, cell in row["problems"].items()}

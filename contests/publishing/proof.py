@@ -37,6 +37,9 @@ _writing = Lock()
 
 def is_secret(publication: Publication, *, at: datetime) -> bool:
     """Return True while a publication's ledger tells something that some reader of the results must not know yet."""
+    if publication.document_version is None:
+        # Its jury gave reasons, and published, when only operators could read the ledger.
+        return True
     contest = publication.activity
     times = contest.timetable()
     # A team that has started no window sees least.

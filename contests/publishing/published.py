@@ -1,5 +1,6 @@
 """Published results: find those that a user may read, tell whether they still count, and withdraw them."""
 
+import json
 from dataclasses import dataclass, field
 from functools import lru_cache
 from threading import Lock
@@ -11,6 +12,7 @@ from django.db.models import Q, QuerySet
 from contests.access import Role, access_to
 from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
+from contests.publishing.corrections import has_same_points
 from contests.publishing.ranking import ranking_of
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_1, as_version_2, basis_of, digest
@@ -90,14 +92,18 @@ def _is_unchanged(publication: Publication) -> bool:
         verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
-    version_2 = as_version_2(basis)
-    # Today's rule for points supersedes nothing. Where it changed any, the overview asks the jury to publish again.
-    if publication.results_sha256 in (digest(basis), digest(version_2)):
+    if digest(basis) == publication.results_sha256:
         return True
-    if ranking.medals is None and digest(as_version_1(basis)) == publication.results_sha256:
+    version_2 = as_version_2(basis)
+    if ranking.medals is None:
         # Version 2 scores pass-fail problems and late submissions differently. That matters only if it moves a team.
+        if digest(as_version_1(basis)) != publication.results_sha256:
+            return False
         return [(row["place"], row["team"]) for row in table_of(version_2)] == [(line.place, line.team) for line in ranking.lines]
-    return False
+    document = json.loads(Publication.objects.values_list("document", flat=True).get(id=publication.id))
+    published = as_version_2({name: document[name] for name in basis})
+    # A problem may have another version by now. That matters only if it changes points.
+    return digest(published) == digest(version_2) and has_same_points(publication, document, basis)
 
 
 @lru_cache(maxsize=200)

@@ -12,9 +12,9 @@ from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
-from contests.standings.on_record import score_text
+from contests.standings.on_record import version_member
 from contests.standings.personal import personal_rule
-from contests.standings.points import VersionPoints
+from contests.standings.points import as_configured
 from contests.standings.published import VERSION, problem_of, subtasks_in
 from judging.json_documents import read_object
 from judging.ledger.records import canonical
@@ -82,7 +82,7 @@ def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
     for task in tasks:
         name = f"{task.round.position}/{task.slug}"
         present = present_of[str(task.lane_id)]
-        versions = {version: facts[version] for version in judged_by[name] if present.uses_facts and version in facts}
+        versions = {version: as_configured(facts[version], present.config, version=version) for version in judged_by[name] & facts.keys()}
         if present.id and present.facts:
             versions[present.id] = present.facts
         problems.append(
@@ -91,15 +91,10 @@ def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
                 "title": task.problem.title,
                 "points": task.points,
                 "version": present.id,
-                "versions": {version: _version(points) for version, points in versions.items()},
+                "versions": {version: version_member(points) for version, points in versions.items()},
             }
         )
     return problems
-
-
-def _version(points: VersionPoints) -> dict[str, object]:
-    subtasks = [{"id": subtask.id, "points": score_text(subtask.points)} for subtask in points.subtasks]
-    return {"maxScore": score_text(points.max_score), "subtasks": subtasks}
 
 
 def _team(team: Participant) -> dict[str, object]:

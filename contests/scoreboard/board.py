@@ -15,7 +15,6 @@ from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading, as_judged_by
 from contests.standings.compute import MINUTE, POINTS, Problem, Row, Rules, Scoring, Standings, standings
-from contests.standings.points import highest_score
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
 
@@ -144,7 +143,7 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     problems = []
     for lane, task in tasks.items():
         reported = (sent.reported for sent in stored if sent.problem == lane and sent.reported)
-        problems.append(Problem(lane, task.points, highest_score(versions[lane].facts, reported, points=task.points)))
+        problems.append(Problem.of(lane, task.points, versions[lane].facts, reported))
     return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
 
 

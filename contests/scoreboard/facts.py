@@ -1,21 +1,21 @@
 """Read the facts that points are computed from: of the version that judges a problem now, and of those that judged results."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 from typing import NamedTuple
 from uuid import UUID
 
 from contests.models import Assignment
-from contests.standings.points import Subtask, VersionPoints, overrides_points
+from contests.standings.points import Subtask, VersionPoints, as_configured
 from judging.json_documents import read_object
 from judging.models import Lane, VersionFacts, facts_of, present_versions
 
 
 class PresentVersion(NamedTuple):
-    """The version that judges a problem now. Without `uses_facts` the contest has its own points, and no version's facts hold."""
+    """The version that judges a problem now, and the contest's configuration of the problem, which `facts` already follow."""
 
     id: str | None
     facts: VersionPoints | None
-    uses_facts: bool
+    config: Mapping[str, object]
 
 
 def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersion]:
@@ -27,13 +27,11 @@ def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersio
     found = {}
     for assignment in assignments:
         version = versions.get(assignment.id)
-        uses_facts = not overrides_points(read_object(configs.get(assignment.lane_id, "")))
-        facts = facts_of(version) if uses_facts else None
-        found[str(assignment.lane_id)] = PresentVersion(
-            id=str(version.id) if version else None,
-            facts=_points(facts) if facts else None,
-            uses_facts=uses_facts,
-        )
+        version_id = str(version.id) if version else None
+        config = read_object(configs.get(assignment.lane_id, ""))
+        facts = facts_of(version)
+        points = as_configured(_points(facts), config, version=str(facts.version_id)) if facts else None
+        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config)
     return found
 
 

@@ -20,7 +20,7 @@ from contests.scoreboard.spot_check import Sample, SpotChecks, entry_values, set
 from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, rules_of
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
-from contests.standings.points import Problem, ReportedScore, highest_score
+from contests.standings.points import Problem, ReportedScore
 
 BATCH = 500
 """So many teams are read at once. A request that runs out of time leaves the rest to the next one."""
@@ -160,8 +160,7 @@ class LiveContest:
         problems = []
         for task in self.tasks:
             lane = str(task.lane_id)
-            max_score = highest_score(self._versions[lane].facts, self._reports(lane, before), points=task.points)
-            problems.append(Problem(lane, task.points, max_score))
+            problems.append(Problem.of(lane, task.points, self._versions[lane].facts, self._reports(lane, before)))
         return problems
 
     def _reports(self, lane: str, before: datetime | None) -> Iterator[ReportedScore]:

@@ -11,7 +11,7 @@ from django.db.models import F
 
 from contests.scoreboard.facts import PresentVersion, version_points
 from contests.standings.compute import Rules, Scoring, Submission
-from contests.standings.points import ReportedScore, VersionPoints, identify_subtasks
+from contests.standings.points import ReportedScore, VersionPoints, as_configured, identify_subtasks
 from contests.standings.published import subtasks_in
 from judging.json_documents import read_object
 from judging.models import Result
@@ -69,27 +69,29 @@ class StoredSubmission(NamedTuple):
 
 
 class Reading(NamedTuple):
-    """What decides how a contest's submissions are read. `with_facts` are the lanes for which the facts of versions hold."""
+    """What decides how a contest's submissions are read. `groups` are those that it configured, by lane."""
 
     lanes: tuple[str, ...] = ()
-    with_facts: frozenset[str] = frozenset()
+    groups: Mapping[str, object] = {}
     combines_subtasks: bool = False
 
     @classmethod
     def of(cls, versions: Mapping[str, PresentVersion], scoring: Scoring) -> Self:
         """Return the reading for a contest with these problems."""
-        with_facts = frozenset(lane for lane, version in versions.items() if version.uses_facts)
-        return cls(tuple(sorted(versions)), with_facts, scoring is Scoring.SUBTASKS)
+        groups = {lane: version.config.get("groups") for lane, version in versions.items()}
+        return cls(tuple(sorted(versions)), groups, scoring is Scoring.SUBTASKS)
 
     def identified(self, results: Sequence["ReportedSubtasks"]) -> Iterator[StoredSubmission]:
         """Yield each submission with its subtasks."""
         facts = version_points(result.version for result in results if result.scores)
         for sent, scores, version in results:
-            if scores:
-                held = facts.get(version) if sent.problem in self.with_facts else None
-                yield sent.with_subtasks(scores, version=version, facts=held)
-            else:
+            if not scores:
                 yield sent
+                continue
+            points = facts.get(version)
+            if points is not None:
+                points = as_configured(points, {"groups": self.groups[sent.problem]}, version=version)
+            yield sent.with_subtasks(scores, version=version, facts=points)
 
 
 class ReportedSubtasks(NamedTuple):

@@ -18,7 +18,7 @@ def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:
         lane = str(assignment.lane_id)
         facts = versions[lane].facts
         if facts is not None:
-            found[assignment.lane_id] = Problem(lane, assignment.points, facts.max_score)
+            found[assignment.lane_id] = Problem.of(lane, assignment.points, facts)
         elif assignment.lane_id not in found:
             found = _as_reported(assignment) | found
     return found

@@ -56,8 +56,8 @@ def _check(document: Document, ledger_file: Path, reports_file: Path | None) -> 
         print(f"note: {note}", file=sys.stderr)  # noqa: T201
     answer = "partly equal" if found.unproved else "equal"
     print(f"{answer}: {checked} {len(document['results'])} submissions")  # noqa: T201
-    # Scripts that check older documents without reports have always got 0.
-    return UNPROVED if found.lacks_reports and document["version"] >= WITH_FACTS else EQUAL
+    # Scripts that check older documents, or with an older ledger, have always got 0.
+    return UNPROVED if found.has_unproved_points and document["version"] >= WITH_FACTS else EQUAL
 
 
 if __name__ == "__main__":

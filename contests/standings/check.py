@@ -25,7 +25,7 @@ class Reservations:
 
     notes: list[str] = field(default_factory=list)
     unproved: list[str] = field(default_factory=list)
-    lacks_reports: bool = False
+    has_unproved_points: bool = False
 
 
 def check(document: Document, ledger: Ledger, reports: Reports) -> Reservations:
@@ -53,7 +53,6 @@ def check(document: Document, ledger: Ledger, reports: Reports) -> Reservations:
 def _reservations(document: Document, ledger: Ledger, published: Published, proved: Proved, reports: Reports) -> Reservations:
     found = Reservations()
     if missing := needed_reports(document) - reports.keys():
-        found.lacks_reports = True
         found.unproved.append(
             f"the points of subtasks were taken as published for {many(len(missing), 'submission')}; "
             "to check them, add --reports with the jury's reports.json"
@@ -61,6 +60,7 @@ def _reservations(document: Document, ledger: Ledger, published: Published, prov
     if document["version"] >= anchored.WITH_FACTS:
         for problem in unproved_versions(document, proved.rows, proved.facts):
             found.unproved.append(f"the ledger does not have the present version of problem {problem}, so runners told its highest score")
+    found.has_unproved_points = bool(found.unproved)
     if published.record is None:
         found.unproved.append("the ledger is older than these results, so it cannot prove that they were published; ask for a new export")
     if document["version"] == 1 and document["rules"]["scoring"] not in ("icpc", "points and time"):

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Mapping
 from typing import Any
 
 from contests.standings.personal import personal_rule, recorded_timetable
-from contests.standings.points import overrides_points
+from contests.standings.points import Subtask, VersionPoints, as_configured
 from contests.standings.published import Document, moment, problem_of
 
 Rows = Mapping[str, Mapping[str, Mapping[str, Any]]]
@@ -52,10 +52,11 @@ def facts_of_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
         # A version without facts is not on record, so the ledger cannot contradict a document that names one.
         if assignment["version_id"] or problem["version"] in recorded:
             yield f"the version of problem {name}", problem["version"], _present_version(assignment, facts)
-        versions = used[name] & recorded.keys() if _uses_facts(assignment, rows) else set()
+        versions = used[name] & recorded.keys()
         yield f"the list of versions of problem {name}", sorted(problem["versions"]), sorted(versions)
         for version in sorted(versions):
-            yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], _points_of(recorded[version])
+            points = as_configured(_points_of(recorded[version]), _config_of(assignment, rows), version=version)
+            yield f"version {recorded[version]['number']} of problem {name}", problem["versions"][version], version_member(points)
 
 
 def unproved_versions(document: Document, rows: Rows, facts: FactRows) -> Iterator[str]:
@@ -63,7 +64,7 @@ def unproved_versions(document: Document, rows: Rows, facts: FactRows) -> Iterat
     assignments = _problems(rows)
     for problem in document["problems"]:
         assignment = assignments[problem["id"]]
-        if _uses_facts(assignment, rows) and _present_version(assignment, facts) not in (None, problem["version"]):
+        if _present_version(assignment, facts) not in (None, problem["version"]):
             yield problem["id"]
 
 
@@ -73,19 +74,24 @@ def _present_version(assignment: Mapping[str, Any], facts: FactRows) -> str | No
     return assignment["version_id"] or max(versions, key=lambda version: int(versions[version]["number"]), default=None)
 
 
-def _uses_facts(assignment: Mapping[str, Any], rows: Rows) -> bool:
+def _config_of(assignment: Mapping[str, Any], rows: Rows) -> object:
     configuration = rows.get("configuration", {}).get(assignment["lane_id"])
     try:
-        config = json.loads(configuration["config"]) if configuration else {}
+        return json.loads(configuration["config"]) if configuration else {}
     except ValueError:
-        return True
-    return not (isinstance(config, dict) and overrides_points(config))
+        return {}
 
 
-def _points_of(row: Mapping[str, Any]) -> dict[str, object]:
+def _points_of(row: Mapping[str, Any]) -> VersionPoints:
+    subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in json.loads(row["subtasks"]))
+    max_score = None if row["max_score"] is None else float(row["max_score"])
+    return VersionPoints(max_score, subtasks)
+
+
+def version_member(points: VersionPoints) -> dict[str, object]:
     """Return a version's facts as a document writes them."""
-    subtasks = [{"id": subtask["id"], "points": score_text(subtask["points"])} for subtask in json.loads(row["subtasks"])]
-    return {"maxScore": score_text(row["max_score"]), "subtasks": subtasks}
+    subtasks = [{"id": subtask.id, "points": score_text(subtask.points)} for subtask in points.subtasks]
+    return {"maxScore": score_text(points.max_score), "subtasks": subtasks}
 
 
 def score_text(number: str | float | None) -> str | None:

@@ -6,7 +6,7 @@ Standard library only: the site and the checker of results share it.
 import math
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 PASS_FAIL = 1
 """The maximum score that runners report for a problem without points of its own."""
@@ -30,9 +30,17 @@ class VersionPoints(NamedTuple):
     subtasks: tuple[Subtask, ...]
 
 
+class ReportedScore(NamedTuple):
+    """A score from a runner, and the highest score that it reported with it."""
+
+    score: float
+    max_score: float | None
+
+
 @dataclass(frozen=True, slots=True)
 class Problem:
     """A problem in a contest. `max_score` is that of its present version; None if it has no highest score.
+    `subtask_ids` are that version's too, if they are known.
 
     `points` are the contest's. They count for a pass-fail problem, and for every problem under POINTS_AND_TIME.
     """
@@ -40,6 +48,14 @@ class Problem:
     id: str
     points: float = 0
     max_score: float | None = None
+    subtask_ids: tuple[str, ...] = ()
+
+    @classmethod
+    def of(cls, id_: str, points: float, present: VersionPoints | None, reported: Iterable[ReportedScore] = ()) -> Self:
+        """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its highest score."""
+        if present is None:
+            return cls(id_, points, _highest_reported(list(reported), points))
+        return cls(id_, points, present.max_score, tuple(subtask.id for subtask in present.subtasks))
 
     @property
     def worth(self) -> float | None:
@@ -73,21 +89,8 @@ class Problem:
         return min(max_score, self.worth)
 
 
-class ReportedScore(NamedTuple):
-    """A score from a runner, and the highest score that it reported with it."""
-
-    score: float
-    max_score: float | None
-
-
-def highest_score(present: VersionPoints | None, reported: Iterable[ReportedScore], *, points: float) -> float | None:
-    """Return a problem's `max_score`. Without facts of its `present` version, what runners `reported` decides.
-
-    If they name no maximum, the contest's `points` are taken as the highest score, until a score is above them.
-    """
-    if present is not None:
-        return present.max_score
-    reported = list(reported)
+def _highest_reported(reported: Sequence[ReportedScore], points: float) -> float | None:
+    """Return the highest maximum. If runners name none, the contest's `points` are taken for it, until a score is above them."""
     maxima = [report.max_score for report in reported if report.max_score and report.max_score != PASS_FAIL]
     if maxima:
         return max(maxima)
@@ -95,9 +98,18 @@ def highest_score(present: VersionPoints | None, reported: Iterable[ReportedScor
     return None if is_unbounded else PASS_FAIL
 
 
-def overrides_points(config: Mapping[str, object]) -> bool:
-    """Return True if a contest's configuration of a problem replaces the package's points, so that its facts do not hold."""
-    return "groups" in config
+def as_configured(facts: VersionPoints, config: object, *, version: str) -> VersionPoints:
+    """Return what a version gives in a contest. The `groups` of the contest's configuration replace those of the package."""
+    groups = config.get("groups") if isinstance(config, Mapping) else None
+    if not isinstance(groups, list) or not groups:
+        return facts
+    try:
+        points = [float(group["points"]) for group in groups]
+        total = math.fsum(points)
+        ids = [f"{version}/{group['group']}/{each!r}" for group, each in zip(groups, points, strict=True)]
+    except (LookupError, TypeError, ValueError, OverflowError):
+        return facts  # No runner judges by such a configuration.
+    return VersionPoints(total, tuple(map(Subtask, ids, points))) if math.isfinite(total) else facts
 
 
 def identify_subtasks(scores: Sequence[float], score: float | None, *, version: str, facts: VersionPoints | None) -> dict[str, float]:
@@ -128,8 +140,8 @@ class BestSubtasks:
     def __init__(self, problem: Problem) -> None:
         self._problem = problem
         self._best: dict[str, float] = {}
-        self._lists: set[tuple[tuple[str, ...], float | None]] = set()
-        """The subtasks of each version that judged something, and their highest score."""
+        self._lists: set[tuple[tuple[str, ...], float | None]] = {(problem.subtask_ids, problem.max_score)}
+        """The subtasks of the present version and of each that judged something, with their highest score."""
 
     def add(self, subtasks: Mapping[str, float], max_score: float | None) -> None:
         """Take in one result's points, by the identity of each subtask."""
@@ -142,7 +154,7 @@ class BestSubtasks:
         """Return the best sum over the subtasks of one version. A sum over two versions could count the same work twice."""
         totals = [0.0]
         for subtasks, max_score in self._lists:
-            score = math.fsum(self._best[subtask] for subtask in subtasks)
+            score = math.fsum(self._best.get(subtask, 0.0) for subtask in subtasks)
             totals.append(self._problem.points_for(score, max_score))
         return max(totals)
 

@@ -14,7 +14,7 @@ from typing import Any
 from contests.standings.awards import Medals, awards
 from contests.standings.compute import FREE, LAST_MOMENT, MINUTE, Cell, Problem, Row, Rules, Scoring, Standings, Submission, Team, standings
 from contests.standings.personal import published_clocks
-from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, highest_score, identify_subtasks
+from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, identify_subtasks
 
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
@@ -77,8 +77,7 @@ def problems_in(document: Document) -> list[Problem]:
     problems = []
     for problem in document["problems"]:
         present = facts.get((problem["id"], problem.get("version")))
-        max_score = highest_score(present, reported[problem["id"]], points=problem["points"])
-        problems.append(Problem(problem["id"], problem["points"], max_score))
+        problems.append(Problem.of(problem["id"], problem["points"], present, reported[problem["id"]]))
     return problems
 
 

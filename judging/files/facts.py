@@ -10,6 +10,7 @@ import structlog
 from django.conf import settings
 from django.core.files.storage import default_storage
 from django.db import transaction
+from django.db.models import QuerySet
 
 from judging.errors import StorageUnavailable
 from judging.files.blobs import blob_name, open_file, storage
@@ -72,7 +73,7 @@ def fill_missing_facts(problems: Iterable[UUID] | None = None) -> int:
 
     The caller has no transaction: no lock is held while a package is read. What cannot be read now is left for the next call.
     """
-    missing = ProblemVersion.objects.filter(facts=None, package__isnull=False, problem__problem_type__in=list(KINDS))
+    missing = _without_facts()
     if problems is not None:
         missing = missing.filter(problem__in=list(problems))
     # Copies of a problem share their packages.
@@ -90,6 +91,16 @@ def fill_missing_facts(problems: Iterable[UUID] | None = None) -> int:
         if facts := read[key]:
             filled += _store_late(version, facts)
     return filled
+
+
+def unread_versions() -> list[ProblemVersion]:
+    """Return the versions that may still get facts. Call `fill_missing_facts` first: it finds the packages that never will."""
+    versions = _without_facts().select_related("problem", "package")
+    return [version for version in versions if version.package and (version.package.sha256, version.problem.problem_type) not in _invalid]
+
+
+def _without_facts() -> QuerySet[ProblemVersion]:
+    return ProblemVersion.objects.filter(facts=None, package__isnull=False, problem__problem_type__in=list(KINDS))
 
 
 def _read_stored(package: StoredFile, problem_type: str) -> PackageFacts | None:

@@ -15,7 +15,7 @@ from contests.scoreboard.board import RECENTLY, assignments_of, board_of, rules_
 from contests.scoreboard.submissions import points_of
 from contests.standings import compute
 from contests.standings.compute import MINUTE, Scoring
-from contests.standings.points import ReportedScore, highest_score, identify_subtasks
+from contests.standings.points import ReportedScore, identify_subtasks
 from judging.models import LedgerRecord, Problem, Result, Submission
 from judging.models.counting import Counting
 from runners.database import database_now
@@ -48,7 +48,7 @@ def with_problems(whole, hidden_from):
     shown = [one for one in sent if one.team in ranked and one.score is not None and not one.by_hand]
     shown = [one for one in shown if hidden_from is None or one.at < hidden_from]
     maxima = {task: [ReportedScore(one.score, one.max_score) for one in shown if one.problem == str(task.lane_id)] for task in tasks}
-    problems = [compute.Problem(str(task.lane_id), task.points, highest_score(None, maxima[task], points=task.points)) for task in tasks]
+    problems = [compute.Problem.of(str(task.lane_id), task.points, None, maxima[task]) for task in tasks]
     return rules, problems, teams, sent
 
 

@@ -21,7 +21,8 @@ from contests.standings.compute import Scoring
 from contests.standings.published import table_of
 from contests.submissions.submit import submit
 from judging import queue, rejudging
-from judging.models import Submission
+from judging.files.facts import fill_missing_facts
+from judging.models import Submission, VersionFacts
 from judging.queue import SourceFile
 from runners.database import database_now
 from tests import factories
@@ -191,16 +192,18 @@ def test_a_contests_own_groups_replace_the_facts():
 def test_the_overview_names_points_that_an_upgrade_changed_until_they_are_rejudged():
     olympiad = Olympiad(with_subtasks(small=30, large=70))
     sent = olympiad.scores(olympiad.otters, 30, 70, 70, score=100)
-    olympiad.scores(olympiad.voles, 30, 0)
+    unaffected = olympiad.scores(olympiad.voles, 30, 0)
     PointsCorrection.objects.create(assignment=olympiad.problem)
 
     assert compare_points() == [olympiad.contest]
     assert "The upgrade corrected points on A. Otters from 170 to 100. Rejudge" in olympiad.overview
 
-    rejudging.begin([sent.id], by="user:1", wanted=rejudging.Wanted(reason="Upgrade", aside=False))
-    while queue.work_off():
-        pass
-    assert "The upgrade corrected" not in olympiad.overview
+    for submission, is_named in ((unaffected, True), (sent, False)):
+        rejudging.begin([submission.id], by="user:1", wanted=rejudging.Wanted(reason="Upgrade", aside=False))
+        while queue.work_off():
+            pass
+        olympiad.report(30, 70)
+        assert ("The upgrade corrected" in olympiad.overview) == is_named
     assert compare_points() == []
 
 
@@ -223,6 +226,48 @@ def test_results_of_version_2_stay_and_say_that_points_were_corrected(monkeypatc
     assert "Some points were corrected since." in page
     assert "The published results have the old points: publish them again." in olympiad.overview
 
+    olympiad.replace(with_subtasks(small=3, large=7))
+    assert publishing.superseded(published) == "superseded by changes since"
+
     publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=[publishing.Override.OPEN])
     assert "corrected since" not in words(Client().get("/contests/olympiad/results"))
     assert "The upgrade corrected" not in olympiad.overview
+
+
+def test_another_version_supersedes_results_only_if_it_changes_points(settings):
+    settings.PUBLISH_PROVED = False
+    olympiad = Olympiad(with_subtasks(small=30, large=70))
+    olympiad.scores(olympiad.otters, 30, 70)
+    published = publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=[publishing.Override.OPEN])
+
+    olympiad.replace(with_subtasks(small=30, large=70) | {"statement/problem.en.md": "Add the numbers.\n"})
+    assert publishing.superseded(published) == ""
+    olympiad.replace(with_subtasks(small=3, large=7))
+    assert publishing.superseded(published) == "superseded by changes since"
+
+
+def test_points_are_compared_only_when_the_packages_have_been_read():
+    olympiad = Olympiad(with_subtasks(small=30, large=70))
+    olympiad.scores(olympiad.otters, 30, 70)
+    olympiad.replace(with_subtasks(small=3, large=7))
+    PointsCorrection.objects.create(assignment=olympiad.problem)
+    VersionFacts.objects.all().delete()
+    assert compare_points() == []
+
+    fill_missing_facts()
+
+    assert compare_points() == [olympiad.contest]
+    assert "Otters from 100 to 10." in olympiad.overview
+
+
+def test_an_older_verdict_by_hand_gets_the_subtasks_that_its_dialog_showed():
+    olympiad = Olympiad(with_subtasks(small=50, large=50))
+    sent = olympiad.scores(olympiad.otters, 0, 0)
+    olympiad.replace(with_subtasks(large=50, small=50))
+    olympiad.scores(olympiad.otters, 50, 0)
+    olympiad.set_verdict(sent, "Partial", "50+0")
+    ManualVerdict.objects.update(version=None)
+    PointsCorrection.objects.create(assignment=olympiad.problem)
+
+    assert compare_points() == []
+    assert olympiad.points["Otters"] == 50

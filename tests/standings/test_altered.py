@@ -232,15 +232,16 @@ def test_the_facts_of_versions_are_compared(olympiad, tmp_path, subtests):
             assert words in checked(publish_altered(olympiad.activity, change), tmp_path)
 
 
-def test_a_contest_s_own_points_leave_the_facts_out(olympiad, tmp_path):
+def test_a_contest_s_own_points_replace_the_facts(olympiad, tmp_path):
     add_facts(ProblemVersion.objects.get(), 20, 30)
     lane = Assignment.objects.get().lane
-    lane.config = '{"groups":{}}'
+    lane.config = '{"groups":[{"group":1,"points":25},{"group":2,"points":35}]}'
     lane.save()
 
     document = publish(olympiad.activity)
 
-    assert (document["problems"][0]["versions"], checked(document, tmp_path)) == ({}, EQUAL)
+    assert {facts["maxScore"] for facts in document["problems"][0]["versions"].values()} == {"60.0"}
+    assert checked(document, tmp_path) == EQUAL
 
 
 def test_a_copy_of_a_shared_problem_is_proved_with_the_original_s_facts(olympiad, tmp_path):

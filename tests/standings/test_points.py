@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from contests.standings import Problem, Rules, Scoring, Submission, Team, standings
-from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, format_points, highest_score, identify_subtasks
+from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, as_configured, format_points, identify_subtasks
 
 
 def version(**points):
@@ -23,7 +23,7 @@ def sent(facts, *scores, team="otters", minute=1, score=None, by_hand=False):
 
 def table(present, *submissions, scoring=Scoring.SUBTASKS, **view):
     rules = Rules(scoring=scoring, first_by_points=True)
-    return standings(rules, [Problem("A", 100, present.max_score)], [Team("otters"), Team("voles")], submissions, **view)
+    return standings(rules, [Problem.of("A", 100, present)], [Team("otters"), Team("voles")], submissions, **view)
 
 
 def best(present, *submissions):
@@ -38,6 +38,25 @@ def test_subtasks_of_two_versions_combine_only_where_they_are_the_same():
     assert best(THREE, sent(TWO, 0, 40, 60), sent(THREE, 0, 20, 20, 60)) == 100
     assert best(THREE, sent(TWO, 0, 40, 0), sent(THREE, 0, 20, 0, 0)) == 40
     assert best(THREE, sent(TWO, 0, 0, 60), sent(THREE, 0, 20, 0, 0)) == 80
+
+
+def test_a_team_keeps_the_subtasks_that_are_left_without_sending_again():
+    before, after = version(small=25, medium=25, large=50), version(small=25, medium=25)
+
+    assert best(after, sent(before, 25, 25, 0)) == 50
+
+
+def test_results_under_other_configured_points_do_not_combine():
+    groups = [{"group": number, "points": points} for number, points in enumerate((80, 10, 10), start=1)]
+    now = as_configured(TWO, {"groups": groups}, version="v")
+
+    assert best(now, sent(now, 0, 0, 80), sent(now, 80, 0, 0)) == 80
+    assert best(now, sent(now, 0, 0, 10), sent(now, 80, 0, 0)) == 90
+
+
+@pytest.mark.parametrize("groups", [None, [], [1], [{"group": 1}], [{"group": 1, "points": "inf"}], [{"group": 1, "points": 10**400}]])
+def test_groups_that_no_runner_takes_change_no_facts(groups):
+    assert as_configured(TWO, {"groups": groups}, version="v") == TWO
 
 
 def test_subtasks_that_changed_places_are_still_the_same():
@@ -100,8 +119,8 @@ def test_points_by_hand_for_one_subtask_do_not_lift_other_results_to_a_higher_wo
 def test_without_facts_the_reports_tell_the_highest_score(reported, highest):
     reported = [ReportedScore(*report) for report in reported]
 
-    assert highest_score(None, reported, points=100) == highest
-    assert highest_score(TWO, reported, points=10) == 100
+    assert Problem.of("A", 100, None, reported).max_score == highest
+    assert Problem.of("A", 10, TWO, reported).max_score == 100
 
 
 def test_first_to_solve_is_who_first_had_all_points():

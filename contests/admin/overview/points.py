@@ -8,7 +8,6 @@ from django.urls import reverse
 from contests.admin.overview.matter import Line
 from contests.models import Activity, PointsCorrection
 from contests.standings.points import format_points
-from judging.models import Rejudging, RejudgingItem, RejudgingState
 from judging.text import many
 
 NAMED_TEAMS = 3
@@ -38,8 +37,9 @@ def points_matters(contest: Activity, _now: datetime) -> Iterator[Line]:
 def _is_settled(contest: Activity, correction: PointsCorrection) -> bool:
     if contest.publications.exists():
         return contest.publications.filter(at__gt=correction.created_at).exists()
-    rejudgings = Rejudging.objects.filter(state__in=(RejudgingState.DONE, RejudgingState.APPLIED), created_at__gt=correction.created_at)
-    return RejudgingItem.objects.filter(rejudging__in=rejudgings, submission__lane=correction.assignment.lane_id).exists()
+    teams = [change["team"] for change in correction.changes or []]
+    concerned = correction.assignment.submissions.counting().filter(team__in=teams)
+    return not concerned.filter(job__created_at__lt=correction.created_at).exists()
 
 
 def _changes(contest: Activity, correction: PointsCorrection) -> str:

@@ -78,7 +78,7 @@ class Reason(Dialog):
     reason = forms.CharField(
         max_length=REASON_LENGTH,
         widget=UnfoldAdminTextareaWidget({"rows": 2, "placeholder": "For whoever asks later"}),
-        help_text="Kept with your name and the time.",
+        help_text="Kept with your name and the time. Where it concerns a contest's results, their readers find it in the audit log.",
     )
 
     def __init__(self, *given: Any, **about: Any) -> None:
