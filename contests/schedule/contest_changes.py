@@ -6,7 +6,7 @@ from enum import Enum
 
 from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
-from contests.schedule.part_changes import extra_minutes_until, refuse_long_windows
+from contests.schedule.part_changes import extra_minutes_until, new_long_windows
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, TeamInPart, shifted
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.standings.timetable import Phase
@@ -57,7 +57,9 @@ class SetTimes(StartChange):
         freeze_at = self._freeze_at(schedule, now)
         thaw_at = self._thaw_at(schedule, freeze_at, now)
         after = replace(moved, title=self.title or schedule.title, freeze_at=freeze_at, thaw_at=thaw_at)
-        refuse_long_windows(schedule, after, now)
+        # A contest that runs may have to end early. Its plan then warns of the window.
+        if not has_started(schedule, at=now) and (parts := new_long_windows(schedule, after, now)):
+            raise TimesRefused(f"The window of {parts[0].title} would be longer than that part. Shorten the window first.")
         return after
 
     def _freeze_at(self, schedule: Schedule, now: datetime) -> datetime | None:
@@ -161,17 +163,20 @@ class EndNow(Change):
 
 @dataclass(frozen=True)
 class AddMinutes(Change):
-    """Let a contest that runs end later. Windows that run get the same minutes, as extra time, unless `windows_stay`."""
+    """Let a contest that runs end later. With `windows_too`, teams whose windows run get the same minutes as extra time.
+
+    That is a choice, because extra time also outlasts *End now* and holds back the reveal.
+    """
 
     by: timedelta
-    windows_stay: bool = False
+    windows_too: bool = False
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         require_started(schedule, now)
         if schedule.closes_at is None or has_ended(schedule, at=now):
             raise ContestNotRunning
         later = end_later(schedule, by=self.by, now=now)
-        if self.windows_stay:
+        if not self.windows_too:
             return later
         times = schedule.timetable()
         extras: dict[TeamInPart, int] = {}
@@ -270,7 +275,12 @@ def _between(schedule: Schedule, start: datetime | None, end: datetime | None, *
         if ends_follow and part.closes_at == schedule.closes_at:
             closes_at = None
         # A part that was called off must not open because the contest lasts longer.
-        if part.opens_at and part.opens_at == schedule.closes_at and end:
+        if part.opens_at and part.opens_at == schedule.closes_at:
+            if end is None:
+                raise TimesRefused(
+                    f"{part.title} is called off, and would open in a contest without an end. "
+                    "Choose a length, and then give that part new times."
+                )
             opens_at, closes_at = end, None
         parts.append(replace(part, opens_at=opens_at, closes_at=closes_at))
     pause = schedule.pause if start == schedule.opens_at else None

@@ -144,15 +144,11 @@ def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: d
     return bisect_left(range(MOST_EXTRA_MINUTES + 1), True, key=is_enough)
 
 
-def refuse_long_windows(before: Schedule, after: Schedule, now: datetime) -> None:
-    """Raise TimesRefused if new times of the contest leave a part that is not over less time than its window."""
-    for part in after.parts:
-        period = window_of(after, part)
-        is_cancelled = after.timetable().part(part.id).is_cancelled
-        if is_cancelled or period.has_ended(now) or _is_window_too_long(before.part(part.id), before):
-            continue
-        if _is_window_too_long(part, after):
-            raise TimesRefused(f"The window of {part.title} would be longer than that part. Shorten the window first.")
+def new_long_windows(before: Schedule, after: Schedule, now: datetime) -> list[PartTimes]:
+    """Return the parts that are not over, and to which new times of the contest leave less time than their windows."""
+    known = {part.id for part in before.parts if _is_window_too_long(part, before)}
+    ahead = {part.id for part in after.timetable().parts if not part.is_cancelled and not part.period.has_ended(now)}
+    return [part for part in after.parts if str(part.id) in ahead and part.id not in known and _is_window_too_long(part, after)]
 
 
 def starts_too_early(part: PartTimes, contest: Schedule) -> bool:

@@ -9,7 +9,7 @@ from contests.access import Phase, has_ended, has_started
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
-from contests.schedule.part_changes import ends_too_late, starts_too_early
+from contests.schedule.part_changes import ends_too_late, new_long_windows, starts_too_early
 from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
 from judging.text import many
 
@@ -39,6 +39,8 @@ class Plan:
     hidden: Sequence[ProblemChange]
     windows: Sequence[WindowChange]
     """Every team's own time, also where it does not change."""
+    cut_short: Sequence[PartTimes]
+    """The parts that lose dates of their own to the contest's end, as they were. A later end does not bring the dates back."""
     stop_counting: Sequence[SentSubmission]
     count_again: Sequence[SentSubmission]
     """Submissions that an earlier change left outside, and that count again by themselves."""
@@ -53,6 +55,17 @@ class Plan:
     def cancelled(self) -> list[PartChange]:
         """Return the parts that this change calls off."""
         return [part for part in self.parts if part.after.is_cancelled and not (part.before and part.before.is_cancelled)]
+
+    @property
+    def still_cancelled(self) -> list[PartChange]:
+        """Return the parts that were called off earlier, and stay so although the contest's times change."""
+        return [part for part in self.parts if part.after.is_cancelled and part not in self.cancelled]
+
+    @property
+    def restarted(self) -> list[WindowChange]:
+        """Return the windows whose starts are taken back, so that their teams can start again."""
+        taken_back = self.before.starts.keys() - self.after.starts.keys()
+        return [one for one in self.windows if (one.team, one.part.id) in taken_back]
 
     @property
     def ends_freeze(self) -> bool:
@@ -84,6 +97,11 @@ class Plan:
             "opened": [(one.problem.letter, one.exposure) for one in self.opened],
             "hidden": [one.problem.letter for one in self.hidden],
             "cancelled": [part.after.position for part in self.cancelled],
+            "still cancelled": [part.after.position for part in self.still_cancelled],
+            "cut short": [part.position for part in self.cut_short],
+            "long windows": [part.position for part in new_long_windows(before, after, now)],
+            "restarted": bool(self.restarted),
+            "windows shorter": any(_is_shorter(one, now) for one in moved_windows),
             "parts end": [part.after.position for part in self.parts if _ends_now(part, now)],
             "parts move": has_started(before, at=now) and before.opens_at != after.opens_at and self._has_parts_that_move(),
             "ends": has_ended(after, at=now) and not has_ended(before, at=now),
@@ -116,7 +134,8 @@ class Plan:
 
 def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubmission], now: datetime) -> Plan:
     """Return the plan of a change. Raises the change's own refusals, TimesRefused, SentOutside."""
-    after = _with_parts_inside(before, change.apply(before, now))
+    wanted = change.apply(before, now)
+    after = _without_void_starts(_with_parts_inside(before, wanted), before, now)
     counted = [sent for sent in submissions if sent.counts]
     was_outside, is_outside = (consequences.outside_ranking(one, counted) for one in (before, after))
     if not change.is_dictated:
@@ -134,6 +153,7 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
         opened=opened,
         hidden=hidden,
         windows=list(consequences.window_changes(before, after)),
+        cut_short=[before.part(part.id) for part in wanted.parts if _loses_dates(part, after)],
         stop_counting=_by_number(is_outside - was_outside),
         count_again=_by_number(was_outside - is_outside),
         could_count=_by_number(could_count),
@@ -159,7 +179,7 @@ def _with_parts_inside(before: Schedule, after: Schedule) -> Schedule:
             if place > 0 or _ends_too_early(part, after):
                 raise TimesRefused(f"{part.title} would lie before the start of the contest. Change the times of that part first.")
             part = replace(part, opens_at=None)
-        if after.closes_at != before.closes_at:
+        if (after.opens_at, after.closes_at) != (before.opens_at, before.closes_at):
             if ends_too_late(part, after):
                 part = replace(part, closes_at=None)
             if _starts_too_late(part, after):
@@ -167,6 +187,33 @@ def _with_parts_inside(before: Schedule, after: Schedule) -> Schedule:
                 part = replace(part, opens_at=after.closes_at, closes_at=None)
         fitted.append(part)
     return after.with_parts(fitted)
+
+
+def _loses_dates(wanted: PartTimes, after: Schedule) -> bool:
+    """Return True if fitting has taken away a part's deadline, or its start after the end."""
+    fitted = after.part(wanted.id)
+    return fitted.closes_at != wanted.closes_at or fitted.opens_at not in (None, wanted.opens_at)
+
+
+def _without_void_starts(after: Schedule, before: Schedule, now: datetime) -> Schedule:
+    """Take back the starts of windows in a part that was postponed. Such a team would get no time, and could not start again."""
+    times = after.timetable()
+    old_starts = {part.id: part.period.start for part in before.timetable().parts}
+    postponed = {part.id: part for part in times.parts if not part.is_cancelled and part.period.start != old_starts.get(part.id)}
+    kept = {}
+    for (team, part_id), started_at in after.starts.items():
+        part = postponed.get(str(part_id))
+        opens_at = part.period.start if part else None
+        is_void = part and opens_at and started_at < opens_at and (opens_at > now or times.window(part, team).has_ended(opens_at))
+        if not is_void:
+            kept[team, part_id] = started_at
+    return replace(after, starts=kept)
+
+
+def _is_shorter(window: WindowChange, now: datetime) -> bool:
+    """Return True if a team loses time that it still had."""
+    old, new = window.before.end, window.after.end
+    return old is not None and new is not None and now < old and new < old
 
 
 def _lies_before(part: PartTimes, contest: Schedule) -> bool:

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from django.db.models import Max, Q
 
-from contests.errors import WindowClosed
+from contests.errors import ExtraTimeRuns, WindowClosed
 from contests.models import (
     AFTER_THE_END,
     Activity,
@@ -23,6 +23,7 @@ from contests.models import (
     countdown_pause_of,
 )
 from contests.pools import routing
+from contests.schedule.consequences import frozen_since, problem_changes
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.plan import Consent, Plan, plan_change
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, SentSubmission, Stop, TeamInPart
@@ -75,7 +76,7 @@ def write_plan(row: Activity, plan: Plan) -> None:
     _write_contest(row, plan.before, plan.after)
     _write_parts(row, plan.before, plan.after)
     _write_stops(row, plan.before, plan.after)
-    _write_extra_minutes(row, plan.before, plan.after)
+    _write_personal_times(row, plan.before, plan.after)
     _write_places(plan.before, plan.after)
 
 
@@ -113,6 +114,18 @@ def start_window(team: Participant, *, position: int) -> None:
         if not times.may_start(part, str(team.id), at=now):
             raise WindowClosed
         PersonalTime.objects.update_or_create(activity_id=team.activity_id, team=team, round_id=part.id, defaults={"started_at": now})
+
+
+def require_no_overtime(team: Participant) -> None:
+    """Raise ExtraTimeRuns if removing this team would reveal results or open problems, which wait for its extra time."""
+    schedule, now = schedule_of(team.activity), database_now()
+    without = schedule.with_extra_minutes({key: 0 for key in schedule.extra_minutes if key[0] == str(team.id)})
+    opened, _ = problem_changes(schedule, without, now)
+    if opened or frozen_since(schedule, now) != frozen_since(without, now):
+        raise ExtraTimeRuns(
+            f"Frozen results or hidden problems wait for the extra time of {team.name}, and would appear at once. "
+            "Wait for its end, or take it back first."
+        )
 
 
 def count_late(submissions: Iterable[SentSubmission], *, by: str, reason: str) -> int:
@@ -214,16 +227,20 @@ def _write_stops(row: Activity, before: Schedule, after: Schedule) -> None:
         row.interruptions.update_or_create(id=stop.id, defaults=columns)
 
 
-def _write_extra_minutes(row: Activity, before: Schedule, after: Schedule) -> None:
-    changed = {key for key, _ in before.extra_minutes.items() ^ after.extra_minutes.items()}
-    if not changed:
+def _write_personal_times(row: Activity, before: Schedule, after: Schedule) -> None:
+    """Write extra minutes, and take back starts. A team may have started since the plan, so other starts are not written."""
+    other_minutes = {key for key, _ in before.extra_minutes.items() ^ after.extra_minutes.items()}
+    taken_back = before.starts.keys() - after.starts.keys()
+    teams = {UUID(team) for team, _ in other_minutes | taken_back}
+    if not teams:
         return
-    teams = {UUID(team) for team, _ in changed}
     _lock_teams(teams)
-    for team, part in changed:
+    for team, part in other_minutes | taken_back:
         key: dict[str, Any] = {"team_id": team, "round_id": part}
-        minutes = after.extra_minutes.get((team, part), 0)
-        row.personal_times.update_or_create(**key, defaults={"extra_minutes": minutes})
+        columns: dict[str, Any] = {"extra_minutes": after.extra_minutes.get((team, part), 0)}
+        if (team, part) in taken_back:
+            columns["started_at"] = None
+        row.personal_times.update_or_create(**key, defaults=columns)
     row.personal_times.filter(team__in=teams, extra_minutes=0, started_at=None).delete()
 
 

@@ -3,8 +3,10 @@
 from datetime import datetime, timedelta
 
 import pytest
+from django.utils import timezone
 
 from contests.access import EVERYTHING, Role, is_frozen
+from contests.admin.shared.confirmation import SWORN_AT
 from contests.models import Activity, Assignment, Clarification, ContestOptions, PersonalTime, Round
 from contests.pools.routing import assign
 from contests.schedule.store import start_window
@@ -253,7 +255,7 @@ def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, cloc
 
 @pytest.mark.parametrize(
     ("fields", "minutes", "sentence"),
-    [({}, 15, "The time of Otters ends at"), ({"windows_stay": "on"}, 0, "The window of Otters does not change.")],
+    [({"windows_too": "on"}, 15, "The time of Otters ends at"), ({}, 0, "The window of Otters does not change.")],
 )
 def test_added_minutes_say_what_becomes_of_running_windows(cup, client, fields, minutes, sentence):
     cup.at("running")
@@ -354,3 +356,85 @@ def test_a_team_reads_length_and_end_before_its_window_starts(cup, clock, hours_
     [shown] = attributes(page, "#start-window time", "data-time")
     assert abs(datetime.fromisoformat(shown) - end_of(cup.ravens)) < MINUTE
     assert team.get(address).status_code == 302
+
+
+def test_a_later_start_with_the_same_end_leaves_no_part_outside(start, client):
+    Round.objects.filter(position=2).update(closes_at=start + 28 * HOUR)
+
+    assert "Day 2 loses its deadline" in confirmed(client, dialog("change-times"), opens_at=typed(start + 2 * HOUR), length="27:00")
+
+    assert places() == TWO_DAYS
+
+
+@pytest.mark.parametrize("fields", [{}, {"windows_too": "on"}])
+def test_end_now_ends_running_windows_after_added_minutes_or_names_their_extra_time(cup, client, clock, fields):
+    cup.at("running")
+    cup.use_windows(120, started=(cup.otters,))
+    send(client, dialog("extend"), **fields)
+
+    warning = said(client.get(dialog("end-now")))
+    send(client, dialog("end-now"))
+
+    assert (end_of(cup.otters) > clock.now(), "The extra time of Otters goes on" in warning) == (bool(fields), bool(fields))
+
+
+def test_fewer_extra_minutes_than_a_team_has_are_confirmed(cup, client):
+    cup.at("running")
+    send(client, dialog("extra-time", cup.otters), minutes=15)
+
+    assert "instead of" in confirmed(client, dialog("extra-time", cup.otters), minutes=10)
+
+
+def test_a_team_can_start_again_in_a_postponed_contest(cup, client, clock):
+    cup.at("running")
+    cup.use_windows(60, started=(cup.otters,))
+    cup.sent(cup.otters)
+
+    assert "The start of Otters is taken back." in confirmed(client, dialog("change-times"), opens_at=typed(clock.now() + WEEK))
+    clock.forward(days=7, minutes=1)
+    start_window(cup.otters, position=1)
+
+    assert not cup.sent(cup.otters).late
+    assert not audit().diverged
+
+
+def test_what_end_now_takes_from_parts_is_named_and_a_longer_contest_opens_nothing(cup, start, client, clock):
+    clock.forward(hours=2)
+    warning = said(client.get(dialog("end-now")))
+    assert "Day 1 loses its deadline at" in warning
+    assert "Day 2 loses its start at" in warning
+    send(client, dialog("end-now"))
+
+    assert "would open in a contest without an end" in words(send(client, dialog("change-times"), length=""))
+    assert "Day 2 stays called off" in confirmed(client, dialog("change-times"), length="29:00")
+
+    clock.forward(hours=26)
+    assert readable(cup) == "A"
+
+
+@pytest.mark.parametrize("way", ["remove", "erase"])
+def test_a_team_stays_while_frozen_results_wait_for_its_extra_time(cup, client, clock, way):
+    cup.at("frozen")
+    send(client, dialog("extra-time", cup.ravens), minutes=300)
+    clock.forward(hours=3)
+    session = client.session
+    session[SWORN_AT] = timezone.now().isoformat()
+    session.save()
+
+    assert "wait for the extra time of Ravens" in words(send(client, dialog(way, cup.ravens)))
+    assert is_frozen(Activity.objects.get(), at=clock.now())
+
+
+def test_a_contest_that_is_frozen_throughout_can_be_renamed(start, client):
+    Activity.objects.update(freeze_at=start)
+
+    send(client, dialog("change-times"), title="Renamed")
+
+    assert Activity.objects.values_list("title", "freeze_at").get() == ("Renamed", start)
+
+
+def test_a_running_contest_can_become_shorter_than_its_window(cup, client):
+    cup.at("running")
+    cup.use_windows(240)
+
+    assert "The window of First is longer than that part" in confirmed(client, dialog("change-times"), length="3:00")

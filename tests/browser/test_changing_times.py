@@ -84,7 +84,10 @@ def test_the_dialogs_follow_what_is_typed_and_ask_before_harm(contest, visit, lo
     team.wait_for_url("**/contests/cup")
 
     page.goto("/admin/contest/cup/")
-    says(ask(page, "change-times", "extend"), "The time of Ravens in Day 2 ends at")
+    dialog = ask(page, "change-times", "extend")
+    says(dialog, "The window of Ravens does not change.")
+    dialog.locator("[name=windows_too]").check()
+    says(dialog, "The time of Ravens in Day 2 ends at")
     shoot(page, "times-add-minutes")
     save(page, "Add them")
     told(page, "The time of Ravens in Day 2 ends at")

@@ -1,8 +1,10 @@
 """A two-day olympiad and a class with weekly deadlines, each from the new contest to the checker."""
 
 import csv
+import io
 import json
 import re
+from contextlib import redirect_stdout
 from datetime import timedelta
 from pathlib import Path
 
@@ -126,7 +128,7 @@ def logged_in(page, contest, name):
     return page
 
 
-def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, shoot, tmp_path, capsys):
+def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, shoot, tmp_path):
     contest = new_contest(director, "Olympiad", "olympiad")
     set_part(director, "Change", "Day 1", 2, 14, window="5:00")
     set_part(director, "Add a part", "Day 2", 26, 38, window="5:00")
@@ -169,8 +171,9 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
     results, ledger = tmp_path / "results.json", tmp_path / "ledger.jsonl"
     results.write_text(Publication.objects.get().document)
     ledger.write_bytes(otter.request.get("/contests/olympiad/results/ledger.jsonl").body())
-    check_results([str(results), str(ledger)])
-    assert capsys.readouterr().out.splitlines()[-1].startswith("equal")
+    with redirect_stdout(io.StringIO()) as printed:
+        check_results([str(results), str(ledger)])
+    assert printed.getvalue().startswith("equal")
 
 
 def test_a_class_with_a_joining_code_two_weeks_practice_and_grades(director, visit, clock, shoot, tmp_path):

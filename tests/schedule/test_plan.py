@@ -38,6 +38,7 @@ def any_change(dice, schedule, now):
     part, start = dice.choice(schedule.parts), dice.choice([schedule.opens_at, near()])
     changes = [
         SetTimes(start, start + dice.randint(60, 900) * MINUTE, parts_stay=either()),
+        SetTimes(near(), dice.choice([schedule.closes_at, schedule.closes_at, None])),
         SetTimes(start, start + 10 * HOUR, freeze=2 * HOUR, reveal=dice.choice([None, 0 * MINUTE, HOUR])),
         SavePart(part.id, part.title, Window(dice.choice([None, near()]), dice.choice([None, near()])), dice.choice([None, 60])),
         MoveProblem(dice.choice(schedule.problems).id, part.id),
@@ -88,7 +89,7 @@ def test_added_minutes_reach_a_running_window_once_also_at_the_deadline(started,
     day_2 = str(schedule.parts[1].id)
     schedule = replace(schedule, starts={(str(TEAM), day_2): START + started * MINUTE})
 
-    times = plan_change(schedule, AddMinutes(15 * MINUTE), (), START + (started + 1) * MINUTE).after.timetable()
+    times = plan_change(schedule, AddMinutes(15 * MINUTE, windows_too=True), (), START + (started + 1) * MINUTE).after.timetable()
 
     assert times.window(times.part(day_2), str(TEAM)).end == START + end * MINUTE
 

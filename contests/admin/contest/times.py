@@ -54,7 +54,8 @@ class ContestTimes(Dialog):
         minutes: int | None = self.cleaned_data["freeze"]
         if not minutes or "length" in self.errors or not self.is_freeze_checked():
             return minutes
-        length = self["length"].field.clean(self["length"].data)
+        # In every order of the fields, the length comes before the freeze.
+        length = self.cleaned_data["length"]
         if length is None or minutes * MINUTE >= length:
             raise forms.ValidationError("The freeze must be shorter than the contest.")
         return minutes
@@ -108,6 +109,9 @@ class Times(TimeChange, ContestTimes, Reason):
 
     def is_freeze_checked(self) -> bool:
         """A running contest can be shortened below its freeze, which then begins at once."""
+        if all(self.cleaned_data.get(name) == self.initial.get(name) for name in ("length", "freeze")):
+            # An import can store a freeze that is as long as the contest.
+            return False
         return not self.has_started or self.has_frozen or "freeze" in self.changed_data
 
     def describe(self, said: Said) -> Change:
@@ -157,7 +161,7 @@ class ByMinutes(TimeChange, Reason):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if WindowLength.objects.filter(activity=self.contest).exists():
-            self.fields["windows_stay"] = switch("Running windows keep their ends", "Otherwise they get the minutes too, as extra time.")
+            self.fields["windows_too"] = switch("Give running windows the minutes too", "As extra time, which also outlasts End now.")
 
     def facts(self) -> Iterator[object]:
         yield format_html("At present it ends at {}.", html.minute(self.contest.closes_at))
@@ -166,7 +170,7 @@ class ByMinutes(TimeChange, Reason):
         return AddMinutes(USUALLY_ADDED * MINUTE)
 
     def describe(self, said: Said) -> Change:
-        return AddMinutes(said["minutes"] * MINUTE, windows_stay=said.get("windows_stay", False))
+        return AddMinutes(said["minutes"] * MINUTE, windows_too=said.get("windows_too", False))
 
 
 class FixedChange(TimeChange):

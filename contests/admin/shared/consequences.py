@@ -3,16 +3,16 @@
 from collections.abc import Iterable, Iterator, Sequence
 from datetime import datetime
 
-from django.utils.html import format_html
+from django.utils.html import format_html, format_html_join
 
 from contests.access import clock_start, has_ended, has_started
 from contests.admin.shared import html
 from contests.models import Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
-from contests.schedule.contest_changes import AddMinutes
-from contests.schedule.part_changes import AddProblems, GiveExtraTime, MoveProblem
+from contests.schedule.contest_changes import AddMinutes, EndNow
+from contests.schedule.part_changes import AddProblems, GiveExtraTime, MoveProblem, new_long_windows
 from contests.schedule.plan import Plan
-from contests.schedule.values import Schedule
+from contests.schedule.values import PartTimes, Schedule
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Phase
 from judging.text import many
@@ -107,6 +107,14 @@ def _contest(plan: Plan) -> Iterator[str]:
 def _parts(plan: Plan) -> Iterator[str]:
     for part in plan.cancelled:
         yield f"{part.after.title} is called off, because the contest ends first. Its problems stay hidden until you give it new times."
+    for part in plan.still_cancelled:
+        yield f"{part.after.title} stays called off until you give it new times."
+    for lost in plan.cut_short[:MOST_NAMED]:
+        yield _lost_dates(lost, plan)
+    if others := len(plan.cut_short[MOST_NAMED:]):
+        yield f"The dates of {many(others, 'more part')} are lost too."
+    for long in new_long_windows(plan.before, plan.after, plan.now):
+        yield f"The window of {long.title} is longer than that part then, so no team gets its full time."
     changed = [part for part in plan.parts if not part.after.is_cancelled and not _is_whole_contest(part, plan)]
     # What opens or ends now must be named, however many parts there are.
     urgent = [part for part in changed if part.before is None or part.before.period.phase(plan.now) != part.after.period.phase(plan.now)]
@@ -115,6 +123,16 @@ def _parts(plan: Plan) -> Iterator[str]:
         yield _part(part, plan.now)
     if others := len(changed) - len(named):
         yield f"The times of {many(others, 'more part')} change too."
+
+
+def _lost_dates(part: PartTimes, plan: Plan) -> str:
+    """Name the dates that a part loses, so that the jury can enter them again."""
+    lost = []
+    if part.opens_at and plan.after.timetable().part(part.id).is_cancelled:
+        lost.append((_at("its start at {}", part.opens_at),))
+    if part.closes_at:
+        lost.append((_at("its deadline at {}", part.closes_at),))
+    return format_html("{} loses {}. A later end does not bring that back.", part.title, format_html_join(" and ", "{}", lost))
 
 
 def _is_whole_contest(part: PartChange, plan: Plan) -> bool:
@@ -138,7 +156,11 @@ def _part(change: PartChange, now: datetime) -> str:
 
 
 def _windows(plan: Plan) -> Iterator[str]:
-    windows = list(plan.windows)
+    restarted = plan.restarted
+    if restarted:
+        yield f"The start of {_teams(restarted)} is taken back. A team can start its window again when its part opens."
+    restarted_keys = {(one.team, one.part.id) for one in restarted}
+    windows = [one for one in plan.windows if (one.team, one.part.id) not in restarted_keys]
     if isinstance(plan.change, GiveExtraTime):
         yield from _extra_time(plan, plan.change)
         return
@@ -151,10 +173,15 @@ def _windows(plan: Plan) -> Iterator[str]:
         yield f"The personal time of {_teams(changed)} changes."
         if over := [one for one in changed if one.after.has_ended(plan.now) and not one.before.has_ended(plan.now)]:
             yield f"The time of {_teams(over)} is over then."
+    if isinstance(plan.change, EndNow):
+        if still_working := [one for one in windows if not one.after.has_ended(plan.now)]:
+            yield f"The extra time of {_teams(still_working)} goes on after the end."
+        return
     moved_parts = {part.after.id for part in plan.parts}
     running = [one for one in windows if one.part.length and one.after.phase(plan.now) is Phase.OPEN and one.part.id in moved_parts]
     if unchanged := [one for one in running if one.before.end == one.after.end]:
-        yield f"The window of {_teams(unchanged)} does not change. For more time, choose Extra time on a team's page."
+        way = "give running windows the minutes too, or " if isinstance(plan.change, AddMinutes) else ""
+        yield f"The window of {_teams(unchanged)} does not change. For more time, {way}choose Extra time on a team's page."
     if isinstance(plan.change, AddMinutes) and any(part.after.length for part in plan.parts):
         yield "Windows that are over or have not begun get no more minutes. To lengthen all windows, change the part."
 

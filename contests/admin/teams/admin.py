@@ -21,6 +21,7 @@ from contests.admin.teams.erasing import Erasing
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
 from contests.admin.teams.team_sheet import Renewing, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
+from contests.schedule.store import require_no_overtime
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
 from judging.errors import NotFound, StillUsed
@@ -177,6 +178,7 @@ class ParticipantPages(WithJuryPage):
     def remove(self, request: HttpRequest, row: Participant, said: Said) -> str:
         if row.submissions.exists():
             raise StillUsed(f"{row.name} stays, because it has sent submissions.")
+        require_no_overtime(row)
         remove_unused(row)
         return f"{row.name} was deleted."
 
@@ -192,5 +194,6 @@ class ParticipantPages(WithJuryPage):
         then="changelist",
     )
     def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
+        require_no_overtime(row)
         withdrawn = erase_participant(row.id, by=actor(request), reason=said["reason"])
         return f"{row.name} was erased, with {many(withdrawn, 'submission')}."
