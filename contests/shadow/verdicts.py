@@ -5,6 +5,7 @@ from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
+from uuid import UUID
 
 from contests.api.icpc.formats import judgement_type, score_of
 from contests.importing.documents import Record, is_set, text_of
@@ -86,7 +87,9 @@ def compare_verdicts(shadow: Shadow) -> list[Comparison]:
     """Return the submissions that count, the oldest first. What we could not take is waiting."""
     contest, theirs = shadow.activity, _their_outcomes(shadow)
     problems = worth.problems_of(problems_of(shadow).values())
-    times = {result.job_id: result.slowest_ms for result in Result.objects.filter(submission__in=shadow.mirror.values("submission"))}
+    times: dict[UUID | None, int | None] = {
+        result.job_id: result.slowest_ms for result in Result.objects.filter(submission__in=shadow.mirror.values("submission"))
+    }
     copies = contest.submissions.only("job", "verdict", "score", "max_score", "by_hand", "contest").in_bulk()
     found = []
     for row, team, task, at in _submissions(shadow):

@@ -63,12 +63,16 @@ class SetVerdict(Reason):
         facts = self.version.facts
         if facts is not None:
             return [] if facts.max_score == PASS_FAIL else [subtask.points for subtask in facts.subtasks]
-        results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self.version.id or self.row.version_id)
+        results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self._version_id)
         newest = results.exclude(verdict__in=["", *FREE]).exclude(max_score=PASS_FAIL).order_by("-created_at")
         for props in newest.values_list("props", flat=True)[:20]:
             if scores := points_of(props):
                 return [None] * len(scores)
         return []
+
+    @property
+    def _version_id(self) -> UUID | None:
+        return UUID(self.version.id) if self.version.id else None
 
     @property
     def _with_points(self) -> list[float | None]:
@@ -131,8 +135,7 @@ class SetVerdict(Reason):
         # No share can be kept of nothing, so a problem of 0 points counts as pass-fail.
         max_score = PASS_FAIL if self.problem.worth == 0 else self.problem.worth
         usual = max_score if is_accepted and max_score else 0.0
-        version = UUID(self.version.id) if self.version.id else None
-        return said | {"points": said.get("points") or [usual], "max_score": max_score, "version": version}
+        return said | {"points": said.get("points") or [usual], "max_score": max_score, "version": self._version_id}
 
 
 def _within(points: float, bound: float | None, subject: str) -> float:
