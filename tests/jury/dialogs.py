@@ -1,0 +1,122 @@
+"""Work a form as a person does: read it, type into some fields, send it, and confirm if it asks again."""
+
+import re
+from collections.abc import Collection
+from dataclasses import dataclass
+from datetime import UTC, datetime
+
+from bs4 import BeautifulSoup, Tag
+from django.contrib.messages import get_messages
+from django.test import Client
+
+MOST_CONFIRMATIONS = 2
+
+
+@dataclass
+class Outcome:
+    """`words` are what the dialog and the message after it said of this change. `promises` are those that knew what was typed."""
+
+    is_saved: bool
+    words: str = ""
+    promises: str = ""
+    errors: str = ""
+    next_page: str = ""
+    fields: Collection[str] = ()
+
+    def says(self, pattern: str) -> bool:
+        return re.search(pattern, self.words) is not None
+
+    def number(self, pattern: str) -> int:
+        """Return the number that the pattern's group matches last; 0 if it was not said."""
+        found = re.findall(pattern, self.words)
+        return int(found[-1]) if found else 0
+
+
+def parsed(markup: str) -> BeautifulSoup:
+    return BeautifulSoup(markup, "html.parser")
+
+
+def text_of(element: Tag) -> str:
+    return " ".join(element.get_text(" ").split())
+
+
+def page(client: Client, address: str) -> str:
+    answer = client.get(address)
+    assert answer.status_code == 200, f"{address} answers {answer.status_code}"
+    return answer.content.decode()
+
+
+def form_with(markup: str, name: str = "csrfmiddlewaretoken") -> Tag:
+    """Return the last form that has this field."""
+    forms = [form for form in re.findall(r"<form\b.*?</form>", markup, re.DOTALL) if f'name="{name}"' in form]
+    return parsed(forms[-1])
+
+
+def values_in(form: Tag) -> dict[str, object]:
+    """Return what a form sends if nobody touches it."""
+    values: dict[str, object] = {}
+    for box in form.select("input[name]:not([type=file])"):
+        if box.get("type") not in {"checkbox", "radio"}:
+            values[box["name"]] = box.get("value", "")
+        elif box.has_attr("checked"):
+            values.setdefault(box["name"], []).append(box.get("value", "on"))
+    for area in form.select("textarea[name]"):
+        values[area["name"]] = area.get_text().removeprefix("\n")
+    for choice in form.select("select[name]"):
+        option = choice.select_one("option[selected]") or choice.select_one("option")
+        values[choice["name"]] = option["value"] if option else ""
+    del values["csrfmiddlewaretoken"]
+    return values
+
+
+def typed_moment(moment: datetime | None) -> str:
+    return f"{moment:%Y-%m-%dT%H:%M}" if moment else ""
+
+
+def shown_moment(text: str) -> datetime | None:
+    return datetime.fromisoformat(text).replace(tzinfo=UTC) if text else None
+
+
+def _said(element: Tag, selector: str) -> str:
+    """Return the text of the matching elements, with each time as <2037-03-02T09:00:00Z>."""
+    for time in element.select("time[datetime]"):
+        time.replace_with(f"<{time['datetime']}>")
+    return " ".join(" ".join(one.get_text() for one in element.select(selector)).split())
+
+
+def take_messages(answer) -> str:
+    """Return the messages that an answer left for the next page, without the cost of rendering one."""
+    answer.client.cookies.pop("messages", None)
+    return " ".join(map(str, get_messages(answer.wsgi_request)))
+
+
+def _posted(values: dict[str, object]) -> dict[str, object]:
+    return {name: value for name, value in values.items() if value is not False}
+
+
+def send(client: Client, address: str, typed: dict[str, object], *, having: str = "csrfmiddlewaretoken") -> Outcome:
+    """Send the form at this address. False unticks a box."""
+    form = form_with(page(client, address), having)
+    shown = form
+    if typed and form.select_one("#consequences"):
+        # A browser fetches them again with each key.
+        preview = client.get(address, _posted(values_in(form) | typed) | {"preview": 1})
+        shown = form_with(preview.content.decode())
+    facts = _said(shown, ".az-effects")
+    promises = [_said(shown, "#consequences") if typed else facts]
+
+    sent = None
+    for _ in range(1 + MOST_CONFIRMATIONS):
+        values = values_in(form) | {"reason": "The jury decided so"} | typed
+        if values == sent:
+            break  # It asks nothing new, so it refuses.
+        sent = values
+        answer = client.post(address, _posted(values))
+        if answer.status_code == 302:
+            promises.append(_said(parsed(f"<p>{take_messages(answer)}</p>"), "p"))
+            said = " ".join(dict.fromkeys(promises))
+            return Outcome(True, f"{facts} {said}", said, next_page=answer["Location"], fields=set(values_in(form)))
+        assert answer.status_code == 200, f"{address} answers {answer.status_code}"
+        form = form_with(answer.content.decode(), having)
+        promises.append(_said(form, ".errornote, #consequences"))
+    return Outcome(False, errors=_said(form, ".errornote, .errorlist") or text_of(form))

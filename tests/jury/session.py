@@ -1,0 +1,124 @@
+"""One simulated contest: the people at their browsers, the runner, the model, and the diary of what was done."""
+
+import re
+from collections import Counter
+from datetime import datetime
+from enum import StrEnum
+from pathlib import Path
+from random import Random
+
+from django.test import Client
+
+from tests.factories import UserFactory, logged_in
+from tests.jury import dialogs
+from tests.jury.dialogs import Outcome, form_with, page, shown_moment, values_in
+from tests.jury.model import Contest
+from tests.jury.readings import length_of
+from tests.jury.runner import Runner
+from tests.jury.timetable import MINUTE, Part
+
+UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
+
+
+class Rule(StrEnum):
+    AT_MOST_THE_WORTH = "no cell exceeds its problem's points"
+    AS_THE_MODEL = "each board is the model's"
+    FIRST_TO_SOLVE = "the first to solve is who first had all points"
+    ONE_FORMAT = "points have all their digits and at most two decimals"
+    NO_PROBLEM_EARLY = "nobody sees a problem early"
+    NO_RESULT_EARLY = "nobody sees a frozen result early"
+    PARTS_INSIDE = "no part lies outside the contest"
+    WORDS_COME_TRUE = "the dialog's words come true"
+    NOTHING_UNSAID = "the dialog says what follows"
+    CHECKER_AGREES = "the checker agrees"
+
+
+class Session:
+    """`contest` is the model. The steps tell it what they did, and the invariants compare the site with it."""
+
+    contest: Contest
+    id: str
+    slug: str
+
+    def __init__(self, seed: str, clock, folder) -> None:
+        self.random, self.clock, self.folder = Random(seed), clock, folder
+        self.now: datetime = clock.now()
+        self.jury = logged_in(UserFactory(superuser=True))
+        self.jury.cookies["time_zone"] = "UTC"
+        self.public, self.tool = Client(), Client()
+        self.browsers: dict[str, Client] = {}
+        self.runner = Runner()
+        self.diary: list[str] = []
+        self.tally: Counter[str] = Counter()
+        self.publications: list[Path] = []
+        self.api_teams: dict[str, str] = {}
+        self.api_letters: dict[str, str] = {}
+
+    def note(self, text: str) -> None:
+        self.diary.append(f"{self.now:%d %H:%M}  {text}")
+
+    def expect(self, rule: Rule, holds: object, otherwise: str) -> None:
+        assert holds, f"Broken: {rule}. {otherwise}"
+
+    def wait_until(self, moment: datetime) -> None:
+        self.clock.forward(seconds=(moment - self.now).total_seconds())
+        self.now = moment
+
+    def tick(self) -> None:
+        self.wait_until(self.now + MINUTE)
+
+    def ask(self, address: str, **typed: object) -> Outcome:
+        """Work a dialog that may refuse."""
+        outcome = dialogs.send(self.jury, f"/admin/{address}", typed)
+        if not outcome.is_saved:
+            self.note(f"    refused: {outcome.errors}")
+            self.tally["refusals"] += 1
+        return outcome
+
+    def do(self, address: str, **typed: object) -> Outcome:
+        """Work a dialog that has no reason to refuse."""
+        outcome = self.ask(address, **typed)
+        assert outcome.is_saved, f"Refused: {outcome.errors}"
+        return outcome
+
+    def choices(self, address: str, name: str) -> list[str]:
+        """Return what a dialog offers in a list."""
+        options = form_with(page(self.jury, f"/admin/{address}")).select(f"select[name={name}] option")
+        return [option["value"] for option in options if option["value"]]
+
+    def jury_page(self, path: str = "") -> str:
+        return page(self.jury, f"/admin/contest/{self.slug}/{path}")
+
+    def ids_on(self, path: str, before: str) -> list[str]:
+        """Return the ids that follow this text in the addresses on one of the jury's pages, each once."""
+        return list(dict.fromkeys(re.findall(f"{before}/({UUID})/", self.jury_page(path))))
+
+    def api(self, path: str, *, reader: Client | None = None):
+        """Return a document of the Contest API, as the jury's tool gets it unless another reader asks."""
+        answer = (reader or self.tool).get(f"/api/ccs/contests/{self.slug}/{path}".rstrip("/"))
+        assert answer.status_code == 200, answer.content
+        return answer.json()
+
+    def read_extra_time(self, team: str) -> None:
+        """Take a team's extra minutes from the dialog that shows them."""
+        times = self.contest.times
+        parts = {part.title: key for key, part in times.parts.items()}
+        shown = page(self.jury, f"/admin/contests/participant/{self.contest.teams[team]}/extra-time/")
+        times.extra = {key: extra for key, extra in times.extra.items() if key[0] != team}
+        for minutes, title in re.findall(r"It has (\d+) extra minutes?(?: in ([\w ]+))? now", shown):
+            times.extra[team, parts.get(title)] = int(minutes) * MINUTE
+
+    def read_times(self) -> None:
+        """Take the times of the contest and its parts from the dialogs that show them. The caller checks what has changed."""
+        times = self.contest.times
+        shown = values_in(form_with(page(self.jury, f"/admin/contests/activity/{self.id}/change-times/")))
+        times.start = shown_moment(shown["opens_at"])
+        times.end = times.start + length_of(shown["length"])
+        frozen, reveal = self.api("state")["frozen"], self.api("").get("scoreboard_thaw_time")
+        planned = times.end - int(shown["freeze"]) * MINUTE if shown.get("freeze") else None
+        times.freeze = datetime.fromisoformat(frozen) if frozen else planned
+        times.reveal = datetime.fromisoformat(reveal) if reveal else None
+        for part in times.parts:
+            shown = values_in(form_with(page(self.jury, f"/admin/contests/round/{part}/adjust/")))
+            start, deadline = shown_moment(shown["opens_at"]), shown_moment(shown["closes_at"])
+            times.parts[part] = Part(shown["title"], start, deadline, length_of(shown["length"]))

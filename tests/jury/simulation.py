@@ -1,0 +1,64 @@
+"""Play a contest: choose a step that fits, do it, and check every invariant."""
+
+from collections.abc import Callable
+
+from tests.jury.invariants import check_all
+from tests.jury.opening import prepare
+from tests.jury.packages import Shape
+from tests.jury.session import Session
+from tests.jury.steps import judging, parts, rulings, times
+from tests.jury.steps.publishing import publish
+
+PUBLISH_EVERY = 6
+
+
+def weights(session: Session) -> dict[Callable, float]:
+    """Return how likely each step is now. One that does not fit has 0."""
+    contest, timetable = session.contest, session.contest.times
+    is_coming = session.now < timetable.start
+    is_running = timetable.start <= session.now < timetable.end
+    is_over = session.now >= timetable.end
+    is_frozen = timetable.is_frozen(session.now)
+    has_work = bool(contest.submissions)
+    has_points = contest.scoring != "icpc"
+    return {
+        judging.submit: 14 * is_running + 3 * is_over + 0.5 * is_coming,
+        judging.replace_package: 1 + (4 * has_points + 1) * has_work,
+        judging.rejudge: 2.5 * has_work,
+        judging.settle_rejudging: 3 * any(one.state in {"on hold", "applied"} for one in contest.rejudgings),
+        rulings.set_verdict: 3 * has_work,
+        rulings.give_too_many_points: 0.5 * (has_work and has_points),
+        rulings.take_verdict_back: 0.7 * any(one.ruling for one in contest.submissions),
+        rulings.count_or_not: 1.5 * has_work,
+        rulings.change_points: 3 * (has_points and any(one.package.shape is Shape.PASS_FAIL for one in contest.problems)),
+        rulings.change_scoring: 0.4 * has_points,
+        rulings.disqualify_or_reinstate: 2 if contest.disqualified else 0.7,
+        times.wait: 4,
+        times.change_times: 2.5 * is_running + 5 * is_coming + 8 * is_over,
+        times.postpone_by_api: 1.5 * is_coming,
+        times.start_now: 6 * is_coming,
+        times.end_now: (2.5 if is_frozen else 0.4) * is_running,
+        times.add_minutes: 1.5 * is_running,
+        times.interrupt: 1.2 * is_running,
+        times.go_on: 1.5 * bool(times.stop_at(session)),
+        times.take_interruption_back: 0.7 * bool(timetable.stops),
+        times.reveal: (0.7 + 1.5 * is_over) * is_frozen,
+        parts.add_part: 0.7 * (len(timetable.parts) < 3),
+        parts.change_part: 3.5,
+        parts.move_problem: 0.8 * (len(timetable.parts) > 1),
+        parts.start_window: 9 * bool(parts.waiting_windows(session)),
+        parts.give_extra_time: 1.5 + 1.5 * is_over,
+    }
+
+
+def play(session: Session, kind: str, steps: int) -> None:
+    """A shorter play of the same seed is the beginning of a longer one."""
+    prepare(session, kind)
+    for number in range(1, steps + 1):
+        session.tick()
+        choices = weights(session)
+        [step] = [publish] if number % PUBLISH_EVERY == 0 else session.random.choices(list(choices), list(choices.values()))
+        session.diary.append(f"Step {number}")
+        step(session)
+        session.tally[step.__name__] += 1
+        check_all(session)

@@ -1,0 +1,91 @@
+"""The model of times: who may work when, and who may see what. It follows the manual, and shares no code with the product."""
+
+from dataclasses import dataclass, field
+from datetime import datetime, timedelta
+
+MINUTE = timedelta(minutes=1)
+NO_TIME = timedelta()
+
+
+@dataclass(frozen=True)
+class Part:
+    """Without a `start` or `deadline` it has the contest's. `window` is the length of a personal window."""
+
+    title: str
+    start: datetime | None = None
+    deadline: datetime | None = None
+    window: timedelta | None = None
+
+
+@dataclass
+class Timetable:
+    """`started` and `extra` are keyed by team and part. Extra time for the part None holds in each part without its own."""
+
+    start: datetime
+    end: datetime
+    freeze: datetime | None = None
+    reveal: datetime | None = None
+    parts: dict[str, Part] = field(default_factory=dict)
+    stops: list[tuple[datetime, datetime]] = field(default_factory=list)
+    started: dict[tuple[str, str], datetime] = field(default_factory=dict)
+    extra: dict[tuple[str, str | None], timedelta] = field(default_factory=dict)
+
+    def opening(self, part: str) -> datetime:
+        return max(self.parts[part].start or self.start, self.start)
+
+    def deadline(self, part: str) -> datetime:
+        return min(self.parts[part].deadline or self.end, self.end)
+
+    def is_called_off(self, part: str) -> bool:
+        """Return True for a part that never opens, because the contest ends first."""
+        return self.opening(part) >= self.end
+
+    def extra_of(self, team: str | None, part: str) -> timedelta:
+        return self.extra.get((team, part)) or self.extra.get((team, None), NO_TIME)
+
+    def start_of(self, team: str | None, part: str) -> datetime | None:
+        """Return when a team started its window, if the part has windows."""
+        return self.started.get((team, part)) if self.parts[part].window else None
+
+    def end_of(self, team: str | None, part: str) -> datetime:
+        """Return from when on a team is too late. Its window stands still in an interruption."""
+        extra, started = self.extra_of(team, part), self.start_of(team, part)
+        latest = self.deadline(part) + extra
+        if started is None:
+            return latest
+        end = started + self.parts[part].window + extra
+        for stopped, resumed in sorted(self.stops):
+            if stopped < end and resumed > started:
+                end += resumed - max(stopped, started)
+        return min(end, latest)
+
+    def last_end(self, part: str) -> datetime:
+        """Return when a part is over for everybody."""
+        return max([self.deadline(part), *(self.end_of(team, part) for team, _ in self.extra)])
+
+    def shows(self, part: str, team: str | None, now: datetime) -> bool:
+        """Return True if a team, or the public, may read a part's problems."""
+        if now < self.opening(part) or self.is_called_off(part):
+            return False
+        return not self.parts[part].window or self.start_of(team, part) is not None or now >= self.last_end(part)
+
+    def is_frozen(self, now: datetime) -> bool:
+        """A reveal after the end waits for the last team with extra time."""
+        if self.freeze is None or now < self.freeze:
+            return False
+        if self.reveal is None or now < self.reveal:
+            return True
+        return self.reveal >= self.end and any(now < self.last_end(part) for part in self.parts if not self.is_called_off(part))
+
+    def played(self, moment: datetime) -> timedelta:
+        """Return the contest's time, in which interruptions do not count."""
+        stopped = sum((min(moment, end) - begin for begin, end in self.stops if begin < moment), NO_TIME)
+        return moment - self.start - stopped
+
+    def moments(self) -> set[datetime]:
+        """Return each moment at which something begins or ends for somebody."""
+        teams = {None, *(team for team, _ in (*self.started, *self.extra))}
+        found = {self.start, self.end, self.freeze, self.reveal, *(moment for stop in self.stops for moment in stop)}
+        found |= {self.opening(part) for part in self.parts}
+        found |= {self.end_of(team, part) for team in teams for part in self.parts}
+        return found - {None}
