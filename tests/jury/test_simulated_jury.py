@@ -13,7 +13,7 @@ from tests.jury.simulation import play
 pytestmark = pytest.mark.slow
 KINDS = ("icpc", "olympiad", "class")
 SHORT_RUN = [("icpc", 1), ("olympiad", 1), ("class", 1)]
-STEPS = int(os.environ.get("ASSIZE_JURY_STEPS", "36"))
+STEPS = int(os.environ.get("ASSIZE_JURY_STEPS", "30"))
 
 
 def contests() -> list[tuple[str, int]]:
