@@ -23,6 +23,10 @@ from contests.standings.points import format_points
 KEPT = 20_000
 """How many rendered rows a process remembers. When a board changes, only its changed rows are rendered."""
 
+LONG_POINTS = 4
+VERY_LONG_POINTS = 6
+"""Points with more characters than these need a wider cell."""
+
 
 @dataclass(frozen=True, slots=True)
 class Shown:
@@ -43,6 +47,9 @@ class Shown:
     def classes(self) -> str:
         """Return the cell's CSS classes."""
         optional = {"first": self.first, "mine": self.own, "waiting": self.pending, f"t{self.tenths}": self.kind == "points"}
+        if self.kind == "points":
+            # Such points widen the columns of the whole board.
+            optional = {"long": len(self.main) > LONG_POINTS, "very-long": len(self.main) > VERY_LONG_POINTS} | optional
         return " ".join([self.kind, f"p-{self.balloon.letter}", *(name for name, applies in optional.items() if applies)])
 
     @property

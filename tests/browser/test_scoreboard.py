@@ -4,7 +4,7 @@ import pytest
 from playwright.sync_api import expect
 
 from contests.access import Role
-from contests.models import Assignment, Participant
+from contests.models import Activity, Assignment, Participant
 from contests.site import board_pages
 from tests.support.site import cup
 
@@ -76,3 +76,16 @@ def test_the_hall_keeps_its_group_when_it_turns_the_page(opened, cup):
 
     page.wait_for_url("**/hall?group=Year+9&from=0")
     expect(page.locator(".board .name")).to_have_text("Ravens")
+
+
+@pytest.mark.parametrize("score", [123.46, 1234567.89])
+def test_long_points_fit_their_cells_at_every_width(opened, cup, score):
+    Activity.objects.update(scoring="best")
+    cup.sent(cup.otters)
+    cup.judge("Partial", score=score, most=10**7)
+    page = opened(Role.PUBLIC, "/contests/cup/scoreboard")
+
+    for width in (390, 1000, 1366):
+        page.set_viewport_size({"width": width, "height": 800})
+        cell = page.locator(".board .cell.points")
+        assert cell.evaluate("cell => cell.scrollWidth <= cell.clientWidth && cell.offsetWidth <= cell.parentNode.offsetWidth"), width

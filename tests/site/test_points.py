@@ -271,3 +271,17 @@ def test_an_older_verdict_by_hand_gets_the_subtasks_that_its_dialog_showed():
 
     assert compare_points() == []
     assert olympiad.points["Otters"] == 50
+
+
+def test_the_dialogs_for_a_verdict_and_for_publishing_name_a_replaced_package():
+    olympiad = Olympiad(with_subtasks(small=40, large=60) | {"data/sample/1.in": "1\n", "data/sample/1.ans": "1\n"})
+    sent = olympiad.scores(olympiad.otters, 0, 0, 60)
+    dialog = f"/admin/judging/submission/{sent.id}/set-verdict/"
+    assert "subtasks: 0 + 60" in words(olympiad.jury.get(f"/admin/contest/olympiad/submissions/{sent.id}/"))
+    assert "earlier package" not in words(olympiad.jury.get(dialog))
+
+    olympiad.replace(with_subtasks(tiny=20, medium=20, large=60))
+
+    assert "It was judged by an earlier package with other subtasks." in words(olympiad.jury.get(dialog))
+    publish = words(olympiad.jury.get(f"/admin/contests/activity/{olympiad.contest.id}/publish/"))
+    assert "The package of A was replaced. Not rejudged with it: 1 submission." in publish

@@ -13,10 +13,11 @@ from django.utils.html import conditional_escape
 from contests.access import has_ended
 from contests.admin.overview.conversions import conversion_matters
 from contests.admin.overview.matter import Line
-from contests.admin.overview.packages import Versions, failed_trials, not_rejudged
+from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.points import points_matters
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.shared.replaced import not_rejudged
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of

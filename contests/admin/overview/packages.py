@@ -2,13 +2,10 @@
 
 from collections.abc import Iterator, Mapping
 
-from django.db.models import Exists, OuterRef
-
-from contests.models import Assignment, ContestSubmission
+from contests.models import Assignment
 from contests.problems import trials
 from judging import verification
-from judging.models import Job, ProblemVersion, Verification
-from judging.rules.states import JobState
+from judging.models import ProblemVersion, Verification
 from judging.verification import Tally
 
 Versions = Mapping[Assignment, ProblemVersion]
@@ -23,11 +20,3 @@ def failed_trials(versions: Versions) -> Iterator[tuple[Assignment, Verification
         trial, _ = trials.latest(task, (batch for batch in batches if batch.version_id == version.id))
         if trial and (tallies[trial.id].broken or tallies[trial.id].unjudged):
             yield task, trial, tallies[trial.id]
-
-
-def not_rejudged(task: Assignment, version: ProblemVersion) -> int:
-    """Return how many submissions of teams were given only to other packages than this version's."""
-    jobs = Job.objects.filter(submission=OuterRef("id")).exclude(state__in=(JobState.CANCELLED, JobState.SUPERSEDED))
-    same = jobs.filter(version__package__sha256=version.package.sha256) if version.package else jobs.filter(version=version)
-    sent = ContestSubmission.objects.counting().filter(lane=task.lane_id)
-    return sent.filter(Exists(jobs.exclude(version=version)), ~Exists(same)).count()

@@ -41,7 +41,7 @@ class Applying(Seen, Reason):
         found = self.found
         rows = found.rows()
         yield from (f"{count}: {old} → {new}" for old, new, count, changes in rows if changes)
-        yield f"Unchanged: {sum(count for _, _, count, changes in rows if not changes)}"
+        yield f"Unchanged verdicts: {sum(count for _, _, count, changes in rows if not changes)}"
         if found.overtaken:
             yield f"{found.overtaken} {'was' if found.overtaken == 1 else 'were'} judged once more since, which counts instead."
         if found.standings:

@@ -15,9 +15,12 @@ from contests.admin.results.cut_offs import cut_offs
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Seen
+from contests.admin.shared.replaced import not_rejudged
 from contests.models import Activity
 from contests.publishing import Override, Readiness
 from contests.publishing.medals import proposed_medals
+from contests.scoreboard.board import assignments_of
+from judging.models import present_versions
 from judging.text import many
 
 LATER = {"required": "Tick this, or publish later."}
@@ -86,12 +89,22 @@ class Publishing(Seen, Reason):
         yield f"{many(ready.open, 'judging')} not over yet." if ready.open else "Every judging is over."
         for one in publishing.held_rejudgings(self.row):
             yield html.part("results/on_hold", contest=self.row, rejudging=one)
+        yield from _replaced(self.row)
         yield from _audited(ready)
         yield (
             "Everybody who reads the results can download the contest's audit log. It shows the reasons that the jury gave for "
             "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages."
         )
         yield from cut_offs(self.row, self.medals)
+
+
+def _replaced(contest: Activity) -> Iterator[str]:
+    problems = list(assignments_of(contest))
+    versions = present_versions(problems)
+    for problem in problems:
+        count = not_rejudged(problem, versions[problem.id]) if problem.id in versions else 0
+        if count:
+            yield f"The package of {problem.slug} was replaced. Not rejudged with it: {many(count, 'submission')}."
 
 
 def _audited(ready: Readiness) -> Iterator[object]:

@@ -24,6 +24,7 @@ from contests.admin.submissions.verdicts import Shown, judged_state_of, points_o
 from contests.admin.submissions.waiting import history, why
 from contests.models import ContestSubmission, SubmissionKind
 from contests.scoreboard.board import board_of
+from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.standings.points import Problem, format_points
@@ -128,6 +129,11 @@ def _points(sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
     if problem is None or points is None:
         return {}
     reported = [Subtask(number, "", score, None) for number, score in enumerate(sent.subtasks, start=1)]
+    facts = version_points([sent.version_id]).get(str(sent.version_id))
+    if facts and not sent.by_hand and len(facts.subtasks) == len(reported):
+        # As in Set verdict, what gives no points is left out.
+        pairs = zip(reported, facts.subtasks, strict=True)
+        reported = [subtask for subtask, known in pairs if known.points != 0 or subtask.score]
     subtasks = in_points(reported, sent, problem) if len(reported) > 1 else ()
     return {"points": points_of(points, problem.worth), "subtasks": " + ".join(format_points(subtask.score) for subtask in subtasks)}
 

@@ -13,7 +13,7 @@ from contests.access import EVERYTHING
 from contests.admin.shared.actions import Reason
 from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
-from contests.scoreboard.facts import present_points
+from contests.scoreboard.facts import present_points, version_points
 from contests.scoreboard.submissions import points_of
 from contests.site.submissions import VERDICTS
 from contests.standings.compute import ACCEPTED, FREE, Scoring
@@ -93,11 +93,17 @@ class SetVerdict(Reason):
 
     def effects(self) -> Iterator[object]:
         """Yield what is replaced, and whether it counts."""
-        sent = ContestSubmission.objects.only("by_hand", "verdict").get(id=self.row.id)
+        sent = ContestSubmission.objects.only("by_hand", "verdict", "version").get(id=self.row.id)
         if sent.by_hand:
             yield f"This replaces {sent.verdict}, which was also set by hand."
+        if "points" in self.fields and len(self._with_points) > 1 and self._had_other_subtasks(sent):
+            yield "It was judged by an earlier package with other subtasks. The points that you give are for the present ones."
         if self.row.excluded_at:
             yield "The submission does not count, whatever its verdict, until you choose Count again."
+
+    def _had_other_subtasks(self, sent: ContestSubmission) -> bool:
+        judged_by = str(sent.version_id)
+        return judged_by != self.version.id and version_points([judged_by]).get(judged_by) != self.version.facts
 
     def clean_points(self) -> list[float]:
         """Return the total, or the points of each subtask; nothing for an empty field."""
