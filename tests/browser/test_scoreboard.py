@@ -89,3 +89,4 @@ def test_long_points_fit_their_cells_at_every_width(opened, cup, score):
         page.set_viewport_size({"width": width, "height": 800})
         cell = page.locator(".board .cell.points")
         assert cell.evaluate("cell => cell.scrollWidth <= cell.clientWidth && cell.offsetWidth <= cell.parentNode.offsetWidth"), width
+        assert page.locator(".board td.solved").first.evaluate("total => total.scrollWidth <= total.clientWidth"), width
