@@ -171,6 +171,12 @@ def movable_clock(django_db_setup, django_db_blocker):
     with django_db_blocker.unblock(), connection.cursor() as cursor:
         cursor.execute("CREATE TABLE IF NOT EXISTS test_clock (ahead interval NOT NULL)")
         cursor.execute("INSERT INTO test_clock SELECT '0' WHERE NOT EXISTS (SELECT FROM test_clock)")
+        _make_clock_movable(cursor)
+
+
+def _make_clock_movable(cursor):
+    cursor.execute("SELECT pg_get_functiondef('judge_now'::regproc)")
+    if "test_clock" not in cursor.fetchone()[0]:
         cursor.execute(
             "CREATE OR REPLACE FUNCTION judge_now() RETURNS timestamptz LANGUAGE sql VOLATILE AS"
             " 'SELECT clock_timestamp() + (SELECT ahead FROM test_clock)'"
@@ -180,6 +186,8 @@ def movable_clock(django_db_setup, django_db_blocker):
 @pytest.fixture
 def clock(movable_clock, transactional_db):
     """The store's clock: `clock.forward(seconds=61)`. Back to the true time when the test ends."""
+    with connection.cursor() as cursor:
+        _make_clock_movable(cursor)  # An earlier test's `migrate` may have installed the true one.
     moved = Clock()
     yield moved
     moved.reset()
