@@ -5,13 +5,13 @@ from typing import Any
 
 from django.db.models import QuerySet
 
-from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection, Publication
+from contests.models import Activity, Assignment, PointsCorrection, Publication
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_2, basis_of
 from contests.standings.points import format_points
 from contests.standings.published import Document, table_of
+from contests.submissions.rulings import note_versions_of_verdicts
 from judging.files.facts import unread_versions
-from judging.models import Result
 from judging.transactions import one_transaction
 
 Cells = dict[tuple[str, str], float]
@@ -47,7 +47,7 @@ def has_same_points(publication: Publication, document: Document, basis: Documen
 
 
 def _compare(contest: Activity, waiting: QuerySet[PointsCorrection]) -> bool:
-    _name_versions_of_verdicts(contest)
+    note_versions_of_verdicts(contest)
     basis = basis_of(contest, results(contest))
     before, after = _cells(table_of(as_version_2(basis))), _cells(table_of(basis))
     changed = _differing(before, after)
@@ -61,17 +61,6 @@ def _compare(contest: Activity, waiting: QuerySet[PointsCorrection]) -> bool:
             else:
                 correction.delete()
     return bool(changed)
-
-
-def _name_versions_of_verdicts(contest: Activity) -> None:
-    """Note whose subtasks the jury meant in older verdicts by hand: the dialog took them from the problem's newest report."""
-    with one_transaction():
-        older = ManualVerdict.objects.filter(activity=contest, version=None).exclude(subtasks=[])
-        for verdict in older.select_related("submission"):
-            reports = Result.objects.filter(submission__lane=verdict.submission.lane_id, created_at__lte=verdict.at).exclude(verdict="")
-            version = reports.order_by("-created_at").values_list("job__version", flat=True).first()
-            if version not in (None, verdict.submission.version_id):
-                ManualVerdict.objects.filter(id=verdict.id).update(version=version)
 
 
 def _name(assignment: Assignment) -> str:

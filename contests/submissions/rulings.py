@@ -5,9 +5,9 @@ from collections.abc import Sequence
 from uuid import UUID
 
 from contests.errors import RulingUnchanged
-from contests.models import Assignment, Disqualification, ManualVerdict, Participant
+from contests.models import Activity, Assignment, Disqualification, ManualVerdict, Participant
 from judging.errors import NotFound
-from judging.models import Submission
+from judging.models import Result, Submission
 from judging.text import storable
 from judging.transactions import one_transaction, signed
 from runners.database import Clock
@@ -62,3 +62,14 @@ def restore_verdict(submission: UUID, *, by: str) -> None:
     with signed(by), one_transaction():
         if not ManualVerdict.objects.filter(submission=submission).delete()[0]:
             raise RulingUnchanged("This submission has no verdict that was set by hand.")
+
+
+def note_versions_of_verdicts(contest: Activity) -> None:
+    """Note whose subtasks the jury meant in older verdicts by hand: the dialog took them from the problem's newest report."""
+    with one_transaction():
+        older = ManualVerdict.objects.filter(activity=contest, version=None).exclude(subtasks=[])
+        for verdict in older.select_related("submission"):
+            reports = Result.objects.filter(submission__lane=verdict.submission.lane_id, created_at__lte=verdict.at).exclude(verdict="")
+            version = reports.order_by("-created_at").values_list("job__version", flat=True).first()
+            if version not in (None, verdict.submission.version_id):
+                ManualVerdict.objects.filter(id=verdict.id).update(version=version)
