@@ -82,9 +82,8 @@ def window_of(*parts: Scheduled) -> Window:
 
 def part_of(contest: Scheduled, part: ScheduledPart, *, minutes: int | None) -> Part:
     """Return a part as the timetable has it. `minutes` is the length of each team's window."""
-    is_cancelled = part.opens_at is not None and has_ended(contest, at=part.opens_at)
     length = minutes * MINUTE if minutes else None
-    return Part(str(part.id), part.position, part.title, window_of(contest, part), length, is_cancelled)
+    return Part.within(window_of(contest), window_of(part), id_=str(part.id), position=part.position, title=part.title, length=length)
 
 
 class Timed(Scheduled, Protocol):

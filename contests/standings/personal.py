@@ -31,7 +31,7 @@ def recorded_timetable(rows: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> T
     [contest] = rows["activity"].values()
     lengths = {row["round_id"]: int(row["minutes"]) * MINUTE for row in rows.get("window_length", {}).values()}
     parts = [
-        Part(key, int(row["position"]), row["title"], Window.shared_by(_window(contest), _window(row)), lengths.get(key))
+        Part.within(_window(contest), _window(row), id_=key, position=int(row["position"]), title=row["title"], length=lengths.get(key))
         for key, row in rows.get("round", {}).items()
     ]
     own = {(row["team_id"], row["round_id"]): row for row in rows.get("personal_time", {}).values()}

@@ -51,6 +51,12 @@ class Part:
     is_cancelled: bool = False
     """True if the contest ends before this part begins. It never opens, not even in extra time."""
 
+    @classmethod
+    def within(cls, contest: Window, own: Window, *, id_: str, position: int, title: str, length: timedelta | None) -> Self:
+        """Return a part that has its `own` start and end in a contest."""
+        is_cancelled = own.start is not None and contest.has_ended(own.start)
+        return cls(id_, position, title, Window.shared_by(contest, own), length, is_cancelled)
+
 
 class PersonalWindow(NamedTuple):
     """A team's own time in a part. `started_at` is None where all teams start together."""

@@ -13,7 +13,8 @@ from contests import publishing
 from contests.models import Activity, Participant
 from contests.publishing import Override
 from contests.standings import Scoring
-from contests.standings.published import table_of
+from contests.standings.personal import recorded_timetable
+from contests.standings.published import moment, table_of
 from judging import queue
 from judging.ledger.audit import audit
 from judging.queue import Report
@@ -191,3 +192,16 @@ def test_a_file_of_another_kind_is_no_proof(published):
     assert code == 2
     assert "The first file must be the published results, the second the exported ledger" in said
     assert Participant.objects.count() == 2
+
+
+def test_extra_time_in_a_part_that_was_called_off_keeps_no_contest_open():
+    end = "2030-01-01T12:00:00+00:00"
+    rows = {
+        "activity": {"cup": {"opens_at": None, "closes_at": end}},
+        "round": {"day": {"position": "2", "title": "Day 2", "opens_at": end, "closes_at": None}},
+        "personal_time": {"1": {"team_id": "otters", "round_id": "day", "started_at": None, "extra_minutes": "20"}},
+    }
+
+    times = recorded_timetable(rows)
+
+    assert times.whole(times.parts[0]).has_ended(moment(end))
