@@ -126,8 +126,10 @@ def outside_team_time(schedule: Schedule, submissions: Sequence[SentSubmission])
 
 
 def could_count(schedule: Schedule, submissions: Sequence[SentSubmission]) -> list[SentSubmission]:
-    """Return the submissions that were left out as late, but lie within their team's time."""
-    late = [sent for sent in submissions if not sent.counts]
+    """Return the submissions that were left out as late, but lie within their team's time. A part that is called off has none."""
+    called_off = {part.id for part in schedule.timetable().parts if part.is_cancelled}
+    hidden = {problem.id for problem in schedule.problems if str(problem.part) in called_off}
+    late = [sent for sent in submissions if not sent.counts and sent.problem not in hidden]
     outside = outside_team_time(schedule, late) | outside_ranking(schedule, late)
     return [sent for sent in late if sent not in outside]
 
