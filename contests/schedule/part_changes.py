@@ -100,6 +100,8 @@ class GiveExtraTime(Change):
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         team = str(self.team)
         part = str(schedule.part(self.part).id) if self.part else None
+        if part and self.minutes and schedule.timetable().part(part).is_cancelled:
+            raise TimesRefused(f"{schedule.timetable().part(part).title} is called off. Give it new times first.")
         minutes = self._minutes_from(now, schedule) if self.from_now else self.minutes
         changed: dict[TeamInPart, int] = {(team, part): minutes}
         if part is None and len(schedule.parts) == 1:
