@@ -13,7 +13,7 @@ from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.contest_changes import AddMinutes, EndNow, MoveStart, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import GiveExtraTime, MoveProblem, SavePart
 from contests.schedule.plan import Consent, parts_outside, plan_change
-from contests.schedule.values import PartTimes, PlacedProblem, Schedule
+from contests.schedule.values import PartTimes, PlacedProblem, Schedule, SentSubmission
 from judging.errors import Refusal
 
 MINUTE, HOUR = timedelta(minutes=1), timedelta(hours=1)
@@ -100,3 +100,13 @@ def test_a_part_that_was_called_off_stays_so_in_a_longer_contest():
     longer = plan_change(ended, SetTimes(START, START + 20 * HOUR), (), START + 2 * HOUR).after
 
     assert readable(longer, START + 99 * HOUR) == {"A"}
+
+
+def test_a_part_that_is_called_off_takes_no_extra_time_and_counts_no_late_submission():
+    now = START + HOUR
+    ended = plan_change(two_days(), EndNow(), (), now).after
+    late = SentSubmission(uuid4(), 1, str(TEAM), ended.problems[1].id, now + MINUTE, was_late=True, counts=False)
+
+    with pytest.raises(Refusal, match="Day 2 is called off"):
+        plan_change(ended, GiveExtraTime(TEAM, 5, ended.parts[1].id), (), now)
+    assert plan_change(ended, SetTimes(START, START + 10 * HOUR), [late], now + HOUR).could_count == []
