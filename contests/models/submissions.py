@@ -33,7 +33,7 @@ AFTER_THE_END = (SubmissionKind.PRACTICE, SubmissionKind.TOO_LATE)
 
 
 class _InArray(models.Lookup):
-    """Unlike IN with a subquery, this is no join: it narrows the table down first, however many others are joined."""
+    """Unlike IN with a subquery, this is not a join: it narrows the table down first, however many others are joined."""
 
     def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
         value, value_params = self.process_lhs(compiler, connection)

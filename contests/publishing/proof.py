@@ -1,4 +1,4 @@
-"""The ledger that proves a publication, as a file: who may have it, what it holds, and how a crowd gets it."""
+"""Write the ledger that proves a publication to a file, and decide when readers may have it."""
 
 import json
 import os
@@ -58,7 +58,7 @@ def is_secret(publication: Publication, *, at: datetime) -> bool:
 def shows_reports(publication: Publication) -> bool:
     """Return True if teams may have runners' reports: where they read the results of subtasks, they can check them.
 
-    A report also tells the first failed test, and the time and memory used. That helps nobody once the contest is over for all.
+    A report also tells the first failed test, and the time and memory used. Teams get it only when every team's time is over.
     """
     return feedback_for(options_of(publication.activity).feedback, Role.TEAM).subtasks
 

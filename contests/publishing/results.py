@@ -15,7 +15,7 @@ Rows = list[dict[str, object]]
 def results(activity: Activity) -> Rows:
     """Return a row for everything that participants sent and that was not withdrawn, in the order it was sent.
 
-    What arrived after the end is not in it, unless the jury lets it count.
+    Late submissions are left out, unless the jury lets them count.
     """
     names = dict(Participant.objects.filter(activity=activity).values_list("id", "name"))
     tasks = {task.id: task for task in Assignment.objects.filter(round__activity=activity).select_related("round")}

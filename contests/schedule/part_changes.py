@@ -154,7 +154,7 @@ def new_long_windows(before: Schedule, after: Schedule, now: datetime) -> list[P
 
 
 def starts_too_early(part: PartTimes, contest: Schedule) -> bool:
-    """Return True if a part starts before the contest. Forms show whole minutes, so less than a minute is no fault."""
+    """Return True if a part starts before the contest. Forms show whole minutes, so less than a minute is not a fault."""
     return bool(part.opens_at and contest.opens_at and contest.opens_at - part.opens_at >= MINUTE)
 
 

@@ -1,4 +1,4 @@
-"""Work out a change of times: the new schedule, its consequences, and whether somebody must confirm them. Pure."""
+"""Work out a change of times: the new schedule, its consequences, and whether the jury must confirm them. Pure."""
 
 import hashlib
 from collections.abc import Iterable, Sequence

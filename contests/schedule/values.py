@@ -124,7 +124,7 @@ class Change:
     may_drop_submissions = False
     """True if submissions may stop counting once that is confirmed. Any other change is refused then."""
     is_dictated = False
-    """True if nobody can be asked, because the times are another contest's."""
+    """True if the times are copied from another contest, so the jury confirms nothing."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         """Return the new schedule. `plan_change` fits its parts into the contest afterwards. May raise a Refusal."""

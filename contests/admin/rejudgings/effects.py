@@ -1,4 +1,4 @@
-"""What a rejudging does to a contest's ranking and points."""
+"""Work out how a rejudging changes a contest's ranking and points."""
 
 from collections.abc import Iterator, Mapping
 from uuid import UUID

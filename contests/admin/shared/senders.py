@@ -1,4 +1,4 @@
-"""What its contest knows of a submission, for the queue's lists across contests."""
+"""Add a contest's view of each submission to the queue's lists across contests."""
 
 from typing import Any
 
