@@ -7,8 +7,8 @@ from contests.admin.clarifications import views as clarifications
 from contests.admin.contest import api_keys, settings
 from contests.admin.overview import views as overview
 from contests.admin.problems import detail_view as problem
+from contests.admin.problems import example, preview
 from contests.admin.problems import list_view as problems
-from contests.admin.problems import preview
 from contests.admin.rejudgings import views as rejudgings
 from contests.admin.results import ceremony, everything, package, scoreboard, shadow, tables
 from contests.admin.shared import taken
@@ -35,6 +35,7 @@ urlpatterns = [
     path("<slug:slug>/ceremony/reveal", ceremony.reveal, name="jury_ceremony_reveal"),
     path("<slug:slug>/problems/", problems.page, name="jury_problems"),
     path("<slug:slug>/problems/add", problems.add, name="jury_add"),
+    path("<slug:slug>/problems/example.zip", example.download, name="jury_example_problem"),
     path("<slug:slug>/problems/leave-out", problems.leave_out, name="jury_leave_out"),
     path("<slug:slug>/problems/order", problems.order, name="jury_order"),
     path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
