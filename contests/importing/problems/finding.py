@@ -3,11 +3,13 @@
 import re
 from collections import Counter
 from collections.abc import Generator, Iterator
+from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path, PurePosixPath
 
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, format_of
+from contests.importing.problems.found import Found, Readings
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.unpacking import Source, Usage, is_ignored, target_within, unpacked
 from contests.problems.packages import identity
@@ -27,22 +29,6 @@ NOTHING = (
 )
 
 
-@dataclass(frozen=True, slots=True)
-class Found:
-    """A problem's folder, whose links may lead anywhere below `root`. With a `fault` there is no folder."""
-
-    name: str
-    folder: Path = Path()
-    root: Path = Path()
-    entry: Entry = field(default_factory=Entry)
-    archive: Source | None = None
-    """The ZIP that it came in, if that holds nothing else."""
-
-    fault: str = ""
-    usage: Usage = field(default_factory=Usage, compare=False)
-    """Of the whole drop. The files that the problem takes from outside its folder are added to it."""
-
-
 @dataclass
 class Search:
     """The search of one dropped file. `skipped` names what lies beside problems and was not taken for one."""
@@ -53,30 +39,41 @@ class Search:
     count: int = 0
 
     def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
-        """Yield the problems in their order, each under a name of its own. A folder exists until the next one is asked for."""
-        seen: Counter[str] = Counter()
-        for found in self._in(source, name or (source.name if isinstance(source, Path) else "problem.zip"), depth=0):
-            seen[key := identity(found.name)] += 1
-            own_name = found.name if seen[key] == 1 else f"{found.name}-{seen[key]}"
-            yield replace(found, name=own_name, usage=self.usage)
+        """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
+        with self.readings_of(source, name=name) as readings:
+            self.skipped += [found.key for found in readings.candidates if not found.ticked]
+            yield from readings.best()
 
-    def _in(self, source: Source, name: str, *, depth: int) -> Iterator[Found]:
+    @contextmanager
+    def readings_of(self, source: Source, *, name: str = "") -> Iterator[Readings]:
+        """Provide all candidates. Every ZIP is unpacked once, and the folders exist until the block ends."""
+        name = name or (source.name if isinstance(source, Path) else "problem.zip")
+        seen: Counter[str] = Counter()
+        candidates = []
+        with ExitStack() as folders:
+            for found in self._in(source, name, folders, depth=0):
+                seen[key := identity(found.name)] += 1
+                own_name = found.name if seen[key] == 1 else f"{found.name}-{seen[key]}"
+                candidates.append(replace(found, name=own_name, key=own_name, usage=self.usage))
+            yield Readings(candidates)
+
+    def _in(self, source: Source, name: str, folders: ExitStack, *, depth: int) -> Iterator[Found]:
         stem = PurePosixPath(name).stem
         try:
             if isinstance(source, Path) and source.is_dir():
-                yield from self._in_folder(source.resolve(), depth)
+                yield from self._in_folder(source.resolve(), folders, depth)
                 return
             if depth >= MAX_NESTED_ZIPS:
                 raise PackageRefused(f"It has more than the limit of {MAX_NESTED_ZIPS} ZIP files inside each other.")
-            with unpacked(source, name=name, usage=self.usage) as root:
-                if folder := _only_problem(root):
-                    yield Found(stem, folder, root, archive=source)
-                else:
-                    yield from self._in_folder(root, depth + 1)
+            root = folders.enter_context(unpacked(source, name=name, usage=self.usage))
+            if folder := _only_problem(root):
+                yield Found(stem, folder, root, archive=source)
+            else:
+                yield from self._in_folder(root, folders, depth + 1)
         except PackageRefused as refusal:
             yield Found(name, fault=refusal.detail)
 
-    def _in_folder(self, root: Path, depth: int) -> Iterator[Found]:
+    def _in_folder(self, root: Path, folders: ExitStack, depth: int) -> Iterator[Found]:
         places = self._listed_first(self._places(root, root), root)
         self.count += len(places)
         if not places:
@@ -87,7 +84,7 @@ class Search:
         for place in places:
             name = place.name if names[identity(place.name)] == 1 or place.fault else f"{place.folder.parent.name}-{place.name}"
             if place.folder.is_file():
-                for inner in self._in(place.folder, f"{name}.zip", depth=depth):
+                for inner in self._in(place.folder, f"{name}.zip", folders, depth=depth):
                     yield inner if inner.entry.file else replace(inner, entry=place.entry)
             else:
                 yield replace(place, name=name)

@@ -1,0 +1,69 @@
+"""What the search of a drop gives: the candidates for problems, and the best reading of them."""
+
+from collections.abc import Collection
+from dataclasses import KW_ONLY, dataclass, field
+from pathlib import Path
+
+from contests.errors import PackageRefused
+from contests.importing.problems.listing import Entry
+from contests.importing.problems.unpacking import Source, Usage
+
+
+@dataclass(frozen=True, slots=True)
+class Found:
+    """A problem's folder, whose links may lead anywhere below `root`. With a `fault` there is no folder."""
+
+    name: str
+    folder: Path = Path()
+    root: Path = Path()
+    entry: Entry = field(default_factory=Entry)
+    archive: Source | None = None
+    """The ZIP that it came in, if that holds nothing else."""
+
+    fault: str = ""
+    usage: Usage = field(default_factory=Usage, compare=False)
+    """Of the whole drop. The files that the problem takes from outside its folder are added to it."""
+
+    _: KW_ONLY
+    key: str = ""
+    """Its path in the drop. It is unique, and the same whenever the same files are searched."""
+
+    doubt: str = ""
+    """Why the director must confirm or reject it. Empty for a recognised problem."""
+
+    ticked: bool = True
+    """True if it is part of the best reading."""
+
+    excludes: frozenset[str] = frozenset()
+    """The keys of the candidates that read the same tests in another way."""
+
+    passed_over: tuple[str, ...] = ()
+    """The copies and rivals that the best reading leaves out in favour of it."""
+
+    title: str = ""
+    """Set only where the folder's own name would be the title and says nothing, as with `src`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Readings:
+    """All candidates of one drop, in the order in which they are imported."""
+
+    candidates: list[Found]
+
+    @property
+    def has_doubt(self) -> bool:
+        return any(found.doubt for found in self.candidates)
+
+    def best(self) -> list[Found]:
+        return [found for found in self.candidates if found.ticked]
+
+    def chosen(self, keys: Collection[str]) -> list[Found]:
+        """Return the candidates with these keys. Raises PackageRefused if one is unknown, or if two exclude each other."""
+        wanted = set(keys)
+        if unknown := wanted - {found.key for found in self.candidates}:
+            raise PackageRefused(f"No problem was found at {min(unknown)[:200]}.")
+        chosen = [found for found in self.candidates if found.key in wanted]
+        for found in chosen:
+            if rivals := found.excludes & wanted:
+                raise PackageRefused(f"{found.key} and {min(rivals)} are two readings of the same tests. Choose one of them.")
+        return chosen
