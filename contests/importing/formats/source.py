@@ -19,6 +19,7 @@ MAX_TEXT_MB = 4
 MAX_TESTS = MAX_ENTRIES // 2
 """A package cannot hold more: each test is two files."""
 MAX_LISTED = 12
+BEGINNING_BYTES = 1 << 16
 UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
 CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
 
@@ -91,7 +92,8 @@ class Source:
         except UnicodeDecodeError:
             self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {fallback}.")
             text = raw.decode(fallback, errors="replace")
-        return re.sub(r"\r\n?", "\n", text)
+        # A file that was converted to Windows' line ends twice has CR CR LF.
+        return re.sub(r"\r{1,3}\n|\r", "\n", text)
 
     def settings(self, name: str) -> dict[str, Any]:
         """Return the keys and values of a JSON or YAML file."""
@@ -114,6 +116,15 @@ class Source:
             unused += [self.name(path) + ("/" if path.is_dir() else "") for path in left]
         if unused:
             self.notes.append(f"Not used: {listed(sorted(unused, key=natural), 50)}.")
+
+
+def beginning(path: Path) -> str:
+    """Return the start of a file, to tell its format. It is empty if there is no such file."""
+    if not path.is_file():
+        return ""
+    with path.open("rb") as file:
+        raw = file.read(BEGINNING_BYTES)
+    return raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig", errors="replace").replace("\r", "\n")
 
 
 def is_visible(name: Path) -> bool:

@@ -1,0 +1,127 @@
+"""Tell the format of a problem's folder. A file's name decides, and its first lines where several systems use that name.
+
+The search asks for every folder of a drop, so nothing here parses a file.
+"""
+
+import re
+from collections.abc import Iterator
+from enum import StrEnum
+from pathlib import Path
+
+from contests.importing.formats import domjudge, plain
+from contests.importing.formats.fps_files import ITEM_FILE
+from contests.importing.formats.hydro import config_of
+from contests.importing.formats.sinol import is_sinol
+from contests.importing.formats.source import beginning, is_visible
+
+
+class Format(StrEnum):
+    """The format of a problem's folder, as people call it."""
+
+    NATIVE = "Problem package"
+    """Runners read it as it is."""
+
+    POLYGON = "Polygon package"
+    CMS = "CMS task"
+    TPS = "TPS task"
+    DMOJ = "DMOJ problem"
+    DOMJUDGE = "Scored problem of DOMjudge"
+    HYDRO = "Hydro problem"
+    SINOL = "Sinol package"
+    BOCA = "BOCA package"
+    UOJ = "UOJ problem"
+    FPS = "FPS problem"
+    PLAIN = "Folder of tests"
+
+
+MARKERS = {
+    "problem.yaml": Format.NATIVE,
+    "config.yml": Format.NATIVE,
+    "domjudge-problem.ini": Format.NATIVE,
+    "data/secret": Format.NATIVE,
+    "data/sample": Format.NATIVE,
+    "problem.xml": Format.POLYGON,
+    "task.yaml": Format.CMS,
+    "init.yml": Format.DMOJ,
+    "problem.json": Format.TPS,
+    "description/problem.info": Format.BOCA,
+    "problem.conf": Format.UOJ,
+    ITEM_FILE: Format.FPS,
+}
+ICPC_FOLDERS = ("data", "problem_statement", "statement", "submissions", "generators", "input_validators", "input_format_validators")
+OWN_CONFIG_KEY = re.compile(r"""(?m)(?:^|[{,]\s*)["']?(?:groups|limits|overrideLimits|modelSolutions?)["']?\s*:|-(?:io|only)@|image@""")
+HYDRO_TITLE = re.compile(r"(?m)^title\s*:")
+HYDRO_RECORD = re.compile(r"(?m)^(?:pid|owner|nSubmit)\s*:")
+UOJ_KEY = re.compile(r"(?m)^\s*(?:n_tests|use_builtin_judger|use_builtin_checker)\s")
+FIRST_ELEMENT = re.compile(r"<([A-Za-z][\w.-]*)")
+XML_COMMENT = re.compile(r"<!--.*?(?:-->|\Z)", re.DOTALL)
+
+
+def format_of(folder: Path) -> Format | None:
+    """Return the format, or None if the folder is not one problem."""
+    marked = _marked_format(folder)
+    if marked is Format.NATIVE and domjudge.is_scored(folder):
+        return Format.DOMJUDGE
+    if marked or any(_marked_format(below) for below in folder.glob("[!.]*/")):
+        return marked
+    return Format.PLAIN if plain.is_problem(folder) and not _holds_packages(folder) else None
+
+
+def foreign_settings(folder: Path) -> list[str]:
+    """Return the files that have the name of a known format's settings, but belong to a system that is not known."""
+    return [name for name in _markers_in(folder) if _is_foreign(folder, name)]
+
+
+def _marked_format(folder: Path) -> Format | None:
+    """Return the format that a folder's own settings show."""
+    markers = list(_markers_in(folder))
+    if "config.yml" in markers and OWN_CONFIG_KEY.search(beginning(folder / "config.yml")):
+        return Format.NATIVE
+    # Hydro and Sinol use the names problem.yaml and config.yml too. Beside another format's settings, theirs are a mere export.
+    if not set(markers) - {"problem.yaml", "config.yml"}:
+        if is_sinol(folder):
+            return Format.SINOL
+        if _is_hydro(folder):
+            return Format.HYDRO
+    return next((MARKERS[name] for name in markers if not _is_foreign(folder, name)), None)
+
+
+def _markers_in(folder: Path) -> Iterator[str]:
+    return (name for name in MARKERS if (folder / name).exists())
+
+
+def _is_hydro(folder: Path) -> bool:
+    if config_of(folder):
+        return True
+    record = beginning(folder / "problem.yaml")
+    if not HYDRO_TITLE.search(record) or (folder / "data").exists():
+        return False
+    return (folder / "testdata").is_dir() or bool(HYDRO_RECORD.search(record))
+
+
+def _is_foreign(folder: Path, name: str) -> bool:
+    """Return True if a file has only the name of its format's settings. A damaged file of that format keeps its own refusal."""
+    match name:
+        case "config.yml":
+            is_own = OWN_CONFIG_KEY.search(beginning(folder / name)) or (folder / "tests").exists()
+            return not is_own
+        case "problem.yaml":
+            return not any((folder / part).exists() for part in ICPC_FOLDERS) and plain.is_problem(folder)
+        case "problem.json":
+            return not any((folder / part).exists() for part in ("tests", "gen", "subtasks", "subtasks.json")) and plain.is_problem(folder)
+        case "problem.xml":
+            element = FIRST_ELEMENT.search(XML_COMMENT.sub("", beginning(folder / name)))
+            return element is not None and element[1] != "problem"
+        case "problem.conf":
+            return not UOJ_KEY.search(beginning(folder / name))
+    return False
+
+
+def _holds_packages(folder: Path) -> bool:
+    """Return True if the tests below a folder are those of packages, as in `examples/sum/data/`."""
+    with_tests = [below for below in folder.glob("*/") if plain.TEST_FOLDER.fullmatch(below.name) and not below.is_symlink()]
+    for below in with_tests:
+        for inner in below.glob("**/"):
+            if is_visible(inner.relative_to(folder)) and _marked_format(inner):
+                return True
+    return False
