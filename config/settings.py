@@ -396,6 +396,8 @@ JSON_BODY_BYTES = number("ASSIZE_JSON_BODY_BYTES", 4 * 1024 * 1024)
 
 # How long a page waits for a statement's conversion before it says that one is under way.
 STATEMENT_WAIT_SECONDS = 300 if TESTING else 2
+# A server starts its worker for background tasks after this time, or at its first task. Most servers of tests never need one.
+WORKER_DELAY_SECONDS = None if TESTING else 3
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
 TICKER_SECONDS = number("ASSIZE_TICKER_SECONDS", 5)
 # ASSIZE_THREADS_<NAME>: the threads of a server process, each holding at most one connection while it works. None of them

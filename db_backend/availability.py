@@ -4,6 +4,7 @@ While it is known to be away, calls are refused at once instead of each after it
 would keep everybody else waiting, and each session they leave behind would hold a place among the server's connections.
 """
 
+import os
 import threading
 from contextlib import closing
 from time import monotonic, sleep
@@ -53,6 +54,16 @@ class _Known:
     answered = 0.0
     returns = 0
     backends: frozenset[int] = frozenset()
+
+
+def _forget() -> None:
+    """Begin anew in a forked process, which lacks the thread that would end a suspicion."""
+    _Known.changed = threading.Condition()
+    _Known.proving = _Known.unconfirmed = False
+    _Known.connecting = None
+
+
+os.register_at_fork(after_in_child=_forget)
 
 
 def note_answer(moment: float) -> None:

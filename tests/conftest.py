@@ -40,6 +40,12 @@ def _set_up() -> None:
     from contests.accounts.passwords import PasswordHasher
 
     PasswordHasher.memory_cost = 16
+    # This process runs its tasks itself. A worker of its own would not know the test's database.
+    from contests.tasks import limits, supervisor
+    from tests.support.tasks import run_here
+
+    limits._run_apart = run_here
+    supervisor.start = lambda: None
     # The processes of pytest-xdist inherit the environment, and must choose their own database before settings are read.
     del os.environ["DJANGO_SETTINGS_MODULE"]
 

@@ -31,7 +31,7 @@ JUDGING = [
 ]
 # The same for contests/ and for the operators' pages.
 CONTESTS = [
-    *("errors", "standings", "access", "models"),
+    *("errors", "standings", "access", "models", "tasks"),
     *("audited", "visibility", "clarifications", "scoreboard", "pools", "accounts"),
     *("apps", "login", "onsite", "problems"),
     *("submissions", "schedule"),

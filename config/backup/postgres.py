@@ -39,7 +39,7 @@ _DROPS = """
 SELECT format('DROP %s IF EXISTS %s CASCADE;', o.type, o.identity)
 FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
 WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = quote_ident(current_schema())::regnamespace
-    AND d.classid IN ('pg_class'::regclass, 'pg_proc'::regclass)
+    AND d.classid IN ('pg_class'::regclass, 'pg_proc'::regclass, 'pg_type'::regclass)
     AND NOT EXISTS (SELECT FROM pg_depend e WHERE (e.classid, e.objid) = (d.classid, d.objid) AND e.deptype IN ('e', 'i'))
 """
 
@@ -75,7 +75,7 @@ def dump(database: Session) -> Iterator[bytes]:
 
 
 def load(database: Session, script: Iterable[bytes]) -> None:
-    """Replace all tables and functions by those of a dump, completely or not at all. Raises CommandError."""
+    """Replace all tables, types and functions by those of a dump, completely or not at all. Raises CommandError."""
     rest = iter(script)
     head = _head_of(rest)
     program = _program("psql", database, restricted=b"\n\\restrict " in head)

@@ -12,6 +12,7 @@ from config import folders
 from config.backup import postgres, stored
 from config.backup.archive import DATABASE, FILES, Backup, Manifest, chunks, verified
 from config.backup.postgres import Session, column
+from contests.tasks.status import TABLES as TASK_TABLES
 from judging.files.blobs import blob_name
 from judging.health.schema import known_migrations
 
@@ -19,6 +20,7 @@ from judging.health.schema import known_migrations
 _BOOKKEEPING = {
     *("django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions"),
     *("judging_installation", "judging_audit", "judging_feedepoch"),
+    *TASK_TABLES,
 }
 _TABLES = "SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() ORDER BY 1"
 _SERVERS = "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND application_name = 'assize'"

@@ -23,6 +23,7 @@ from config.server.shared_pages import SharedPages
 from config.server.threads import Pools, run_verb
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
+from contests.tasks import supervisor
 from judging.notify import Hub, Listener, attach
 
 COLLECTING = (3_000, 10, 100)
@@ -68,6 +69,7 @@ class ServerProcess:
         take_turns()
         attach(self.hub)
         self.listener.start()
+        supervisor.start()
         _heed(lambda: self.hub.loop.call_soon_threadsafe(self.hub.stop))
 
     async def end(self) -> None:
@@ -77,6 +79,7 @@ class ServerProcess:
         self._statements.cancel()
         await self.listener.close()
         attach(None)
+        await asyncio.to_thread(supervisor.stop)
         self.pools.stop()
 
     async def _tick(self) -> None:

@@ -1,0 +1,73 @@
+"""Define a task, and defer it."""
+
+import hashlib
+import json
+from collections.abc import Callable
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import Any
+
+from django.db import transaction
+from django.utils.module_loading import import_string
+
+from contests.tasks import supervisor
+from contests.tasks.library import app, django_errors, rows
+
+
+class Queue(StrEnum):
+    """Each queue has its own places in the worker, so that a mail never waits behind an import."""
+
+    MAIL = "mail"
+    STATEMENTS = "statements"
+    IMPORTS = "imports"
+    EXPORTS = "exports"
+
+
+@dataclass(frozen=True)
+class Task:
+    """A function that a worker can run. It must be safe to repeat, and its arguments must be JSON values without secrets."""
+
+    function: Callable[..., None]
+    queue: Queue
+    on_failure: Callable[..., None] | None
+
+    @property
+    def name(self) -> str:
+        """Return the path by which a worker imports it. A task that waits during an upgrade fails if this path is gone."""
+        return f"{self.function.__module__}.{self.function.__name__}"
+
+    def __call__(self, **arguments: Any) -> None:
+        """Do the work here and now."""
+        self.function(**arguments)
+
+    def defer(self, **arguments: Any) -> None:
+        """Have a worker do the work, if the caller's transaction commits."""
+        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments))
+        with django_errors():
+            deferrer.defer(**arguments)
+        transaction.on_commit(supervisor.hurry)
+
+    def is_pending(self, **arguments: Any) -> bool:
+        """Return True if it waits or runs with these arguments."""
+        return bool(rows("SELECT 1 FROM procrastinate_jobs WHERE lock = %s AND status IN ('todo', 'doing')", self._lock(arguments)))
+
+    def _lock(self, arguments: dict[str, Any]) -> str:
+        """Return the name that keeps equal tasks from running at the same time."""
+        return hashlib.sha256(json.dumps([self.name, arguments], sort_keys=True).encode()).hexdigest()
+
+
+def task(queue: Queue, *, on_failure: Callable[..., None] | None = None) -> Callable[[Callable[..., None]], Task]:
+    """Make a task of a module's function.
+
+    When the task fails for good, `on_failure` gets a sentence for the person who asked, and then the task's arguments.
+    """
+    return lambda function: Task(function, queue, on_failure)
+
+
+def task_named(name: str) -> Task | None:
+    """Return None if this version has no such task."""
+    try:
+        found = import_string(name)
+    except ImportError:
+        return None
+    return found if isinstance(found, Task) else None

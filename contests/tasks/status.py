@@ -1,0 +1,68 @@
+"""Tell how the background tasks are doing, for pages, `doctor` and the metrics."""
+
+from dataclasses import dataclass
+from datetime import timedelta
+
+from contests.tasks.library import rows
+
+TABLES = ("procrastinate_jobs", "procrastinate_events", "procrastinate_periodic_defers", "procrastinate_workers")
+SILENT_AFTER = timedelta(seconds=10)
+"""A worker without a heartbeat for this long counts as dead."""
+LATE_AFTER = timedelta(minutes=10)
+START_TAKES = timedelta(seconds=15)
+"""A server's worker begins within this time, so a shorter wait is not worth a warning."""
+
+_WORKERS = "SELECT count(*) FROM procrastinate_workers WHERE last_heartbeat > now() - %s"
+_WAITING = """
+SELECT queue_name, count(*), now() - min((SELECT max(at) FROM procrastinate_events WHERE job_id = job.id))
+FROM procrastinate_jobs job WHERE status = 'todo' GROUP BY queue_name
+"""
+_FAILURES = """
+SELECT job.queue_name, coalesce(job.args ->> 'failure', '')
+FROM procrastinate_jobs job JOIN procrastinate_events event ON event.job_id = job.id AND event.type = 'failed'
+WHERE job.status = 'failed' AND event.at > now() - %s ORDER BY event.id DESC
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Backlog:
+    """The tasks that wait in one queue."""
+
+    queue: str
+    tasks: int
+    longest_wait: timedelta
+
+
+@dataclass(frozen=True, slots=True)
+class Failure:
+    queue: str
+    reason: str
+
+
+def live_workers() -> int:
+    [(count,)] = rows(_WORKERS, SILENT_AFTER)
+    return int(count)
+
+
+def backlogs() -> list[Backlog]:
+    return [Backlog(*row) for row in rows(_WAITING)]
+
+
+def failures(*, within: timedelta) -> list[Failure]:
+    """Return the tasks that were given up lately, the newest first."""
+    return [Failure(*row) for row in rows(_FAILURES, within)]
+
+
+def is_paused() -> bool:
+    """Return True while the site is closed. This asks without the model, because servers import this before there are models."""
+    return bool(rows("SELECT 1 FROM judging_installation WHERE level = 'closed'"))
+
+
+def why_tasks_wait() -> str:
+    """Return a sentence for a person who waits for a task. It is empty if nothing is wrong."""
+    if is_paused():
+        return "Maintenance has paused background tasks. They go on when the site is opened."
+    is_overdue = any(backlog.longest_wait > START_TAKES for backlog in backlogs())
+    if is_overdue and not live_workers():
+        return "No worker for background tasks is running. The server's log says why."
+    return ""

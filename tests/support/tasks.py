@@ -1,0 +1,46 @@
+"""Run background tasks in the test's own process."""
+
+import pickle
+
+from contests.tasks import Queue, attempts, status
+from contests.tasks.library import app, result_of, rows
+from judging.errors import Refusal
+
+
+def run_tasks(*, failing=False):
+    """Run the waiting tasks, and those that they defer, without the pauses between attempts. Return the number of attempts.
+
+    An exception other than a refusal is raised, unless `failing` says that the test expects it.
+    """
+    count = 0
+    worker = result_of(app().job_manager.register_worker())
+    while not status.is_paused():
+        rows("UPDATE procrastinate_jobs SET scheduled_at = NULL WHERE status = 'todo' RETURNING id")
+        job = attempts.take(list(Queue), worker=worker)
+        if job is None:
+            break
+        count += 1
+        attempts.end(job, _error_of(job, failing=failing))
+    result_of(app().job_manager.unregister_worker(worker))
+    return count
+
+
+def _error_of(job, *, failing):
+    try:
+        attempts.perform(job)
+    except Exception as error:
+        if not failing and not isinstance(error, Refusal):
+            raise
+        return error
+    return None
+
+
+def waiting_tasks():
+    """Return the function's name and the arguments of each waiting task."""
+    jobs = result_of(app().job_manager.list_jobs_async(status="todo"))
+    return [(job.task_name.rpartition(".")[2], job.task_kwargs) for job in jobs]
+
+
+def run_here(function, _limits):
+    """Stand in for a forked process, which would not see the test's transaction."""
+    return pickle.loads(pickle.dumps(function()))

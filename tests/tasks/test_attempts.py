@@ -1,0 +1,83 @@
+"""Deferring a task, and what becomes of its attempts."""
+
+from datetime import timedelta
+
+import pytest
+from django.db import transaction
+
+from contests.tasks import Queue, attempts, status, why_tasks_wait
+from contests.tasks.library import app, result_of, rows
+from judging.models import Installation, Maintenance
+from tests.support.sample_tasks import fail, lines, note_priority
+from tests.support.tasks import run_tasks, waiting_tasks
+
+pytestmark = pytest.mark.django_db
+
+
+def reasons():
+    return [failure.reason for failure in status.failures(within=timedelta(hours=1))]
+
+
+def test_a_task_is_kept_only_if_its_transaction_commits(tmp_path):
+    with transaction.atomic():
+        note_priority.defer(folder="lost")
+        transaction.set_rollback(True)
+    note_priority.defer(folder=str(tmp_path))
+
+    assert waiting_tasks() == [("note_priority", {"folder": str(tmp_path)})]
+    assert run_tasks() == 1
+    assert len(lines(tmp_path, "priority")) == 1
+    assert rows("SELECT id FROM procrastinate_jobs") == []
+
+
+@pytest.mark.parametrize(
+    ("how", "count", "reason"),
+    [
+        ("refusal", 1, "It does not work."),
+        ("passing", 3, "It does not work."),
+        ("bug", 3, "The work failed 3 times with an error of the server (KeyError). The server's log has the details."),
+    ],
+)
+def test_a_failure_is_shown_once_after_the_last_attempt(tmp_path, how, count, reason):
+    fail.defer(folder=str(tmp_path), how=how)
+
+    assert run_tasks(failing=True) == count
+    assert lines(tmp_path, "failures") == reasons() == [reason]
+
+
+def test_a_task_that_succeeds_at_its_third_attempt_has_not_failed(tmp_path):
+    fail.defer(folder=str(tmp_path), how="bug", times=2)
+
+    assert run_tasks(failing=True) == 3
+    assert lines(tmp_path, "failures") == reasons() == []
+
+
+def test_a_task_of_another_version_fails_with_a_reason():
+    app().configure_task("contests.gone.away", queue="mail").defer()
+    app().configure_task("os.getpid", queue="mail").defer()
+    run_tasks()
+
+    assert reasons() == ["This version of Assize does not know the task."] * 2
+
+
+def test_a_worker_cannot_end_a_task_that_another_has_taken_over(tmp_path):
+    first, second = (result_of(app().job_manager.register_worker()) for _ in range(2))
+    note_priority.defer(folder=str(tmp_path))
+    stale = attempts.take([Queue.MAIL], worker=first)
+    attempts.give_back(first, [stale.id])
+    attempts.take([Queue.MAIL], worker=second)
+
+    attempts.end(stale, None)
+
+    assert rows("SELECT status, worker_id, attempts FROM procrastinate_jobs") == [("doing", second, 0)]
+
+
+def test_a_person_who_waits_is_told_why(tmp_path):
+    note_priority.defer(folder=str(tmp_path))
+    assert why_tasks_wait() == ""
+
+    rows("UPDATE procrastinate_events SET at = at - interval '1 minute' RETURNING id")
+    assert why_tasks_wait().startswith("No worker")
+
+    Installation.objects.create(level=Maintenance.CLOSED)
+    assert why_tasks_wait().startswith("Maintenance has paused")
