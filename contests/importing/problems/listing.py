@@ -15,11 +15,13 @@ from contests.models import HEX
 from judging.text import storable
 from runners.agent.errors import Invalid
 from runners.agent.packages.sizes import MB, megabytes
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.yaml_documents import parse_document
 
 FILES = [*(f"{name}.{form}" for name in ("problems", "problemset", "contest") for form in ("yaml", "yml", "json")), "contest.xml"]
 LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")
 MAX_BYTES = 2 * MB
+LISTS = ("problems", "problemset", "tasks")
+"""The keys under which a contest's settings list its problems."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,9 +46,14 @@ def entries_in(folder: Path) -> list[Entry]:
     """Return the problems that a file in this folder, or in its `config`, lists. Raises PackageRefused."""
     for path in (place / name for place in (folder, folder / "config") for name in FILES):
         if path.is_file() and (rows := _rows(path)):
-            rows.sort(key=lambda row: row["ordinal"] if type(row.get("ordinal")) is int else 0)
+            rows.sort(key=_ordinal)
             return [entry for row in rows if (entry := _entry(path.name, row)).names]
     return []
+
+
+def _ordinal(row: Mapping[str, Any]) -> int:
+    written = str(row.get("ordinal")).strip()
+    return int(written) if re.fullmatch(r"-?[0-9]{1,18}", written) else 0
 
 
 def _rows(path: Path) -> list[Mapping[str, Any]]:
@@ -57,14 +64,17 @@ def _rows(path: Path) -> list[Mapping[str, Any]]:
     except (Invalid, ValueError, LookupError, RecursionError, ElementTree.ParseError) as error:
         raise PackageRefused(f"{path.name} cannot be read: {str(error)[:300]}") from error
     if isinstance(document, Mapping):
-        document = document.get("problems") or document.get("problemset") or document.get("tasks")
+        document = next(filter(None, map(document.get, LISTS)), None)
     return [row if isinstance(row, Mapping) else {"id": row} for row in document] if isinstance(document, list) else []
 
 
 def _document(path: Path) -> Any:
+    """Return the file's content with every value as it is written: the folder `010` is not the folder `8`."""
     content = path.read_bytes()
+    if path.suffix == ".json":
+        return json.loads(content, parse_int=str, parse_float=str)
     if path.suffix != ".xml":
-        return json.loads(content) if path.suffix == ".json" else parse_yaml(content, path.name)
+        return parse_document(content, path.name, strict_keys=frozenset(LISTS)).written
     if re.search(rb"<!(ENTITY|ATTLIST)", content.replace(b"\0", b"")):
         raise ValueError("it declares entities or attributes")
     found = ElementTree.fromstring(content).iterfind("problems/problem")
@@ -73,22 +83,30 @@ def _document(path: Path) -> Any:
 
 def _entry(file: str, row: Mapping[str, Any]) -> Entry:
     def values(*keys: str) -> list[str]:
-        return [storable(str(row[key])).strip() for key in keys if row.get(key) and isinstance(row[key], str | int | float)]
+        return [storable(row[key]).strip() for key in keys if row.get(key) and isinstance(row[key], str)]
 
-    ours = {"code_limit": settings.LIMITS.submission_bytes >> 10}
+    def amount(*keys: str) -> str:
+        return next(filter(_is_set, values(*keys)), "")
+
+    ours = {"code_limit": str(settings.LIMITS.submission_bytes >> 10)}
     return Entry(
         file=file,
         names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
         external_id=next(iter(values("id", "externalid", "short_name", "short-name")), ""),
-        max_score=next(iter(values("max_score")), ""),
+        max_score=amount("max_score"),
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
         color=next((color.upper() for color in map(_six_digits, values("rgb", "color")) if re.fullmatch(HEX, color)), ""),
-        time_limit=next(iter(values("time_limit", "time-limit", "timelimit")), ""),
+        time_limit=amount("time_limit", "time-limit", "timelimit"),
         title=next(iter(values("name")), ""),
-        memory_limit=next(iter(values("memory_limit", "memory-limit")), ""),
+        memory_limit=amount("memory_limit", "memory-limit"),
         files=(*_file_names(row.get("package")), *_file_names(row.get("statement"))),
-        unused=tuple(key for key in ("output_limit", "code_limit", "attachments") if row.get(key) and row[key] != ours.get(key)),
+        unused=tuple(key for key in ("output_limit", "code_limit", "attachments") if _is_set(row.get(key)) and row[key] != ours.get(key)),
     )
+
+
+def _is_set(value: object) -> bool:
+    """Other systems write 0 for a limit that they leave to their defaults."""
+    return bool(value) and not re.fullmatch(r"0+(\.0*)?", str(value))
 
 
 def _six_digits(color: str) -> str:

@@ -4,7 +4,9 @@ import copy
 import re
 import sys
 from collections import Counter
-from contextlib import suppress
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
@@ -32,6 +34,7 @@ class _PlainLoader(yaml.SafeLoader):
     """YAML of bounded depth and size, also with its aliases written out, and without silently lost duplicate keys."""
 
     max_values = MAX_VALUES
+    allows_repeats = False
 
     def __init__(self, stream: str) -> None:
         super().__init__(stream)
@@ -39,6 +42,8 @@ class _PlainLoader(yaml.SafeLoader):
         self._values = 0
         self._sizes: dict[yaml.Node, int] = {}
         self._heights: dict[yaml.Node, int] = {}
+        self.repeats: dict[yaml.Node, str | None] = {}
+        """A key that occurs twice in each node, at any depth."""
 
     def compose_node(self, parent: Any, index: Any) -> Any:
         if self._depth > MAX_DEPTH:
@@ -61,14 +66,21 @@ class _PlainLoader(yaml.SafeLoader):
     def _measure(self, node: yaml.Node) -> None:
         children = node.value if isinstance(node, yaml.SequenceNode) else []
         if isinstance(node, yaml.MappingNode):
-            _check_keys(node)
             children = [child for pair in node.value for child in pair]
+        self._find_repeat(node, children)
         self._sizes[node] = 1 + len(node.value) + sum(self._sizes[child] for child in children)
         self._heights[node] = max((1 + self._heights[child] for child in children), default=0)
         if self._heights[node] > MAX_DEPTH:
             raise yaml.YAMLError(TOO_DEEP)
         if self._sizes[node] > 2 * MAX_BYTES:
             raise yaml.YAMLError(f"larger than {megabytes(2 * MAX_BYTES)} with its aliases written out")
+
+    def _find_repeat(self, node: yaml.Node, children: list[yaml.Node]) -> None:
+        found = _repeated_keys(node)
+        found += [key for child in children if (key := self.repeats[child]) is not None]
+        if found and not self.allows_repeats:
+            raise _twice(found[0])
+        self.repeats[node] = found[0] if found else None
 
 
 def _whole_number(loader: _PlainLoader, node: yaml.ScalarNode) -> int | str:
@@ -93,8 +105,14 @@ class _TextLoader(_PlainLoader):
     max_values = 2 * MAX_VALUES
 
 
+def _null_or_text(loader: _TextLoader, node: yaml.ScalarNode) -> str | None:
+    """Programs write a missing value in lower case. With a capital, it is the name of a team or a problem."""
+    return node.value if node.value in {"Null", "NULL"} else None
+
+
 for _tag in ("int", "float", "bool", "timestamp", "value"):
     _TextLoader.add_constructor(f"tag:yaml.org,2002:{_tag}", _TextLoader.construct_yaml_str)  # type: ignore[type-var]
+_TextLoader.add_constructor("tag:yaml.org,2002:null", _null_or_text)
 
 
 def _is_long_number(event: yaml.Event) -> bool:
@@ -104,10 +122,15 @@ def _is_long_number(event: yaml.Event) -> bool:
     return event.tag in NUMBER_TAGS or (is_unquoted and bool(NUMBER.fullmatch(event.value)))
 
 
-def _check_keys(node: yaml.MappingNode) -> None:
+def _repeated_keys(node: yaml.Node) -> list[str]:
+    if not isinstance(node, yaml.MappingNode):
+        return []
     met = Counter(key.value for key, _ in node.value if isinstance(key, yaml.ScalarNode))
-    if (twice := next((key for key, times in met.items() if times > 1), None)) is not None:
-        raise yaml.YAMLError(f"the key {twice!r} occurs twice")
+    return [key for key, times in met.items() if times > 1]
+
+
+def _twice(key: str) -> yaml.YAMLError:
+    return yaml.YAMLError(f"the key {key!r} occurs twice")
 
 
 def most_values(raw: bytes) -> int:
@@ -128,12 +151,36 @@ def count_values(raw: bytes, *, limit: int) -> int:
 
 def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
     """The document in the file called `name`. Raises Invalid when it is not YAML."""
-    if len(raw) > MAX_BYTES:
-        raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
-    try:
+    with _refusing_unreadable(raw, name):
         if as_text:
             return yaml.load(raw.decode(marked_encoding(raw)), Loader=_TextLoader)
         return copy.deepcopy(_settings(raw))
+
+
+@dataclass(frozen=True, slots=True)
+class Document:
+    """A file in both readings: `007` is 7 in `typed` and "007" in `written`. Of a repeated key, both have the last value."""
+
+    typed: Any
+    written: Any
+    repeated_keys: tuple[str, ...]
+
+
+def parse_document(raw: bytes, name: str, *, strict_keys: frozenset[str]) -> Document:
+    """Read a file that other tools write too, and of which the caller needs only a part. Raises Invalid.
+
+    A key can occur twice, unless it is one of the top-level `strict_keys` or lies below one.
+    """
+    with _refusing_unreadable(raw, name):
+        return copy.deepcopy(_document(raw, strict_keys))
+
+
+@contextmanager
+def _refusing_unreadable(raw: bytes, name: str) -> Iterator[None]:
+    if len(raw) > MAX_BYTES:
+        raise Invalid("package", [f"{name}: larger than {megabytes(MAX_BYTES)}"])
+    try:
+        yield
     except UnicodeDecodeError as error:
         raise Invalid("package", [f"{name}: not readable YAML: its encoding is unknown; save it as UTF-8"]) from error
     except UNREADABLE as error:
@@ -142,8 +189,42 @@ def parse_yaml(raw: bytes, name: str, *, as_text: bool = False) -> Any:
 
 @lru_cache(maxsize=2)
 def _settings(raw: bytes) -> Any:
-    """Several readers ask for the same `problem.yaml`, one after the other."""
+    """Several readers ask for the same `config.yml`, one after the other."""
     return yaml.load(raw.decode(marked_encoding(raw)), Loader=_PlainLoader)
+
+
+@lru_cache(maxsize=2)
+def _document(raw: bytes, strict_keys: frozenset[str]) -> Document:
+    """Several readers ask for the same `problem.yaml`, one after the other."""
+    loader = _PlainLoader(raw.decode(marked_encoding(raw)))
+    loader.allows_repeats = True
+    top = loader.get_single_node()
+    if top is None:
+        return Document(None, None, ())
+    repeated = _harmless_repeats(top, loader.repeats, strict_keys)
+    # Parsing takes nearly all the time, so both readings are made from the same nodes.
+    return Document(loader.construct_document(top), _TextLoader("").construct_document(top), repeated)
+
+
+def _harmless_repeats(top: yaml.Node, repeats: dict[yaml.Node, str | None], strict_keys: frozenset[str]) -> tuple[str, ...]:
+    """Return keys that occur twice. Raises YAMLError for one that concerns `strict_keys`."""
+    any_repeat = repeats[top]
+    if any_repeat is None:
+        return ()
+    if not isinstance(top, yaml.MappingNode):
+        raise _twice(any_repeat)
+    at_top = set(_repeated_keys(top))
+    harmless: dict[str, None] = {}
+    for key, value in top.value:
+        name = key.value if isinstance(key, yaml.ScalarNode) else ""
+        repeat = name if name in at_top else repeats[value]
+        if repeat is None:
+            continue
+        # `<<` merges another map into this one, and that can hold any key.
+        if name in strict_keys or name == "<<":
+            raise _twice(repeat)
+        harmless[repeat] = None
+    return tuple(harmless)
 
 
 def at_line(name: str, path: Path, key: object) -> str:
@@ -159,7 +240,9 @@ def at_line(name: str, path: Path, key: object) -> str:
 def _lines_of_keys(raw: bytes) -> dict[str, int]:
     """Parse a file once, however many of its keys are asked for."""
     try:
-        top: Any = yaml.compose(raw.decode("utf-8-sig"), Loader=_PlainLoader)
+        loader = _PlainLoader(raw.decode("utf-8-sig"))
+        loader.allows_repeats = True
+        top: Any = loader.get_single_node()
         return {node.value: node.start_mark.line + 1 for node, _ in top.value}
     except UNREADABLE:
         return {}
