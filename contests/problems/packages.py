@@ -23,6 +23,7 @@ from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import cache, oversized
 from contests.problems.statements.contents import extract
+from contests.problems.titles import title_from_name, title_in
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
@@ -32,9 +33,7 @@ from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
 from runners.agent.packages.facts import Limits, PackageFacts, facts_of_package
 from runners.agent.packages.formats import KINDS, type_of, unpacked
-from runners.agent.packages.icpc.domjudge import read_name
-from runners.agent.packages.sizes import MB, PACKAGE_VARIABLE, max_package_bytes, megabytes
-from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
 from runners.database import database_now
 
@@ -43,7 +42,6 @@ TITLE_LENGTH = 200
 MAX_SECONDS = 600
 EPOCH = (1980, 1, 1, 0, 0, 0)
 PLAIN_FILE = 0o100644 << 16
-LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]{1,500}+)\}", re.MULTILINE)
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,15 +158,18 @@ def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
     task.refresh_from_db()
 
 
-def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
-    """Return what a package is, from its files; `title` is for one that has none. Raises PackageRefused with what is wrong."""
+def read(content: IO[bytes], *, name: str, title: str = "", copies: Path | None = None) -> Package:
+    """Return what a package is, from its files. Raises PackageRefused with what is wrong.
+
+    `title` is for a package that has none. Files that lie in the folder `copies` are not unpacked again.
+    """
     if not is_archive(content):
         raise PackageRefused("It is not a ZIP file.")
     with scratch() as folder:
         root = folder / "package"
         root.mkdir()
         try:
-            notes = unpacked(content, root)
+            notes = unpacked(content, root, copies=copies)
             kind = type_of(root)
             facts = facts_of_package(KINDS[kind].read(root, notes), content)
         except Invalid as error:
@@ -176,7 +177,7 @@ def read(content: IO[bytes], *, name: str, title: str = "") -> Package:
         if heavy := oversized(root):
             raise refusal(heavy)
         extract(root, _sha256(content), kind, notes)
-        return Package(kind, cut(storable(_title(root) or title or _from_name(name)), TITLE_LENGTH), facts=facts)
+        return Package(kind, cut(storable(title_in(root) or title or title_from_name(name)), TITLE_LENGTH), facts=facts)
 
 
 def _sha256(content: IO[bytes]) -> str:
@@ -193,34 +194,6 @@ def refusal(found: Sequence[str]) -> PackageRefused:
     return PackageRefused("; ".join(fault.removesuffix(".") for fault in found[:MOST_FAULTS]) + "." + more)
 
 
-def _title(root: Path) -> str:
-    """Return the title that an ICPC package has in one of three places; empty where it has none."""
-    path = root / "problem.yaml"
-    document: Any = parse_yaml(path.read_bytes(), path.name) if path.is_file() else None
-    said = document.get("name") if isinstance(document, Mapping) else None
-    if isinstance(said, Mapping):
-        said = said.get("en") or next(iter(said.values()), None)
-    if said:
-        return str(said).strip()
-    return read_name(root) or _latex_title(root)
-
-
-def _latex_title(root: Path) -> str:
-    for path in sorted(root.glob("problem_statement/*.tex")):
-        if not path.is_file():
-            continue
-        with path.open(errors="replace") as file:
-            named = LATEX_NAME.search(file.read(MB))
-        if named:
-            return named[1].strip()
-    return ""
-
-
-def _from_name(name: str) -> str:
-    """Return a title made of the file's name: alpine-ferry.zip is Alpine Ferry."""
-    return re.sub(r"[-_ ]+", " ", PurePosixPath(name).stem).strip().title() or "Problem"
-
-
 def identity(name: str) -> str:
     """Return what names a problem in the name of its folder or ZIP. Polygon adds a revision: ferry-7$linux.zip."""
     return re.sub(r"(-[0-9]+\$(linux|windows))?(\.zip)?$", "", name.casefold())
@@ -228,7 +201,10 @@ def identity(name: str) -> str:
 
 def from_file(contest: Activity, name: str) -> Assignment | None:
     """Return the problem of this contest whose newest package came from a file of this name."""
-    tasks = Assignment.objects.filter(round__activity=contest).select_related("problem")
+    # An import asks once for each problem, so only the names are read of the others.
+    names = ProblemVersion.objects.filter(problem__assignments__round__activity=contest, package__isnull=False)
+    namesakes = [problem for problem, stored in names.values_list("problem", "package__name") if identity(stored) == identity(name)]
+    tasks = Assignment.objects.filter(round__activity=contest, problem__in=namesakes).select_related("problem")
     versions = present_versions(tasks)
     for task in tasks:
         package = versions[task.id].package if task.id in versions else None
@@ -258,12 +234,12 @@ def _new(contest: Activity, package: Package, kept: StoredFile, part: Round | No
 
 def _make_room(part: Round, letter: str) -> int:
     """Return the position for a new problem: a single letter comes before later ones, any other label last."""
-    tasks = list(part.assignments.order_by("position"))
-    later = next((task for task in tasks if len(task.slug) == len(letter) == 1 and task.slug > letter), None)
-    if later is None:
-        return tasks[-1].position + 1 if tasks else 1
-    part.assignments.filter(position__gte=later.position).update(position=F("position") + 1)
-    return later.position
+    positions = dict(part.assignments.values_list("slug", "position"))
+    later = [position for slug, position in positions.items() if len(slug) == len(letter) == 1 and slug > letter]
+    if not later:
+        return max(positions.values(), default=0) + 1
+    part.assignments.filter(position__gte=min(later)).update(position=F("position") + 1)
+    return min(later)
 
 
 def _own_problem(contest: Activity, package: Package, kept: StoredFile) -> Problem:

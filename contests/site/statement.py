@@ -2,10 +2,12 @@
 
 import re
 from dataclasses import dataclass
+from html import unescape
 from itertools import islice
 
 from django.http import HttpRequest
 from django.urls import reverse
+from django.utils.html import strip_tags
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.translation import get_language
 
@@ -15,6 +17,7 @@ from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING
 from contests.problems.statements.translations import Translation, choose, translations_of
 from judging.models import present_version
 
+FIRST_HEADING = re.compile(r"\s*<h[12]\b[^>]*>(?P<text>.{1,1000}?)</h[12]>", re.DOTALL)
 Numbered = list[tuple[int, Sample]]
 
 
@@ -25,13 +28,15 @@ class StatementView:
     statement: Statement
     translations: list[Translation]
     translation: Translation | None
+    title: str
 
 
 def statement_view(request: HttpRequest, task: Assignment) -> StatementView:
     version = present_version(task)
     statement = statement_of(version, task.lane.config) if version else Statement()
     translations = translations_of(statement, task)
-    return StatementView(statement, translations, choose(translations, request.GET.get("language", ""), get_language()))
+    chosen = choose(translations, request.GET.get("language", ""), get_language())
+    return StatementView(statement, translations, chosen, task.problem.title)
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,8 +52,18 @@ def layout_of(view: StatementView, slug: str, letter: str) -> Layout:
     if not (view.translation and view.translation.page):
         return Layout([], list(samples))
     pictures = reverse("statement_picture", args=[slug, letter, "-"]).removesuffix("-")
-    html = view.translation.page.html.replace('<img src="', f'<img src="{pictures}')
+    html = _without_title(view.translation.page.html, view.title)
+    html = html.replace('<img src="', f'<img src="{pictures}')
     parts = re.split(f"({NEXT_SAMPLE}|{REMAINING_SAMPLES})", html)
     counts = [1 if mark == NEXT_SAMPLE else None for mark in parts[1::2]]
     pieces = [(mark_safe(text), list(islice(samples, count))) for text, count in zip(parts[::2], [*counts, 0], strict=True)]
     return Layout(pieces, list(samples))
+
+
+def _without_title(html: str, title: str) -> str:
+    """Remove a first heading that only repeats the title, which the page shows already."""
+    heading = FIRST_HEADING.match(html)
+    if heading is None:
+        return html
+    words = unescape(strip_tags(heading["text"])).casefold().split()
+    return html[heading.end() :] if words == title.casefold().split() else html

@@ -11,6 +11,7 @@ from pypdf import PdfWriter
 from pypdf.generic import RectangleObject
 
 from contests.errors import PackageRefused
+from judging.models import Problem
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
@@ -205,3 +206,46 @@ def test_what_html_hides_stays_hidden(drop):
 
     assert (texts(page, ".text"), elements(page, ".text img")) == (["One two three"], [])
     assert status() == ("readable", "problem.html: Text or pictures that it hides were left out.")
+
+
+def test_latex_with_harmless_commands_and_doubled_returns_is_whole(drop, pandoc):
+    text = "Up to $5 \\text{ m}$ \\linebreak or 5 \\text{M}.\\hfill\\break Then\\goodbreak\\ \\textbf{two\nlines}.\n"
+
+    page = drop({TEX: text.replace("\n", "\r\r\n")}).get(PAGE)
+
+    assert status() == ("readable", "")
+    assert re.search(r"or 5 M ?\. Then two lines", words(page))
+    assert len(elements(page, ".text br")) == 2
+
+
+def test_latex_conditions_know_what_was_defined_in_any_file(drop, pandoc):
+    words_file = r"\ifx\problemname\undefined\documentclass{own}spoiler\fi\newcommand{\heading}{Given}"
+    text = r"\ifx\heading\undefined\input{words}\fi \heading. \ifdefined\heading Known.\else spoiler\fi \ifx\undefined\heading spoiler\fi"
+
+    page = drop({TEX: text, "statement/words.tex": words_file}).get(PAGE)
+
+    assert status() == ("readable", "")
+    assert "Given. Known." in words(page)
+    assert b"spoiler" not in page.content
+
+
+@pytest.mark.parametrize(
+    ("text", "cause"),
+    [
+        (r"Text. \begin{itemize} \item a }", r"expecting \end{itemize}"),
+        ("\\textbf{a\n\nb}", "(line 3, column 1): an empty line inside braces"),
+    ],
+)
+def test_a_latex_error_names_its_place_and_cause(drop, pandoc, text, cause):
+    drop({TEX: text}).get(PAGE)
+
+    assert cause in status()[1]
+    assert "WARNING" not in status()[1]
+
+
+@pytest.mark.parametrize(("heading", "headings"), [("salt & *pepper*", []), ("Salz und Pfeffer", ["Salz und Pfeffer"])])
+def test_a_first_heading_does_not_repeat_the_title(drop, heading, headings):
+    team = drop({MD: f"# {heading}\n\nText."})
+    Problem.objects.update(title="Salt & Pepper")
+
+    assert texts(team.get(PAGE), ".text h1") == headings

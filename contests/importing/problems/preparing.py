@@ -10,9 +10,11 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
+from contests.importing.formats.source import listed
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.folders import copy_without_links, digests, pack
 from contests.importing.problems.listing import Entry
+from contests.importing.problems.shared_files import add_shared_files
 from contests.importing.problems.unpacking import Source
 from contests.problems import packages
 from contests.problems.packages import Package
@@ -41,19 +43,28 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         raise PackageRefused(found.fault)
     name = f"{found.name}.zip"
     with packages.scratch() as scratch:
-        given = scratch / "given" / found.folder.name
+        # An importer takes the folder's name as the title if the problem has none.
+        given = scratch / "given" / (found.title or found.folder.name)
         notes = copy_without_links(found.folder, given, root=found.root, usage=found.usage)
         _check_settings(given)
         folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)
+        shared = add_shared_files(folder, folder=found.folder, root=found.root)
+        notes += _notes_on_shared(shared)
         files = digests(folder)
-        as_dropped = found.archive if folder == given and _needs_no_repacking(found, files) else None
+        is_as_dropped = folder == given and not shared and _needs_no_repacking(found, files)
+        as_dropped = found.archive if is_as_dropped else None
         with _opened(as_dropped or pack(folder, files, scratch / "package.zip")) as content:
-            package, kept = packages.read(content, name=name, title=found.entry.title), packages.keep(content, name=name)
+            package = packages.read(content, name=name, title=found.entry.title, copies=folder)
+            kept = packages.keep(content, name=name)
         original = None if folder == given else _keep_original(found, given, scratch)
     digest = hashlib.sha256(json.dumps(files).encode()).hexdigest()
     letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
+
+
+def _notes_on_shared(shared: dict[str, str]) -> list[str]:
+    return [f"Taken from outside the problem's folder, for its statement: {listed(sorted(shared.values()))}."] if shared else []
 
 
 def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:
@@ -87,14 +98,14 @@ def _add_time_limit(folder: Path, entry: Entry) -> list[str]:
     if not entry.time_limit:
         return []
     with suppress(Invalid, ValueError, FileExistsError):
-        own, listed = read_package(folder).limits.time_ms, float(entry.time_limit)
+        own, seconds = read_package(folder).limits.time_ms, float(entry.time_limit)
         if own is not None:
-            note = f"warning: {entry.file} gives a time limit of {listed:g} s. The package's own {own / 1000:g} s is used."
-            return [] if abs(own - listed * 1000) < 1 else [note]
-        if 0 < listed <= packages.MAX_SECONDS:
+            note = f"warning: {entry.file} gives a time limit of {seconds:g} s. The package's own {own / 1000:g} s is used."
+            return [] if abs(own - seconds * 1000) < 1 else [note]
+        if 0 < seconds <= packages.MAX_SECONDS:
             with (folder / TIMELIMIT).open("x") as file:
-                file.write(f"{listed:.3f}\n")
-            return [f"The time limit of {listed:g} s is from {entry.file}."]
+                file.write(f"{seconds:.3f}\n")
+            return [f"The time limit of {seconds:g} s is from {entry.file}."]
     return [f"The time limit {entry.time_limit[:50]!r} of {entry.file} is not used."]
 
 

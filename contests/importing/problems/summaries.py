@@ -10,6 +10,7 @@ from contests.importing.problems.folders import copy_without_links
 from contests.importing.problems.found import Found
 from contests.importing.problems.unpacking import Usage
 from contests.problems import packages
+from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages.facts import limits_of_package
 from runners.agent.packages.formats import KINDS, type_of
@@ -64,4 +65,4 @@ def _of_package(folder: Path, kind: Format, title: str) -> Summary:
     package = KINDS[type_of(folder)].read(folder, ())
     time_ms = limits_of_package(package).time_ms
     tests = package.cases if isinstance(package, IcpcPackage) else [test for subtask in package.subtasks for test in subtask.tests]
-    return Summary(packages._title(folder) or title, kind, len(tests), time_ms / 1000 if time_ms else None)
+    return Summary(title_in(folder) or title, kind, len(tests), time_ms / 1000 if time_ms else None)

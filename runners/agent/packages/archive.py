@@ -6,6 +6,7 @@ import stat
 import tempfile
 import unicodedata
 import zipfile
+import zlib
 from bisect import bisect_left
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
@@ -64,10 +65,11 @@ class Listing:
     faults: list[str] = field(default_factory=list)
 
 
-def unpack(source: Path | IO[bytes], target: Path, *, skim: bool = False) -> tuple[str, ...]:
+def unpack(source: Path | IO[bytes], target: Path, *, skim: bool = False, copies: Path | None = None) -> tuple[str, ...]:
     """Write the archive's files below the empty directory `target`; return notes for its author.
 
     `skim` is for readers that judge nothing: a large secret test keeps its size, but only its beginning is unpacked.
+    `copies` is a folder that has the files already. They are then hard links to it, so nobody may change them in place.
     Raises Invalid with every fault of the names, or with the first of the contents, and OSError for a fault of the machine.
     """
     with refusing(), open_archive(source) as archive:
@@ -76,7 +78,7 @@ def unpack(source: Path | IO[bytes], target: Path, *, skim: bool = False) -> tup
         if listing.faults:
             raise Invalid("archive", listing.faults)
         _check_sizes(listing.files)
-        _write_all(archive, listing, target, skim=skim)
+        _write_all(archive, listing, target, skim=skim, copies=copies)
     check_settings(target)
     return tuple(listing.notes)
 
@@ -268,12 +270,14 @@ def _check_sizes(files: Mapping[str, zipfile.ZipInfo]) -> None:
             raise Invalid("archive", [f"{name[:200]!r}: {megabytes(entry.file_size)} are packed too tightly with bzip2; {remedy}"])
 
 
-def _write_all(archive: Archive, listing: Listing, target: Path, *, skim: bool) -> None:
+def _write_all(archive: Archive, listing: Listing, target: Path, *, skim: bool, copies: Path | None) -> None:
     flags = os.O_WRONLY | os.O_CREAT | os.O_EXCL | os.O_NOFOLLOW | os.O_CLOEXEC
     for name, entry in listing.files.items():
         path = target / name
         try:
             path.parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+            if copies and _link_if_equal(copies / name, entry, path):
+                continue
             with os.fdopen(os.open(path, flags, 0o600), "wb") as file:
                 if skim and entry.file_size > PIECE and SECRET_TEST.fullmatch(name):
                     with archive.open(entry) as content:
@@ -287,3 +291,20 @@ def _write_all(archive: Archive, listing: Listing, target: Path, *, skim: bool) 
             if error.errno in OF_THE_MACHINE:
                 raise
             raise Invalid("archive", [f"{name[:200]!r}: cannot be written: {error.strerror}"]) from error
+
+
+def _link_if_equal(copy: Path, entry: zipfile.ZipInfo, path: Path) -> bool:
+    """Make `path` a hard link to `copy` if that has the entry's size and checksum. Return whether it did."""
+    if copy.is_symlink() or not copy.is_file() or copy.stat().st_size != entry.file_size:
+        return False
+    checksum = 0
+    with copy.open("rb") as file:
+        while piece := file.read(PIECE):
+            checksum = zlib.crc32(piece, checksum)
+    if checksum != entry.CRC:
+        return False
+    try:
+        path.hardlink_to(copy)
+    except OSError:
+        return False  # Some file systems have no hard links.
+    return True

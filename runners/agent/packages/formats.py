@@ -64,9 +64,9 @@ KINDS: Mapping[str, Kind] = {
 }
 
 
-def unpacked(source: Path | IO[bytes], folder: Path, *, skim: bool = False) -> tuple[str, ...]:
+def unpacked(source: Path | IO[bytes], folder: Path, *, skim: bool = False, copies: Path | None = None) -> tuple[str, ...]:
     """Unpack a package into the empty folder, ready to be read. Return notes for its author. Raises as `unpack` does."""
-    notes = unpack(source, folder, skim=skim)
+    notes = unpack(source, folder, skim=skim, copies=copies)
     fill_in(folder)
     return (*saved_on_windows(folder), *notes)
 

@@ -51,8 +51,8 @@ class Source:
         return next(filter(None, found), None)
 
     def read(self, path: Path) -> str:
-        """Return a file's text with Unix line ends."""
-        return re.sub(r"\r\n?", "\n", self._decode(path.read_bytes(), path.name))
+        """Return a file's text with Unix line ends. A file that was converted to Windows twice ends its lines with CR CR LF."""
+        return re.sub(r"\r{0,3}\n|\r", "\n", self._decode(path.read_bytes(), path.name))
 
     def _decode(self, content: bytes, name: str) -> str:
         if content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)):

@@ -44,6 +44,7 @@ def replace_constants(paths: Iterable[Path], pattern: re.Pattern[bytes], values:
         text = path.read_bytes()
         filled = pattern.sub(value_of, text)
         if filled != text:
+            path.unlink()  # It may be a hard link to a dropped file, which stays as it is.
             path.write_bytes(filled)
 
 
