@@ -1,4 +1,4 @@
-"""Run the jury's solutions on a contest's machines, and propose a time limit from their times."""
+"""Run the jury's solutions on a contest's runners, and propose a time limit from their times."""
 
 import json
 import math
@@ -12,6 +12,7 @@ from contests.problems.statements import Statement
 from judging import queue, verification
 from judging.json_documents import read_object
 from judging.models import ProblemVersion, PromiseState, Verification, VerificationState
+from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.expected import AC, TLE, Demand
@@ -31,6 +32,8 @@ class Timing:
     is_open: bool
     must_pass: bool
     must_time_out: bool
+    is_accepted: bool
+    """Also true if the package's grader accepts it with a part of the points."""
 
     @property
     def timed_out(self) -> bool:
@@ -95,18 +98,23 @@ def _timing(row: Row) -> Timing:
         seconds=spent / 1000 if has_run and isinstance(spent, int | float) and 0 <= spent < 10**9 else None,
         verdict=row.item.found or row.item.note or row.now,
         is_open=row.item.state in (PromiseState.WAITING, PromiseState.SENT),
-        must_pass=any(one.results == {Verdict.ACCEPTED} or (one.permitted == {AC} and not one.tests) for one in demands),
+        must_pass=may_lose_points(row.item.promise) or any(map(_demands_acceptance, demands)),
         must_time_out=any(one.results == {Verdict.TIME_LIMIT} or one.required == {TLE} for one in demands),
+        is_accepted=row.item.found == Verdict.ACCEPTED or (row.item.state == PromiseState.KEPT and may_lose_points(row.item.promise)),
     )
+
+
+def _demands_acceptance(demand: Demand) -> bool:
+    return demand.results == {Verdict.ACCEPTED} or (demand.permitted == {AC} and not demand.tests)
 
 
 def propose(found: list[Timing], statement: Statement) -> Proposal:
     """Apply the package's own rule: the slowest correct solution times a factor, rounded up."""
     marked = [one for one in found if one.must_pass]
-    correct = marked or [one for one in found if not one.must_time_out and (one.is_open or one.verdict == Verdict.ACCEPTED)]
-    times = [one.seconds for one in correct if one.seconds is not None and one.verdict == Verdict.ACCEPTED]
+    correct = marked or [one for one in found if not one.must_time_out and (one.is_open or one.is_accepted)]
+    times = [one.seconds for one in correct if one.seconds is not None and one.is_accepted]
     if any(one.is_open for one in correct):
-        return Proposal(None, f"Measuring on this contest's machines: {sum(not one.is_open for one in found)} of {len(found)} done.")
+        return Proposal(None, f"Measuring on this contest's runners: {sum(not one.is_open for one in found)} of {len(found)} done.")
     if any(one.timed_out for one in correct):
         return Proposal(None, f"A correct solution ran out of time. Measure again, with {LONG_SECONDS} s a test, or type a limit.")
     if not times:

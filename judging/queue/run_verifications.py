@@ -16,7 +16,9 @@ from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
-from judging.verification.expected import not_kept
+from judging.verification.expected import fallback_language, may_lose_points, not_kept
+from judging.verification.languages import declared_languages, runners_for
+from runners.agent.judging.verdicts import Verdict
 
 CHUNK = 50
 MOST_READ = 4 << 20
@@ -50,9 +52,30 @@ def _work(batch: Verification, most: int) -> int:
         waiting = list(batch.items.filter(state=PromiseState.WAITING).values_list("id", flat=True)[:most])
         judged = list(_judged(batch)[:most])
     done = each_safely(waiting, send_in, of="verification") + each_safely(judged, compare, of="verification")
+    done += _skip_unfit(batch)
     if not waiting:
         _close_if_whole(batch)
     return done
+
+
+def _skip_unfit(batch: Verification) -> int:
+    """Skip the waiting submissions in a language that no runner has. The runners may have changed since they were sent in."""
+    with one_read():
+        is_queued = Exists(Job.objects.filter(id=OuterRef("job"), state=JobState.QUEUED))
+        queued = list(batch.items.filter(is_queued, state=PromiseState.SENT))
+        languages = {item.language for item in queued}
+        lacking = {language for language in languages if all_lack(language, lane=batch.lane_id, version=batch.version_id)}
+    return each_safely([item for item in queued if item.language in lacking], _skip, of="verification")
+
+
+def _skip(item: VerificationItem) -> bool:
+    """Cancel an item's job. The next step finds the job ended, and gives the item its reason."""
+    assert item.job is not None
+    return ended(item.job, by=item.verification.by, reason=_lacking(item.language))
+
+
+def _lacking(language: str) -> str:
+    return f"no runner has {language}"
 
 
 def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
@@ -65,7 +88,7 @@ def _judged(batch: Verification) -> QuerySet[VerificationItem, int]:
 
 
 def send_in(item: int) -> bool:
-    """Submit what an item wants judged, or skip it if no machine has its language; whether this call did it."""
+    """Submit what an item wants judged, or skip it if no runner has its language; whether this call did it."""
     with one_transaction():
         # The item's row before the thread's: no other transaction can know of a thread that begins here.
         waiting = VerificationItem.objects.select_for_update(of=("self",)).select_related(
@@ -74,12 +97,26 @@ def send_in(item: int) -> bool:
         row = waiting.filter(id=item, state=PromiseState.WAITING, verification__state=VerificationState.WORKING).first()
         if row is None:
             return False
+        if not _choose_language(row):
+            return False
         if all_lack(row.language, lane=row.verification.lane_id, version=row.verification.version_id):
-            VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=f"no machine has {row.language}")
+            VerificationItem.objects.filter(id=item).update(state=PromiseState.SKIPPED, note=_lacking(row.language))
             return True
         receipt = submit_within(_submission(row), actor=row.verification.by)
         VerificationItem.objects.filter(id=item).update(state=PromiseState.SENT, submission=receipt.submission, job=receipt.job)
     return True
+
+
+def _choose_language(row: VerificationItem) -> bool:
+    """Settle the language of a submission that suits two. Return False while the lane has no runner to go by."""
+    fallback = fallback_language(row.promise)
+    if not fallback:
+        return True
+    runners = runners_for(row.verification.version.problem, row.verification.lane.pools)
+    if runners and row.language not in declared_languages(runners):
+        row.language = fallback
+        row.save(update_fields=["language"])
+    return bool(runners)
 
 
 def _submission(row: VerificationItem) -> NewSubmission:
@@ -113,7 +150,15 @@ def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> t
         return _without_verdict(job, result)
     left = _left(result.token)
     faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
-    return PromiseState.BROKEN if faults else PromiseState.KEPT, result.verdict, "; ".join(faults)
+    if faults:
+        return PromiseState.BROKEN, result.verdict, "; ".join(faults)
+    lost_points = result.verdict == Verdict.PARTIAL and may_lose_points(row.promise)
+    return PromiseState.KEPT, result.verdict, _points_in_words(result) if lost_points else ""
+
+
+def _points_in_words(result: Result) -> str:
+    of_all = f" of {result.max_score:g}" if result.max_score else ""
+    return f"the grader accepts it with only {result.score or 0:g}{of_all} points"
 
 
 def _without_verdict(job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:

@@ -11,12 +11,27 @@ from typing import Any
 from runners.agent.judging.details import judgement_of
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Test
 from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.expected import Demand, Promised, broken
+from runners.agent.packages.expected import ACCEPTED_BY_GRADER, IN_TIME, Demand, Promised, broken
+
+FALLBACK = "fallbackLanguage"
 
 
 def stored(promised: Promised) -> str:
     """As JSON."""
-    return json.dumps({"unclear": promised.unclear, "demands": [demand.document() for demand in promised.demands]})
+    document = {"unclear": promised.unclear, "demands": [demand.document() for demand in promised.demands]}
+    if promised.fallback_language:
+        document[FALLBACK] = promised.fallback_language
+    return json.dumps(document)
+
+
+def fallback_language(promise: str) -> str:
+    """Return the language to use if no runner has the preferred one; empty if there is none."""
+    return str(json.loads(promise).get(FALLBACK, ""))
+
+
+def may_lose_points(promise: str) -> bool:
+    """Return True for a correct solution that is as expected even with a part of the points."""
+    return list(_demands(json.loads(promise))[:2]) == [ACCEPTED_BY_GRADER, IN_TIME]
 
 
 def in_words(promise: str) -> str:
@@ -31,7 +46,11 @@ def not_kept(promise: str, verdict: str, details: bytes | None, log: bytes | Non
     judgement = _judgement(verdict, details, log)
     if judgement is None:
         return [f"{verdict!r} is no verdict that a promise can be about"]
-    return broken(_demands(said), said["unclear"], judgement)
+    demands = _demands(said)
+    if judgement.verdict is Verdict.PARTIAL and details is None:
+        # Without the results of the tests, nothing says whether one ran out of time.
+        demands = [demand for demand in demands if demand != IN_TIME]
+    return broken(demands, said["unclear"], judgement)
 
 
 def _demands(said: dict[str, Any]) -> Sequence[Demand]:

@@ -29,13 +29,14 @@ from judging.rules.states import Priority
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
 from judging.verification.expected import stored
+from judging.verification.languages import declared_languages, runners_for
 from runners.agent.errors import Invalid
 from runners.agent.packages.examples import opened, thoroughly
 from runners.agent.packages.expected import Promised
 from runners.agent.packages.formats import KINDS
+from runners.agent.packages.icpc.examples import PYPY
 from runners.agent.worker.job import BESIDE, MOST_BESIDE, PROMISE
-from runners.database import database_now
-from runners.models import DEFAULT_POOL, Runner, RunnerState, pools_of
+from runners.models import DEFAULT_POOL, pools_of
 
 MOST = 500
 PROMISED_LENGTH = VerificationItem._meta.get_field("name").max_length or 0
@@ -143,10 +144,9 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
 
 def _available(version: ProblemVersion, wanted: Wanted) -> set[str]:
     """Return the wanted languages that a working runner for this work has declared."""
-    problem, pools = version.problem, set(pools_of(wanted.pools))
-    runners = Runner.objects.filter(state=RunnerState.APPROVED, problem_types__contains=[problem.problem_type], external=problem.external)
-    runners = runners.filter(paused_at=None, last_seen_at__gt=database_now() - settings.LIMITS.connected_within)
-    declared = {name for runner in runners if pools & runner.pools for name in runner.languages or ()}
+    runners = runners_for(version.problem, wanted.pools)
+    # Without a runner, the choice between PyPy and CPython is made again when the solution is sent in.
+    declared = declared_languages(runners) if runners else {PYPY}
     return declared & set(wanted.languages or declared)
 
 

@@ -12,6 +12,8 @@ from contests.scoreboard.board import assignments_of
 from judging import queue, verification
 from judging.models import Job, Verification
 from judging.queue import Report
+from runners.agent.judging.verdicts import Verdict
+from runners.models import Runner
 from tests import factories
 from tests.support.dropping import drop, problem
 from tests.support.reading import elements, links, words
@@ -149,3 +151,44 @@ def test_the_overview_of_a_running_contest_names_a_missing_limit_until_it_is_set
     assert "No time limit for B." in words(page)
     assert links(page, "Open problems") == [PAGE]
     assert "No time limit" not in words(client.get("/admin/contest/cup/"))
+
+
+def report_all(box, **report):
+    queue.sweep()
+    while isinstance(job := queue.claim(box.id), queue.ClaimedJob):
+        queue.report(job.row.id, Report(props=json.dumps({"timeMs": 700}), **report), token=job.row.token, runner=box.id)
+    queue.sweep()
+
+
+@pytest.mark.parametrize("runner_comes_first", [True, False])
+def test_a_language_that_no_runner_has_is_skipped_in_either_order(client, runner_comes_first):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    box = factories.box(problem_types=["icpc@1"])
+    Runner.objects.update(
+        languages=["python3"], missing_languages=["kotlin"], last_seen_at=timezone.now(), tags=[] if runner_comes_first else ["other"]
+    )
+    solutions = {"submissions/accepted/a.py": "print(3)", "submissions/accepted/b.kt": "fun main() = println(3)"}
+    drop(client, contest, A=problem("Oak", "") | solutions)
+    queue.sweep()
+
+    Runner.objects.update(tags=[])
+    report_all(box, verdict="Accepted")
+
+    page = words(client.get(PAGE))
+    assert "Proposed: 4 s" in page
+    assert "no runner has kotlin" in page
+    assert not Job.objects.filter(state="queued").exists()
+
+
+@pytest.mark.parametrize(("flag", "is_expected"), [("always_accept", True), ("accept_if_any_accepted", False)])
+def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client, flag, is_expected):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    box = factories.box(problem_types=["icpc@1"])
+    grading = {"data/secret/testdata.yaml": f"on_reject: continue\ngrader_flags: {flag}\nrange: 0 100"}
+    drop(client, contest, A=problem("Oak", "type: scoring") | grading | {"submissions/accepted/a.py": "print(3)"})
+
+    report_all(box, verdict=Verdict.PARTIAL, score=70, max_score=100)
+
+    page = words(client.get(PAGE))
+    assert ("Proposed: 4 s" in page) is is_expected
+    assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected

@@ -5,6 +5,7 @@ from datetime import UTC, datetime
 import pytest
 
 from contests.models import ContestOptions
+from judging import queue
 from judging.models import VerificationItem
 from runners.database import database_now
 from runners.models import Runner
@@ -30,6 +31,7 @@ def tried_in(cup, client):
         Runner.objects.filter(id=box.id).update(**{"languages": languages, "last_seen_at": database_now()} | runner)
         drop(client, cup.activity, B=files)
         client.post("/admin/contest/cup/problems/try")
+        queue.sweep()
         return VerificationItem.objects.get().language
 
     return language
@@ -59,10 +61,23 @@ def test_the_package_and_the_source_choose_the_interpreter(tried_in, files, lang
 
 @pytest.mark.parametrize(
     "runner",
-    [{"languages": ["python3"]}, {"languages": None}, {"tags": ["other"]}, {"problem_types": ["other@1"]}, {"last_seen_at": LONG_AGO}],
+    [{"languages": ["python3"]}, {"languages": None}, {"last_seen_at": LONG_AGO}],
 )
 def test_cpython_is_used_unless_a_runner_of_the_contest_has_pypy(tried_in, runner):
     assert tried_in(OAK | PLAIN, **runner) == "python3"
+
+
+@pytest.mark.parametrize(("languages", "chosen"), [(BOTH, "pypy3"), (["python3"], "python3")])
+@pytest.mark.parametrize("elsewhere", [{"tags": ["other"]}, {"problem_types": ["other@1"]}])
+def test_the_choice_waits_for_the_first_runner_of_the_contest(tried_in, elsewhere, languages, chosen):
+    tried_in(OAK | PLAIN, **elsewhere)
+    assert VerificationItem.objects.get().state == "waiting"
+
+    Runner.objects.update(tags=[], problem_types=["icpc@1"], languages=languages)
+    queue.sweep()
+
+    item = VerificationItem.objects.get()
+    assert (item.state, item.language) == ("sent", chosen)
 
 
 def test_cpython_is_used_if_the_contest_does_not_allow_pypy(tried_in, cup):

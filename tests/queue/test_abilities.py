@@ -194,4 +194,4 @@ def test_a_verification_does_not_wait_for_a_language_that_no_machine_has():
     verify()
     verify()
 
-    assert list(Verification.objects.values_list("state", "items__note")) == [("done", "no machine has ruby")]
+    assert list(Verification.objects.values_list("state", "items__note")) == [("done", "no runner has ruby")]

@@ -145,6 +145,11 @@ def class_of(one: Judged) -> str:
     return CLASSES.get(one.verdict or Verdict.ACCEPTED, "")
 
 
+ACCEPTED_BY_GRADER = Demand(results=frozenset({Verdict.ACCEPTED, Verdict.PARTIAL}))
+"""Where a grader accepts whatever the tests give, a correct solution need not get all points."""
+IN_TIME = Demand(permitted=ALL - {TLE})
+
+
 @dataclass(frozen=True, slots=True)
 class Promised:
     """One submission of the jury's."""
@@ -166,6 +171,9 @@ class Promised:
 
     too_slow: bool = False
     """True for a submission that must be well over it."""
+
+    fallback_language: str = ""
+    """The language to use if no runner has `language`: CPython, where PyPy was preferred."""
 
     @property
     def is_about_tests(self) -> bool:

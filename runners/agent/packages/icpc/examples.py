@@ -10,8 +10,10 @@ from typing import Any
 from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.judging.languages import Language
-from runners.agent.packages.expected import ALL, TLE, Demand, Promised
+from runners.agent.packages.expected import ACCEPTED_BY_GRADER, ALL, IN_TIME, TLE, Demand, Promised
+from runners.agent.packages.icpc.data import SAMPLE
 from runners.agent.packages.icpc.expected import ACCEPTED, MAX_GLOBS, by_folder, by_map, by_score, by_tags, glob
+from runners.agent.packages.icpc.grading import ALWAYS
 from runners.agent.packages.icpc.package import Package
 from runners.agent.packages.icpc.validators import entry_first
 from runners.agent.packages.output_only import LANGUAGE
@@ -94,7 +96,9 @@ def _example(package: Package, root: Path, path: Path, described: Mapping[str, M
     if path.is_dir():
         files = {str(file.relative_to(path)): file for file in sorted(path.rglob("*")) if file.is_file() and not file.name.startswith(".")}
     matching = {pattern: said for pattern, said in described.items() if glob(pattern.rstrip("/")).fullmatch(name)}
-    language = _named_language(matching) or _language(files, pypy)
+    named = _named_language(matching)
+    language = named or _language(files, pypy)
+    fallback = _language(files, None) if language == pypy and not named else None
     promised = tuple(demands(package, name, files, matching))
     return Promised(
         name=name,
@@ -105,6 +109,7 @@ def _example(package: Package, root: Path, path: Path, described: Mapping[str, M
         accepted=_bounds_time(promised, matching) if package.metadata.version.is_new else name.startswith("accepted/"),
         too_slow=any(demand.required == {TLE} for demand in promised)
         and all(item.get("use_for_time_limit", True) for item in matching.values()),
+        fallback_language=fallback.id if fallback else "",
     )
 
 
@@ -137,12 +142,22 @@ def demands(package: Package, name: str, files: Mapping[str, Path], matching: Ma
     if default and default != ACCEPTED and any(tag.scores for tag in tags):
         default = replace(default, permitted=ALL)  # DOMjudge does not ask how a program fails in its further groups.
     found = [default] if default and folder not in matching else []
+    if found == [ACCEPTED] and _always_accepts(package):
+        found = [ACCEPTED_BY_GRADER, IN_TIME]
     for pattern, said in matching.items():
         base = (default or Demand()) if pattern == folder else Demand()
         of_tests = {glob(str(key)): item for key, item in said.items() if key not in OWN_KEYS and isinstance(item, Mapping)}
         found += [by_map(said, base), *(by_map(item, Demand(), tests) for tests, item in of_tests.items() if OF_VERDICTS & item.keys())]
         found += [score for score in (by_score(said), *(by_score(item, tests) for tests, item in of_tests.items())) if score]
     return found + tags
+
+
+def _always_accepts(package: Package) -> bool:
+    """Return True if the package gives points, and the grader of its secret tests rejects nothing."""
+    if not package.metadata.scoring or package.points:
+        return False
+    deciding = [folder for folder in package.root_folder.folders if not folder.name.startswith(SAMPLE)]
+    return any(folder.grading.verdicts == ALWAYS for folder in deciding)
 
 
 def _beginning(path: Path) -> bytes:

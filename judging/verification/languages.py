@@ -1,0 +1,26 @@
+"""The runners that would judge a problem's own submissions, and the languages that they have."""
+
+from collections.abc import Iterable
+
+from django.conf import settings
+
+from judging.models import Problem
+from runners.database import database_now
+from runners.models import Runner, RunnerState, pools_of
+
+
+def runners_for(problem: Problem, pools: Iterable[str]) -> list[Runner]:
+    """Return the approved runners of these pools that take the problem's type."""
+    wanted = set(pools_of(pools))
+    able = Runner.objects.filter(state=RunnerState.APPROVED, problem_types__contains=[problem.problem_type], external=problem.external)
+    return [runner for runner in able if wanted & runner.pools]
+
+
+def declared_languages(runners: Iterable[Runner]) -> set[str]:
+    """Return the languages of those runners that were seen lately and are not paused."""
+    since = database_now() - settings.LIMITS.connected_within
+    languages: set[str] = set()
+    for runner in runners:
+        if runner.paused_at is None and runner.last_seen_at is not None and runner.last_seen_at > since:
+            languages.update(runner.languages or ())
+    return languages
