@@ -9,10 +9,11 @@ from pathlib import Path
 from typing import IO, Any
 
 from runners.agent.judging.judgement import NO_FILE, Test
-from runners.agent.packages.features import features_of_generation
+from runners.agent.packages.features import YAML_AS_WRITTEN, features_of_generation
 from runners.agent.packages.generations import generation_of_unpacked
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package as IcpcPackage
+from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.standard_io.package import Package as StandardPackage
 
 
@@ -91,6 +92,8 @@ def facts_of_package(package: object, archive: Path | IO[bytes]) -> PackageFacts
     features = features_of_generation(generation_of_unpacked(package.root, archive, is_icpc=is_icpc))
     if isinstance(package, IcpcPackage):
         features |= package.declared.features
+        if read_problem_file(package.root).is_corrected:
+            features |= {YAML_AS_WRITTEN}
     subtasks = tuple(
         SubtaskFacts(subtask.name, _bound(subtask.points), len(subtask.tests), _digest_of_inputs(subtask.tests))
         for subtask in package.subtasks

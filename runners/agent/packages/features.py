@@ -14,7 +14,10 @@ CMS_ANSWER_NAMES = "cms-answer-names"
 JAVA_STARTER = "java-starter"
 """An included `Main.java` that only starts the grader does not replace a team's file of that name."""
 
-FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER})
+YAML_AS_WRITTEN = "yaml-as-written"
+"""In `problem.yaml`, a limit can have quotes or leading zeros, a constant keeps its zeros, and an unused key can occur twice."""
+
+FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, YAML_AS_WRITTEN})
 """The features of this runner."""
 
 

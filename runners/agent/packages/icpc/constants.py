@@ -6,9 +6,9 @@ from pathlib import Path
 
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_AT_ONCE
+from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.settings_files import check_settings
 from runners.agent.packages.sizes import MB, megabytes
-from runners.agent.packages.yaml_documents import parse_yaml
 
 USED = re.compile(rb"\{\{([a-zA-Z_][a-zA-Z0-9_]*(?:\.[a-zA-Z0-9_]+)?)\}\}")
 FOLDERS = ("input_validators", "output_validators", "output_validator", "static_validator", "include", "submissions")
@@ -50,7 +50,7 @@ def replace_constants(paths: Iterable[Path], pattern: re.Pattern[bytes], values:
 
 def constants_in(path: Path) -> Mapping[str, bytes]:
     try:
-        document = parse_yaml(path.read_bytes(), path.name)
+        document = read_problem_file(path.parent).settings
     except (OSError, Invalid):
         return {}
     said = document.get("constants") if isinstance(document, Mapping) else None

@@ -20,11 +20,12 @@ from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.own_file import OWN_FILE, Declared, read_declared
 from runners.agent.packages.icpc.points import Points, share_out
+from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.icpc.scoring import Folder, Graders, folders
 from runners.agent.packages.icpc.subtasks import FolderSubtask, pass_fail_subtasks, scoring_subtasks
 from runners.agent.packages.icpc.validators import Validator, read_validators
 from runners.agent.packages.validation import Reading, overlay
-from runners.agent.packages.yaml_documents import at_line, parse_yaml
+from runners.agent.packages.yaml_documents import at_line
 
 OLD_FOLDER, NEW_FOLDER = "output_validators", "output_validator"
 INPUT_FOLDERS = ("input_validators", "input_format_validators", "input_validator")
@@ -176,10 +177,12 @@ def _problem_yaml(root: Path, reading: Reading) -> Any:
     path = root / FILE
     if path.is_file():
         try:
-            return parse_yaml(path.read_bytes(), FILE)
+            found = read_problem_file(root)
         except Invalid as error:
             reading.faults += error.faults
             return None
+        reading.notes += found.notes
+        return found.settings
     if (root / INI).is_file():
         reading.note(FILE, "is missing")
         return None

@@ -1,0 +1,42 @@
+"""A package whose `problem.yaml` plain YAML misreads is judged as written, and only by runners that read it so."""
+
+import io
+
+import pytest
+
+from runners.agent.packages.archive import unpack
+from runners.agent.packages.facts import facts_of_package
+from runners.agent.packages.features import FEATURES, YAML_AS_WRITTEN
+from runners.agent.packages.icpc.constants import fill_in
+from runners.agent.packages.icpc.package import read_package
+from tests.support.dropping import archive, problem
+
+
+@pytest.mark.parametrize(
+    ("settings", "megabytes", "needs_feature"),
+    [
+        ("limits: {memory: 1024}", "1024", False),
+        ('limits: {memory: "1024"}', "1024", True),
+        ("limits: {memory: 0256}", "256", True),
+        ("datafile: a.in\ndatafile: a.ans\nlimits: {memory: 64}", "64", True),
+    ],
+)
+def test_older_runners_get_only_the_packages_that_they_read_rightly(tmp_path, settings, megabytes, needs_feature):
+    zipped = io.BytesIO(archive(problem("007", settings)))
+    unpack(zipped, tmp_path)
+
+    facts = facts_of_package(read_package(tmp_path), zipped)
+
+    assert facts.limits.megabytes == megabytes
+    assert (YAML_AS_WRITTEN in facts.features) == needs_feature
+    assert facts.features <= FEATURES
+
+
+def test_a_repeated_key_gets_a_note_and_loses_no_constant(tmp_path):
+    files = problem("Sum", "datafile: a.in\ndatafile: a.ans\nconstants: {agent: 007}") | {"statement/problem.en.md": "Agent {{agent}}"}
+    unpack(io.BytesIO(archive(files)), tmp_path)
+
+    fill_in(tmp_path)
+
+    assert (tmp_path / "statement/problem.en.md").read_text() == "Agent 007"
+    assert any("given more than once: 'datafile'" in note for note in read_package(tmp_path).notes)
