@@ -1,26 +1,22 @@
 """Mail the link that resets a password.
 
-A thread sends it, so that a slow mail server holds up no login, and the time of an answer does not tell who has an account.
+A task sends it, so that a slow mail server holds up no login, and the time of an answer does not tell who has an account.
+The task also makes the link, so the database never holds it.
 """
 
-from concurrent.futures import ThreadPoolExecutor
-from threading import BoundedSemaphore
-
-import structlog
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.contrib.auth.tokens import default_token_generator
 from django.core.mail import EmailMessage
 from django.urls import reverse
+from django.utils import translation
 from django.utils.http import urlsafe_base64_encode
 from django.utils.translation import gettext as _
 
+from contests.tasks import Queue, TryAgain, task
+
 MAX_ACCOUNTS = 100
 """The links in one mail: a teacher's address may stand for a whole class."""
-
-outbox = ThreadPoolExecutor(1, thread_name_prefix="mail")
-_places = BoundedSemaphore(1000)
-log = structlog.get_logger()
 
 
 def can_reset(account: User) -> bool:
@@ -29,29 +25,27 @@ def can_reset(account: User) -> bool:
 
 
 def send_links(address: str) -> None:
-    """Queue one mail for the accounts with this address, if there are any."""
+    """Have one mail sent for the accounts with this address, if there are any."""
+    mail_links.defer(address=address, language=translation.get_language())
+
+
+@task(Queue.MAIL)
+def mail_links(*, address: str, language: str) -> None:
     # PostgreSQL's own folding of case takes some different letters for the same.
     found = User.objects.filter(email__iexact=address).order_by("id")[:MAX_ACCOUNTS]
     accounts = [account for account in found if can_reset(account) and account.email.lower() == address.lower()]
     if not accounts:
         return
-    words = _("Open the link within an hour to choose a new password. If you did not ask for this, ignore this mail.")
+    with translation.override(language):
+        subject = _("Your password for Assize")
+        words = _("Open the link within an hour to choose a new password. If you did not ask for this, ignore this mail.")
     body = "\n\n".join([words, *(f"{account.username}:\n{_link(account)}" for account in accounts)])
-    if _places.acquire(blocking=False):
-        outbox.submit(_send, EmailMessage(_("Your password for Assize"), body, to=[accounts[0].email]))
-    else:
-        log.error("mail_not_sent", error="too many mails wait")
+    try:
+        EmailMessage(subject, body, to=[accounts[0].email]).send()
+    except (OSError, ValueError) as error:
+        raise TryAgain(f"The mail with a password's link for {accounts[0].username} was not sent: {error}") from error
 
 
 def _link(account: User) -> str:
     parts = [urlsafe_base64_encode(str(account.pk).encode()), default_token_generator.make_token(account)]
     return f"{settings.PUBLIC_URL}{reverse('new_password', args=parts)}"
-
-
-def _send(message: EmailMessage) -> None:
-    try:
-        message.send()
-    except (OSError, ValueError) as error:
-        log.exception("mail_not_sent", error=repr(error), exc_info=False)
-    finally:
-        _places.release()

@@ -1,11 +1,15 @@
 """The statements of a contest as one PDF."""
 
 import io
-from functools import lru_cache
+from contextlib import suppress
+from functools import lru_cache, partial
 
 from pypdf import PdfReader, PdfWriter
 from pypdf.generic import DecodedStreamObject, DictionaryObject, NameObject
 
+from contests.tasks.limits import LimitExceeded, Limits, within
+
+LIMITS = Limits(megabytes=1024, processor_seconds=10, clock_seconds=120)
 A4 = 595, 842
 KEPT = 16
 """A process remembers this many joined PDFs, each in one language."""
@@ -16,13 +20,37 @@ Part = tuple[str, bytes, str]
 
 @lru_cache(maxsize=KEPT)
 def joined(parts: tuple[Part, ...]) -> bytes:
-    """Return the PDFs joined into one, with the problems' names as bookmarks."""
+    """Return the PDFs joined into one, with the problems' names as bookmarks. Other processes read them, under limits."""
+    with suppress(LimitExceeded):
+        return within(LIMITS, partial(_joined, parts))
+    with suppress(LimitExceeded):
+        affordable = tuple(_if_affordable(part) for part in parts)
+        return within(LIMITS, partial(_joined, affordable))
+    return _joined(tuple(_without_pdf(part) for part in parts))
+
+
+def _if_affordable(part: Part) -> Part:
+    try:
+        within(LIMITS, partial(_joined, (part,)))
+    except LimitExceeded:
+        return _without_pdf(part)
+    return part
+
+
+def _without_pdf(part: Part) -> Part:
+    name, _, instead = part
+    return name, _page(instead), instead
+
+
+def _joined(parts: tuple[Part, ...]) -> bytes:
     whole = PdfWriter()
-    for place, (name, content, instead) in enumerate(parts):
+    for place, (name, content, _) in enumerate(parts):
         try:
             whole.append(PdfReader(io.BytesIO(content)), outline_item=name, import_outline=False)
+        except MemoryError:
+            raise
         except Exception:  # the library can raise anything for a damaged file, and some of its pages may be there already
-            return joined((*parts[:place], (name, _page(instead), instead), *parts[place + 1 :]))
+            return _joined((*parts[:place], _without_pdf(parts[place]), *parts[place + 1 :]))
     return _written(whole)
 
 

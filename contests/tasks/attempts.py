@@ -1,6 +1,8 @@
 """Begin and end the attempts at a task. procrastinate calls a deferred task a job."""
 
+import errno
 from datetime import timedelta
+from typing import Any
 
 import structlog
 from django.db import OperationalError, transaction
@@ -18,8 +20,7 @@ PAUSES = (timedelta(seconds=3), timedelta(seconds=30))
 ATTEMPTS = len(PAUSES) + 1
 
 _LOCK_IF_HELD = "SELECT now() FROM procrastinate_jobs WHERE id = %s AND status = 'doing' AND worker_id IS NOT DISTINCT FROM %s FOR UPDATE"
-# The library keeps no reason. A failed job never runs again, so its arguments can hold it.
-_KEEP_REASON = "UPDATE procrastinate_jobs SET args = args || jsonb_build_object('failure', %s::text) WHERE id = %s RETURNING id"
+_KEEP_REASON = "UPDATE procrastinate_jobs SET args = args || jsonb_build_object('_failure', %s::text) WHERE id = %s RETURNING id"
 
 
 class TryAgain(Exception):
@@ -36,7 +37,7 @@ def perform(job: Job) -> None:
     task = task_named(job.task_name)
     if task is None:
         raise Refusal("This version of Assize does not know the task.")
-    task(**job.task_kwargs)
+    task(**_arguments_of(job))
 
 
 def end(job: Job, error: Exception | None) -> None:
@@ -62,6 +63,11 @@ def give_back(worker: int, jobs: list[int | None]) -> None:
     rows(query, worker, jobs)
 
 
+def _arguments_of(job: Job) -> dict[str, Any]:
+    """The library has no place for progress and a failure's reason, so they are among the arguments, as `_progress` and `_failure`."""
+    return {name: value for name, value in job.task_kwargs.items() if not name.startswith("_")}
+
+
 def _is_final(error: Exception) -> bool:
     return isinstance(error, Refusal) and not isinstance(error, StorageBusy | StorageUnavailable)
 
@@ -76,7 +82,7 @@ def _fail(job: Job, error: Exception) -> None:
         return
     try:
         with transaction.atomic():
-            task.on_failure(reason, **job.task_kwargs)
+            task.on_failure(reason, **_arguments_of(job))
     except OperationalError:
         raise  # the worker ends the attempt again when the database answers
     except Exception:  # a fault here must not keep the task running for ever
@@ -87,6 +93,8 @@ def _reason_of(error: Exception) -> str:
     if isinstance(error, Refusal | TryAgain):
         # PostgreSQL stores neither NUL nor the surrogates that stand for the bytes of a wrongly encoded file name.
         return str(error).replace("\0", "").encode(errors="replace").decode()
+    if isinstance(error, OSError) and error.errno == errno.ENOSPC:
+        return "The server's disk is full."
     if isinstance(error, Killed):
         return f"The work was interrupted {ATTEMPTS} times. The server may have too little memory for it."
     return f"The work failed {ATTEMPTS} times with an error of the server ({type(error).__name__}). The server's log has the details."

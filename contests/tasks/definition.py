@@ -13,6 +13,16 @@ from django.utils.module_loading import import_string
 from contests.tasks import supervisor
 from contests.tasks.library import app, django_errors, rows
 
+_WITH_ARGUMENTS = "task_name = %s AND args @> %s::jsonb"
+_STATE = f"""
+SELECT coalesce(args ->> '_progress', ''), coalesce(args ->> '_failure', '')
+FROM procrastinate_jobs WHERE {_WITH_ARGUMENTS} ORDER BY id DESC LIMIT 1
+"""
+_NOTE_PROGRESS = f"""
+UPDATE procrastinate_jobs SET args = args || jsonb_build_object('_progress', %s::text)
+WHERE {_WITH_ARGUMENTS} AND status = 'doing' RETURNING id
+"""
+
 
 class Queue(StrEnum):
     """Each queue has its own places in the worker, so that a mail never waits behind an import."""
@@ -21,6 +31,14 @@ class Queue(StrEnum):
     STATEMENTS = "statements"
     IMPORTS = "imports"
     EXPORTS = "exports"
+
+
+@dataclass(frozen=True, slots=True)
+class TaskState:
+    """Sentences for the person who waits. A task without a failure is still pending."""
+
+    progress: str
+    failure: str
 
 
 @dataclass(frozen=True)
@@ -50,6 +68,14 @@ class Task:
     def is_pending(self, **arguments: Any) -> bool:
         """Return True if it waits or runs with these arguments."""
         return bool(rows("SELECT 1 FROM procrastinate_jobs WHERE lock = %s AND status IN ('todo', 'doing')", self._lock(arguments)))
+
+    def state(self, **some_arguments: Any) -> TaskState | None:
+        """Return the state of the newest task with these among its arguments. One that has succeeded is gone."""
+        found = rows(_STATE, self.name, json.dumps(some_arguments))
+        return TaskState(*found[0]) if found else None
+
+    def note_progress(self, progress: str, **some_arguments: Any) -> None:
+        rows(_NOTE_PROGRESS, progress, self.name, json.dumps(some_arguments))
 
     def _lock(self, arguments: dict[str, Any]) -> str:
         """Return the name that keeps equal tasks from running at the same time."""

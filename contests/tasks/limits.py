@@ -104,9 +104,9 @@ class Child:
         """Return what the function returned, or raise what it raised, once it is over. Raises LimitExceeded and Killed too."""
         code = self._process.exitcode
         if code is None:
-            raise LimitExceeded(f"This takes longer than {self._limits.clock_seconds:g} seconds.")
+            raise LimitExceeded(f"This takes longer than {self._limits.clock_seconds:g} s.")
         if code == -signal.SIGXCPU:
-            raise LimitExceeded(f"This needs more than {self._limits.processor_seconds} seconds of processor time.")
+            raise LimitExceeded(f"This needs more than {self._limits.processor_seconds} s of processor time.")
         if code == -signal.SIGKILL:
             raise Killed
         if code < 0:

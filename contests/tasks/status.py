@@ -8,7 +8,6 @@ from contests.tasks.library import rows
 TABLES = ("procrastinate_jobs", "procrastinate_events", "procrastinate_periodic_defers", "procrastinate_workers")
 SILENT_AFTER = timedelta(seconds=10)
 """A worker without a heartbeat for this long counts as dead."""
-LATE_AFTER = timedelta(minutes=10)
 START_TAKES = timedelta(seconds=15)
 """A server's worker begins within this time, so a shorter wait is not worth a warning."""
 
@@ -18,7 +17,7 @@ SELECT queue_name, count(*), now() - min((SELECT max(at) FROM procrastinate_even
 FROM procrastinate_jobs job WHERE status = 'todo' GROUP BY queue_name
 """
 _FAILURES = """
-SELECT job.queue_name, coalesce(job.args ->> 'failure', '')
+SELECT job.queue_name, coalesce(job.args ->> '_failure', '')
 FROM procrastinate_jobs job JOIN procrastinate_events event ON event.job_id = job.id AND event.type = 'failed'
 WHERE job.status = 'failed' AND event.at > now() - %s ORDER BY event.id DESC
 """

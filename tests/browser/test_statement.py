@@ -1,14 +1,12 @@
 """A statement in a real browser, under the site's security policy."""
 
-import threading
-
 import pytest
 
-from contests.problems.statements import background, conversion
 from tests.support.site import cup, pdf
 from tests.support.statements import MD, PAGE, SVG, drop, image, status
+from tests.support.tasks import as_server, run_tasks
 
-__all__ = ["cup", "drop"]
+__all__ = ["as_server", "cup", "drop"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -18,16 +16,13 @@ def empty_storage(settings, tmp_path):
     settings.STORAGES = settings.STORAGES | {"default": settings.STORAGES["default"] | {"OPTIONS": {"location": tmp_path}}}
 
 
-def test_a_statement_appears_with_its_pictures_when_it_is_converted(visit, drop, settings, monkeypatch):
-    go_on = threading.Event()
-    monkeypatch.setattr(background, "convert", lambda *given: go_on.wait(120) and conversion.convert(*given))
-    settings.STATEMENT_WAIT_SECONDS = 0
+def test_a_statement_appears_with_its_pictures_when_it_is_converted(visit, drop, as_server):
     drop({MD: "![](a.svg) ![](b.png)\n\n| n |\n|--:|\n| $1$ |", "statement/a.svg": SVG, "statement/b.png": image()})
     page = visit()
     page.goto(PAGE)
     page.get_by_text("being prepared").wait_for()
 
-    go_on.set()
+    run_tasks()
     page.locator(".text math").wait_for()
 
     widths = "all => Promise.all(all.map(one => one.decode().then(() => one.naturalWidth)))"

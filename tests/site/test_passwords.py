@@ -16,9 +16,12 @@ from django.test import Client
 from django.utils import timezone
 
 from config import account_settings
-from contests.accounts import guessing, reset_mail
+from contests.accounts import guessing
+from contests.tasks.attempts import ATTEMPTS
+from contests.tasks.status import failures
 from tests.factories import StaffFactory, UserFactory, logged_in
 from tests.support.reading import words
+from tests.support.tasks import run_tasks, waiting_tasks
 
 pytestmark = pytest.mark.slow
 OLD, NEW, ADDRESS = "seven green herons", "eight grey otters", "heron@school.test"
@@ -65,7 +68,7 @@ def server(settings, monkeypatch):
 def ask(address=ADDRESS):
     """Ask for a link, and wait until any mail is sent."""
     answer = Client().post("/account/reset", {"email": address})
-    reset_mail.outbox.submit(bool).result()
+    run_tasks(failing=True)
     return answer
 
 
@@ -123,7 +126,17 @@ def test_one_mailbox_is_not_flooded_and_a_refusing_server_breaks_no_page(pupil, 
     server.reply = "451 Try later"
 
     assert [ask().status_code for _ in range(4)] == [200, 200, 200, 429]
-    assert len(server.mails) == 3
+    assert len(server.mails) == 3 * ATTEMPTS
+    assert "link for heron was not sent: (451" in failures(within=timedelta(hours=1))[0].reason
+
+
+def test_the_database_never_holds_a_link_and_the_mail_has_the_language_of_its_request(pupil, server):
+    Client().post("/account/reset", {"email": ADDRESS}, headers={"Accept-Language": "de"})
+    assert waiting_tasks() == [("mail_links", {"address": ADDRESS, "language": "de"})]
+
+    run_tasks()
+
+    assert "Passwort" in server.mails[0][1]
 
 
 def test_without_a_mail_server_the_page_says_whom_to_ask(pupil, settings):

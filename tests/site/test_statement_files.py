@@ -2,7 +2,6 @@
 
 import io
 import shutil
-import threading
 import zipfile
 from dataclasses import replace
 from datetime import timedelta
@@ -22,9 +21,10 @@ from runners.conda_forge import Unavailable
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import pdf
 from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
+from tests.support.tasks import as_server, run_tasks
 
 pytestmark = pytest.mark.slow
-__all__ = ["drop", "pandoc"]
+__all__ = ["as_server", "drop", "pandoc"]
 
 FOR_VALIDATOR = {"output_validator/v.py": "exit(42)\n", "data/sample/1.in": "adaptive 412\n", "data/sample/1.ans": "adaptive\n"}
 ILLUSTRATED = {MD: "A map ![](map.png)", "statement/map.png": image()}
@@ -140,7 +140,6 @@ def test_a_stored_problem_is_converted_once_and_outlives_pruning(drop, settings,
     team = drop(ILLUSTRATED)
     left = default_storage.save(f"{cache.folder_of('deleted')}/index.json", ContentFile(b"{}"))
     prepare_statements()
-    assert [one.done.wait(120) for one in background._known.values()] == [True]
 
     prune(settings)
     restart()
@@ -168,19 +167,28 @@ def test_the_storage_need_not_be_a_folder(drop, settings):
     assert first_picture(drop(ILLUSTRATED)) == image()
 
 
-def test_a_page_does_not_wait_for_a_long_conversion(drop, settings, monkeypatch):
-    go_on = threading.Event()
-    monkeypatch.setattr(conversion, "_run", lambda _: go_on.wait(120) and conversion.Page("Done."))
-    settings.STATEMENT_WAIT_SECONDS = 0
+def test_a_server_leaves_the_conversion_to_one_task(drop, as_server, monkeypatch):
+    monkeypatch.setattr(background, "ASK_AGAIN_SECONDS", 0)
     team = drop({MD: "Add."})
 
-    page, state = team.get(PAGE), status()[0]
-    go_on.set()
+    assert "being prepared" in words(team.get(PAGE))
+    assert status()[0] == "converting"
+    assert run_tasks() == 1
+    assert texts(team.get(PAGE), ".text") == ["Add."]
 
-    assert all(one.done.wait(120) for one in background._known.values())
-    assert state == "converting"
-    assert "being prepared" in words(page)
-    assert texts(team.get(PAGE), ".text") == ["Done."]
+
+def test_a_failed_task_shows_at_the_problem_and_is_deferred_again(drop, as_server, monkeypatch):
+    monkeypatch.setattr(background, "ASK_AGAIN_SECONDS", 0)
+    monkeypatch.setattr(background, "RETRY_SECONDS", 0)
+    drop({MD: "Add."})
+    status()
+    with monkeypatch.context() as patch:
+        patch.delattr(conversion, "_run")
+        run_tasks(failing=True)
+
+    assert "The conversion failed and is tried again in a minute. The work failed 3 times" in status()[1]
+    run_tasks()
+    assert status() == ("readable", "")
 
 
 def test_a_conversion_is_ended_at_its_time_limit(drop, monkeypatch):

@@ -61,3 +61,4 @@ def drop(cup):
     background._known.clear()
     yield dropped
     background._known.clear()
+    background._requests.clear()

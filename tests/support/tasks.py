@@ -2,9 +2,13 @@
 
 import pickle
 
-from contests.tasks import Queue, attempts, status
+import pytest
+
+from contests.tasks import Queue, attempts, limits, status, supervisor
 from contests.tasks.library import app, result_of, rows
 from judging.errors import Refusal
+
+_RUN_APART = limits._run_apart
 
 
 def run_tasks(*, failing=False):
@@ -44,3 +48,16 @@ def waiting_tasks():
 def run_here(function, _limits):
     """Stand in for a forked process, which would not see the test's transaction."""
     return pickle.loads(pickle.dumps(function()))
+
+
+@pytest.fixture
+def forking(monkeypatch):
+    """Let `limited` really fork."""
+    monkeypatch.setattr(limits, "_run_apart", _RUN_APART)
+
+
+@pytest.fixture
+def as_server(monkeypatch, settings):
+    """Let pages leave the statements to tasks, as in a server, and not wait for them."""
+    monkeypatch.setattr(supervisor, "is_started", lambda: True)
+    settings.STATEMENT_WAIT_SECONDS = 0

@@ -8,6 +8,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path, PurePosixPath
 
 import msgspec
@@ -21,6 +22,7 @@ from contests.problems.statements.converter import drawings
 from contests.problems.statements.converter.source import MAX_MEMORY_MB, MAX_SECONDS
 from contests.problems.statements.pandoc import OLDEST, find_pandoc
 from contests.problems.statements.sources import Text
+from contests.tasks import processes, scratch
 from runners.agent.packages.zip_reader import open_archive
 from runners.conda_forge import Unavailable
 
@@ -50,11 +52,10 @@ def pages_folder(sources: Download) -> str:
     return cache.folder_of("-".join([PurePosixPath(sources.path).name, *drawings.installed()]))
 
 
-def convert(sources: Download, texts: tuple[Text, ...]) -> Pages:
-    """Return the pages. The processes of a machine take turns, so only the first does the work."""
-    folder = pages_folder(sources)
+def convert(sources: Download, texts: tuple[Text, ...], folder: str) -> Pages:
+    """Return the pages, and store them in the folder. The processes of a machine take turns, so only the first does the work."""
     pandoc, failure = _pandoc() if any(text.kind == "tex" for text in texts) else ("", None)
-    with cache.scratch() as root, Path(settings.FILE_UPLOAD_TEMP_DIR, "statements.lock").open("a") as lock:
+    with scratch() as root, Path(settings.FILE_UPLOAD_TEMP_DIR, "statements.lock").open("a") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if known := cache.read_index(folder, Pages):
             return known
@@ -104,7 +105,7 @@ def _pandoc() -> tuple[str, Page | None]:
 
 
 def _page(root: Path, name: str, pandoc: str, folder: str) -> Page:
-    with cache.scratch() as output:
+    with scratch() as output:
         page = _run([sys.executable, "-X", "utf8", "-m", "converter", str(root), name, str(output), pandoc])
         return replace(page, pictures=tuple(cache.keep(folder, path) for path in sorted(output.iterdir()) if path.name in page.html))
 
@@ -113,7 +114,13 @@ def _run(command: list[str]) -> Page:
     """Run the converter without the server's environment, which has secrets."""
     environment = {name: value for name, value in os.environ.items() if name.startswith(("PYTHON", "LD_LIBRARY_PATH"))}
     with subprocess.Popen(
-        command, cwd=Path(__file__).parent, env=environment, stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True
+        command,
+        cwd=Path(__file__).parent,
+        env=environment,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.PIPE,
+        process_group=0,
+        preexec_fn=partial(processes.follow, os.getpid()),  # noqa: PLW1509 - it takes no lock
     ) as process:
         try:
             output, errors = process.communicate(timeout=WALL_SECONDS)
