@@ -10,6 +10,7 @@ from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 from config.admin_site import first_administrator
 from config.doctor.proxy import echo
 from contests.admin.queue import dashboard
+from contests.tasks.metrics import TaskCollector
 from judging.api.errors import unknown_route
 from judging.api.metrics import metrics
 
@@ -26,7 +27,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/v1/docs/", SpectacularSwaggerView.as_view(), name="docs"),
     path("api/doctor", echo, name="doctor"),
     path("api/", include("contests.api.icpc.urls")),
-    path("metrics", metrics),
+    path("metrics", metrics, {"collectors": [TaskCollector()]}),
     path("runner/", include("config.deploy.runner_downloads")),
     path("", include("contests.site.urls")),
     # Without a token, as the theme (contests/site/theme.py).

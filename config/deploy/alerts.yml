@@ -92,3 +92,31 @@ groups:
         annotations:
           summary: No audit has checked the latest verdicts.
           description: Run `assize audit --since-mark` every hour.
+
+      - alert: AssizeNoWorker
+        expr: max without (instance) (assize_task_workers) == 0
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No worker runs background tasks. Imports, statements, large exports and mail wait.
+          description: Search the server's log for worker_ended.
+
+      - alert: AssizeTasksLate
+        expr: >-
+          max without (instance) (assize_task_oldest_wait_seconds) > 600
+          unless on (job) assize_maintenance == 1
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: A background task of the queue {{ $labels.queue }} has waited for more than ten minutes.
+          description: Add a worker with `assize work`.
+
+      - alert: AssizeTasksFailed
+        expr: max without (instance) (assize_recent_failed_tasks) > 0
+        labels:
+          severity: warning
+        annotations:
+          summary: Background tasks of the queue {{ $labels.queue }} failed in the last hour.
+          description: Run `assize doctor`, which gives the reasons.

@@ -8,7 +8,7 @@ from django.core import checks
 from django.core.checks.registry import CheckRegistry
 from django.templatetags.static import static
 
-from config.doctor import database, proxy, storage
+from config.doctor import database, proxy, storage, tasks
 
 Check = Callable[[], Iterable[checks.CheckMessage]]
 
@@ -38,6 +38,7 @@ CHECKS: dict[str, Check] = {
     "storage": storage.check_storage,
     "files": storage.check_files,
     "proxy": proxy.check_proxy,
+    "tasks": tasks.check_tasks,
     "reaper": database.check_reaper,
     "audit": database.check_audit,
     "backup": storage.check_backup,
@@ -48,6 +49,7 @@ REQUIRES = {
     "accounts": {"migrations"},
     "clock": {"database"},
     "files": {"migrations", "storage"},
+    "tasks": {"migrations"},
     "reaper": {"migrations"},
     "audit": {"migrations"},
     "backup": {"storage"},

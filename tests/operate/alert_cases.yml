@@ -15,9 +15,12 @@ tests:
       - {series: 'assize_audit_diverged{job="assize", instance="a"}', values: 0+0x60 1+0x150}
       - {series: 'assize_audit_age_seconds{job="assize", instance="a"}', values: 7201+0x211}
       - {series: 'assize_audit_behind{job="assize", instance="a"}', values: 0+0x60 1+0x150}
+      - {series: 'assize_task_workers{job="assize", instance="a"}', values: 1+0x60 0+0x150}
+      - {series: 'assize_task_oldest_wait_seconds{job="assize", instance="a", queue="mail"}', values: 600+0x60 601+0x150}
+      - {series: 'assize_recent_failed_tasks{job="assize", instance="a", queue="mail"}', values: 0+0x60 1+0x150}
       - {series: 'assize_maintenance{job="assize", instance="a"}', values: 0+0x180 1+0x30}
     promql_expr_test:
       - {eval_time: 1h, expr: ALERTS, exp_samples: []}
-      - {eval_time: 3h, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: "{}", value: 9}]}
+      - {eval_time: 3h, expr: 'count(ALERTS{alertstate="firing"})', exp_samples: [{labels: "{}", value: 12}]}
       - {eval_time: 3h, expr: 'count(ALERTS{pool="hall"})', exp_samples: [{labels: "{}", value: 2}]}
       - {eval_time: 200m, expr: 'ALERTS{pool="hall"}', exp_samples: []}

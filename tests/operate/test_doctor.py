@@ -14,12 +14,15 @@ from django.utils import timezone
 from msgspec.structs import replace
 
 from config.doctor import proxy
+from contests.tasks.library import rows
+from contests.tasks.worker import Worker
 from tests import factories
 from tests.support.channel import serving
 from tests.support.ledger import damage, diverged, role_of_application
 from tests.support.operating import run, store_in
 from tests.support.queue import report
 from tests.support.releases import new_database, using
+from tests.support.sample_tasks import note_priority
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -36,18 +39,30 @@ def test_following_the_remedies_ends_the_warnings(tmp_path):
     factories.submission()
     report(factories.claimed(factories.box()))
     before = run("doctor")
-    with pytest.raises(CommandError, match="reaper, audit, backup"):
+    with pytest.raises(CommandError, match="tasks, reaper, audit, backup"):
         run("doctor", "--fail-level=WARNING")
 
     for command in (["reap"], ["audit", "--since-mark"], ["backup", tmp_path]):
         assert f"manage.py {command[0]}" in before
         run(*command)
+    assert "No worker is running" in before
+    Worker().step()
 
-    assert doctor().endswith("ok storage ok files ok proxy ok reaper ok audit ok backup")
+    assert doctor().endswith("ok storage ok files ok proxy ok tasks ok reaper ok audit ok backup")
     with time_machine.travel(timezone.now() + timedelta(days=3, minutes=1)):
         later = doctor()
     assert "The last backup is 3 days old" in later
     assert "WARNING clock" in later
+
+
+def test_a_task_that_waits_too_long_is_found():
+    Worker().step()
+    note_priority.defer(folder="unused")
+    assert "ok tasks" in doctor()
+
+    rows("UPDATE procrastinate_events SET at = at - interval '11 minutes' RETURNING id")
+
+    assert "A task of the queue mail has waited for 11 minutes." in doctor()
 
 
 def test_without_a_database_the_rest_is_still_checked():

@@ -18,6 +18,8 @@ from tests.support import needs
 from tests.support.ledger import damage, diverged, equal
 from tests.support.queue import renew, report
 from tests.support.releases import using
+from tests.support.sample_tasks import fail, note_priority
+from tests.support.tasks import run_tasks
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RULES = PROJECT / "config/deploy/alerts.yml"
@@ -111,6 +113,18 @@ def test_more_work_costs_no_more_queries(django_assert_num_queries):
         factories.box(tags=(pool,))
     with django_assert_num_queries(expected):
         scrape()
+
+
+def test_background_tasks_are_counted(tmp_path):
+    fail.defer(folder=str(tmp_path), how="refusal")
+    run_tasks()
+    note_priority.defer(folder=str(tmp_path))
+
+    found = scrape()
+
+    assert (found["task_workers"], found["tasks_waiting mail"], found["tasks_waiting imports"]) == (0, 1, 0)
+    assert (found["recent_failed_tasks exports"], found["recent_failed_tasks mail"]) == (1, 0)
+    assert found["task_oldest_wait_seconds mail"] > 0
 
 
 def test_the_rules_read_only_metrics_that_exist():
