@@ -35,7 +35,14 @@ TURN_SECONDS = 0.0005
 a runner changes between loop, thread and database half a dozen times; each time it would wait that long for a page that is being
 rendered, or for a sweep."""
 
-STATEMENTS_SECONDS = 60
+UPKEEP_SECONDS = 60
+UPKEEP = (
+    # Statements are converted before their first reader comes, however their packages arrived.
+    "contests.problems.statements.upkeep.prepare_statements",
+    # That also reads the packages that an upgrade could not, and their facts can change points.
+    "contests.publishing.corrections.compare_points",
+    "contests.admin.submissions.background_export.remove_old_exports",
+)
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 
@@ -56,7 +63,7 @@ class ServerProcess:
             undo=lambda job, token: run_verb(undo, job, token=token),
         )
         self._ticker = self.hub.loop.create_task(self._tick())
-        self._statements = self.hub.loop.create_task(self._prepare_statements())
+        self._upkeep = self.hub.loop.create_task(self._keep_up())
 
     @cached_property
     def event_feeds(self) -> Any:
@@ -76,7 +83,7 @@ class ServerProcess:
         """Let go of everything; waits have been answered by now."""
         self.hub.stop()
         self._ticker.cancel()
-        self._statements.cancel()
+        self._upkeep.cancel()
         await self.listener.close()
         attach(None)
         await asyncio.to_thread(supervisor.stop)
@@ -90,13 +97,11 @@ class ServerProcess:
             await asyncio.sleep(random.uniform(0.75, 1.25) * period)
             await self.hub.loop.run_in_executor(self.pools.ticks, run_verb, self._sweep, timedelta(seconds=period))
 
-    async def _prepare_statements(self) -> None:
-        """Have statements converted before their first reader comes, however their packages arrived."""
+    async def _keep_up(self) -> None:
         while settings.TICKER_SECONDS:
-            await asyncio.sleep(random.uniform(0.75, 1.25) * STATEMENTS_SECONDS)
-            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "contests.problems.statements.upkeep.prepare_statements")
-            # That also reads the packages that an upgrade could not, and their facts can change points.
-            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "contests.publishing.corrections.compare_points")
+            await asyncio.sleep(random.uniform(0.75, 1.25) * UPKEEP_SECONDS)
+            for verb in UPKEEP:
+                await self.hub.loop.run_in_executor(self.pools.files, run_verb, verb)
 
 
 def take_turns() -> None:

@@ -2,17 +2,19 @@
 
 import io
 from collections.abc import Iterable, Mapping, Sequence
+from itertools import chain
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
-from django.http import HttpRequest, HttpResponse, StreamingHttpResponse
+from django.http import HttpRequest
 
-from contests.access import EVERYTHING
+from contests.access import EVERYTHING, Role
 from contests.admin.results.exports import mark_of, reports_json, results_tsv
 from contests.admin.results.tables import results_csv
 from contests.admin.shared.csv_table import csv_table
-from contests.admin.shared.page import contest_page
-from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, safe_name, zipped
+from contests.admin.shared.page import Answer, contest_page
+from contests.admin.submissions.background_export import STEP, Export, answer, exported_contest
+from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, Member, safe_name, sources
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
@@ -24,14 +26,29 @@ from contests.standings.compute import MINUTE
 from contests.visibility import submissions_in
 from judging.files import open_file
 from judging.text import instant
+from runners.database import database_now
 
 
 @contest_page("judging.view_submission")
-def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHttpResponse:
-    """Send the ZIP while it is made."""
+def download(request: HttpRequest, viewer: Viewer) -> Answer:
     if not request.user.has_perm(READ_SOURCE):
         raise PermissionDenied
     contest = viewer.contest
+    export = Export(
+        title=f"Everything of {contest}",
+        name=contest.slug,
+        members=members,
+        arguments={"contest_id": str(contest.id)},
+        submissions=submissions_in(contest, author=None, evidence=True).count(),
+    )
+    return answer(request, export, step=request.GET.get(STEP))
+
+
+def members(contest_id: str) -> Iterable[Member]:
+    """Read the tables now, and the programs while the ZIP is made."""
+    contest = exported_contest(contest_id)
+    now = database_now()
+    viewer = Viewer(contest, Role.JURY, None, EVERYTHING, now, contest.interruption_at(now))
     board = board_of(contest, EVERYTHING, now=viewer.now)
     sent = submissions_in(contest, author=None, evidence=True)[:MOST_SUBMISSIONS]
     rows = rows_of(sent, board, now=viewer.now)
@@ -46,7 +63,8 @@ def download(request: HttpRequest, viewer: Viewer) -> HttpResponse | StreamingHt
         **(_published(published) if published else {}),
         **dict(_logos(viewer)),
     }
-    return zipped(folders, texts=texts, name=contest.slug)
+    written = [(path, [text.encode() if isinstance(text, str) else text]) for path, text in texts.items()]
+    return chain(written, sources(folders))
 
 
 def _published(publication: Publication) -> dict[str, str | bytes]:

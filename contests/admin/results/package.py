@@ -6,11 +6,12 @@ from typing import Any
 
 from django.core.exceptions import PermissionDenied
 from django.core.files.storage import default_storage
-from django.http import HttpRequest, StreamingHttpResponse
+from django.http import HttpRequest
 
 from contests.admin.problems.detail_view import CHANGE_PACKAGES
-from contests.admin.shared.page import contest_page
-from contests.admin.submissions.download_zip import Member, chunks_of, streamed_zip
+from contests.admin.shared.page import Answer, contest_page
+from contests.admin.submissions.background_export import STEP, Export, answer, exported_contest
+from contests.admin.submissions.download_zip import Member, chunks_of
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.api.icpc import archives
 from contests.api.icpc.documents import submissions, teams
@@ -19,6 +20,7 @@ from contests.api.icpc.snapshot import snapshot_of
 from contests.api.icpc.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
 from contests.site.viewer import Viewer
+from contests.visibility import submissions_in
 from judging.files import open_file
 from judging.models import StoredFile
 
@@ -28,16 +30,35 @@ FEED_HISTORY = ("submissions", "judgements", "runs", "clarifications")
 
 
 @contest_page("judging.view_submission")
-def download(request: HttpRequest, viewer: Viewer) -> StreamingHttpResponse:
-    """Send the ZIP while it is made. It has the secret tests and the results of the freeze, but no password."""
+def download(request: HttpRequest, viewer: Viewer) -> Answer:
+    """The ZIP has the secret tests and the results of the freeze, but no password."""
     if not request.user.has_perms(PERMISSIONS):
         raise PermissionDenied
-    documents = snapshot_of(viewer.contest)
+    contest = viewer.contest
+    packages = _packages(current_view(contest.id, JURY))
+    export = Export(
+        title=f"Contest package of {contest}",
+        name=contest.slug,
+        members=members,
+        arguments={"contest_id": str(contest.id)},
+        submissions=submissions_in(contest, author=None, evidence=True).count(),
+        package_bytes=sum(package.size_bytes for package in packages.values()),
+    )
+    return answer(request, export, step=request.GET.get(STEP))
+
+
+def members(contest_id: str) -> Iterable[Member]:
+    """Read the documents now, and the files while the ZIP is made."""
+    contest = exported_contest(contest_id)
+    documents = snapshot_of(contest)
     documents["problems"] = [_for_import(problem) for problem in documents["problems"]]
-    view = current_view(viewer.contest.id, JURY)
+    view = current_view(contest.id, JURY)
+    return _members(view, documents, _packages(view))
+
+
+def _packages(view: View) -> dict[str, StoredFile]:
     versions = {problem.id: problem.version for problem in view.setup.problems}
-    packages = {key: version.package for key, version in versions.items() if version and version.package}
-    return streamed_zip(_members(view, documents, packages), name=viewer.contest.slug)
+    return {key: version.package for key, version in versions.items() if version and version.package}
 
 
 def _for_import(problem: Document) -> Document:

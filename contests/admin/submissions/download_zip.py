@@ -5,7 +5,7 @@ import re
 import unicodedata
 import zipfile
 from collections.abc import Iterable, Iterator, Mapping, Sequence
-from itertools import chain, groupby
+from itertools import groupby
 from typing import IO
 from uuid import UUID
 
@@ -53,22 +53,24 @@ def _cut(text: str, most_bytes: int) -> str:
     return text.encode()[:most_bytes].decode(errors="ignore")
 
 
-def zipped(
-    submissions: Sequence[UUID] | Mapping[UUID, str], *, rest: str = "", texts: Mapping[str, str | bytes] | None = None, name: str = ""
-) -> StreamingHttpResponse:
-    """The sources of these submissions, each in a folder of its id, or of the name that is given for it.
+def zipped(submissions: Sequence[UUID], *, rest: str = "") -> StreamingHttpResponse:
+    """Send the sources of these submissions."""
+    return streamed_zip(listed_sources([str(submission) for submission in submissions], rest=rest), name="submissions")
 
-    `rest` is where the others are, if these are not all. `texts` are more files, by name; the archive is called `name`.
-    """
-    left_out = f"These are {len(submissions)} submissions, and not all. The others:\n{rest}\n"
-    # First, so that even who breaks the download off has it.
-    first = {**({NOT_ALL: left_out} if rest else {}), **(texts or {})}
-    written = ((path, [text.encode() if isinstance(text, str) else text]) for path, text in first.items())
-    return streamed_zip(chain(written, _sources(submissions)), name=name or "submissions")
+
+def listed_sources(submissions: list[str], rest: str) -> Iterator[Member]:
+    """Yield the sources, each in a folder of its submission's id. `rest` is where the others are, if these are not all."""
+    if rest:
+        # First, so that a download that breaks off has it too.
+        yield NOT_ALL, [f"These are {len(submissions)} submissions, and not all. The others:\n{rest}\n".encode()]
+    yield from sources({UUID(submission): submission for submission in submissions})
 
 
 def streamed_zip(members: Iterable[Member], *, name: str) -> StreamingHttpResponse:
-    response = StreamingHttpResponse(_pieces(members), content_type="application/zip")
+    return as_zip_download(StreamingHttpResponse(zip_pieces(members), content_type="application/zip"), name=name)
+
+
+def as_zip_download(response: StreamingHttpResponse, *, name: str) -> StreamingHttpResponse:
     response.headers["Content-Disposition"] = content_disposition_header(as_attachment=True, filename=f"{safe_name(name)}.zip") or ""
     response.headers["Content-Security-Policy"] = "sandbox; default-src 'none'"
     response.headers["X-Content-Type-Options"] = "nosniff"
@@ -95,7 +97,7 @@ class _Outgoing(io.RawIOBase):
         return taken
 
 
-def _pieces(members: Iterable[Member]) -> Iterator[bytes]:
+def zip_pieces(members: Iterable[Member]) -> Iterator[bytes]:
     outgoing = _Outgoing()
     with zipfile.ZipFile(outgoing, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as archive:
         for name, chunks in members:
@@ -114,13 +116,13 @@ def chunks_of(file: IO[bytes]) -> Iterator[bytes]:
             yield chunk
 
 
-def _sources(submissions: Sequence[UUID] | Mapping[UUID, str]) -> Iterator[Member]:
-    """A file that the storage has lost leaves its name, so that it is missed."""
-    ids, folders = list(submissions), submissions if isinstance(submissions, Mapping) else {}
+def sources(folders: Mapping[UUID, str]) -> Iterator[Member]:
+    """Yield each submission's files in its folder. A file that the storage has lost leaves its name, so that it is missed."""
+    ids = list(folders)
     for start in range(0, len(ids), AT_ONCE):
         files = SubmissionFile.objects.filter(submission__in=ids[start : start + AT_ONCE]).select_related("file")
         for item in files.order_by("submission", "position"):
-            name = f"{folders.get(item.submission_id) or item.submission_id}/{item.position}-{safe_name(item.file_name)}"
+            name = f"{folders[item.submission_id]}/{item.position}-{safe_name(item.file_name)}"
             try:
                 yield name, chunks_of(open_file(item.file))
             except StorageUnavailable:

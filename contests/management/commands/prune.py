@@ -7,6 +7,7 @@ from typing import Any
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
+from contests.admin.submissions.background_export import remove_old_exports
 from contests.problems.statements.upkeep import remove_unused_statements
 from contests.submissions import retention
 from judging.files import collect_unattached
@@ -41,6 +42,7 @@ class Command(BaseCommand):
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
         remove_unused_statements()
+        remove_old_exports()
         call_command("clearsessions")
         self.stdout.write(f"{jobs} jobs, {drop_expired()} expired secrets and {collect_unattached()} unattached files removed")
         if delete_evidence:

@@ -1,0 +1,85 @@
+"""Large exports, which a task makes while a page shows the progress."""
+
+import io
+import zipfile
+from datetime import timedelta
+
+import pytest
+
+from contests.access import Role
+from contests.admin.results import everything
+from contests.admin.submissions import background_export
+from tests.factories import StaffFactory
+from tests.support.operating import run
+from tests.support.reading import words
+from tests.support.site import cup, logged_in
+from tests.support.tasks import run_tasks, waiting_tasks
+
+__all__ = ["cup"]
+pytestmark = pytest.mark.slow
+EVERYTHING = "/admin/contest/cup/everything.zip"
+
+
+@pytest.fixture
+def jury(cup, monkeypatch):
+    cup.at("running")
+    monkeypatch.setattr(background_export, "DIRECT_SUBMISSIONS", -1)
+    return cup.browser(Role.JURY)
+
+
+def files_of(response):
+    with zipfile.ZipFile(io.BytesIO(response.getvalue())) as archive:
+        return {name: archive.read(name) for name in archive.namelist()}
+
+
+@pytest.mark.parametrize("address", [EVERYTHING, "/admin/contest/cup/package.zip"])
+def test_a_large_export_has_the_same_files_as_the_direct_one(jury, address):
+    direct = files_of(jury.get(address))
+    assert waiting_tasks() == []
+
+    for _ in range(2):
+        assert "is being made" in words(jury.get(f"{address}?background=start", follow=True))
+    assert run_tasks() == 1
+
+    assert "The ZIP is ready" in words(jury.get(f"{address}?background=show"))
+    made = files_of(jury.get(f"{address}?background=download"))
+    assert made.keys() == direct.keys()
+    # The Contest API's documents have the present time.
+    assert all(made[name] == direct[name] for name in made if "json" not in name)
+
+
+def test_a_small_export_comes_at_once(cup):
+    assert "teams.csv" in files_of(cup.browser(Role.JURY).get(f"{EVERYTHING}?background=start"))
+
+
+def test_an_export_is_only_for_the_person_who_asked_and_is_deleted_later(jury, monkeypatch):
+    jury.get(f"{EVERYTHING}?background=start")
+    run_tasks()
+    download = f"{EVERYTHING}?background=download"
+
+    colleague = logged_in(StaffFactory(permissions=["judging.view_submission", "judging.view_submissionfile"]))
+    assert "You have no such ZIP" in words(colleague.get(download))
+    assert logged_in(StaffFactory(permissions=["judging.view_submission"])).get(download).status_code == 403
+
+    run("prune")
+    assert files_of(jury.get(download))
+    monkeypatch.setattr(background_export, "KEPT_FOR", timedelta(0))
+    run("prune")
+    assert "You have no such ZIP" in words(jury.get(download))
+
+
+def test_a_failure_shows_on_the_page_and_in_doctor_until_a_new_export_works(jury, monkeypatch):
+    def full_disk(_folders):
+        raise OSError(28, "No space left on device")
+
+    with monkeypatch.context() as patch:
+        patch.setattr(everything, "sources", full_disk)
+        jury.get(f"{EVERYTHING}?background=start")
+        run_tasks(failing=True)
+
+    assert "could not be made. The server's disk is full." in words(jury.get(f"{EVERYTHING}?background=download"))
+    assert "1 task of the queue exports failed in the last day. The server's disk is full." in " ".join(run("doctor").split())
+
+    jury.get(f"{EVERYTHING}?background=start")
+    run_tasks()
+    assert "teams.csv" in files_of(jury.get(f"{EVERYTHING}?background=download"))

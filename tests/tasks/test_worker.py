@@ -1,0 +1,111 @@
+"""Real workers under real servers."""
+
+import os
+import signal
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import httpx
+import pytest
+
+from contests.tasks.library import rows
+from judging.models import Installation, Maintenance
+from tests.support.live_server import PROJECT, Server
+from tests.support.sample_tasks import fail, lines, note_priority, wait_for_file
+
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+
+
+def until(condition):
+    deadline = time.monotonic() + 120
+    while not (found := condition()):
+        assert time.monotonic() < deadline, "it did not happen"
+        time.sleep(0.1)
+    return found
+
+
+def is_gone(pid):
+    try:
+        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[0] == "Z"
+    except (FileNotFoundError, ProcessLookupError):
+        return True
+
+
+def attempt(folder, number):
+    """Wait for this attempt at `wait_for_file`, and return the process ids of its worker and its own."""
+    until(lambda: len(lines(folder, "begun")) >= number)
+    return [int(pid) for pid in lines(folder, "begun")[number - 1].split()]
+
+
+def jobs():
+    return rows("SELECT status, attempts FROM procrastinate_jobs")
+
+
+@pytest.fixture
+def server(tmp_path):
+    """A server that starts its worker unasked, as it does outside tests."""
+    server = Server(tmp_path / "data")
+    del server._environment["ASSIZE_TESTING"]
+    server._environment["ASSIZE_EMBEDDED"] = "1"
+    yield server
+    server.end(signal.SIGKILL)
+    server.http.close()
+
+
+def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server, tmp_path):
+    folder = str(tmp_path)
+    wait_for_file.defer(folder=folder)
+    server.start()
+    worker, process = attempt(folder, 1)
+
+    os.kill(worker, signal.SIGKILL)
+    until(lambda: is_gone(process))
+    # Spares the test the ten seconds of silence.
+    rows("UPDATE procrastinate_workers SET last_heartbeat = now() - interval '10 seconds' RETURNING id")
+    worker, process = attempt(folder, 2)
+    assert jobs() == [("doing", 1)]
+
+    others = "datname = current_database() AND pid <> pg_backend_pid()"
+    rows(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}")
+    note_priority.defer(folder=folder)
+    fail.defer(folder=folder, how="memory")
+    assert int(until(lambda: lines(folder, "priority"))[0]) >= 10
+    assert until(lambda: lines(folder, "failures")) == ["This needs more than 2048 MB of memory."]
+    assert not is_gone(process)
+
+    Installation.objects.update_or_create(id=1, defaults={"level": Maintenance.CLOSED})
+    until(lambda: ("todo", 1) in jobs())
+    assert is_gone(process)
+    Installation.objects.update(level=Maintenance.OPEN)
+    assert attempt(folder, 3)[0] == worker
+
+    server.end(signal.SIGTERM)
+    assert is_gone(worker)
+    assert sorted(jobs()) == [("failed", 1), ("todo", 1)]
+    assert rows("SELECT id FROM procrastinate_workers WHERE last_heartbeat > now() - interval '10 seconds'") == []
+
+
+def test_plain_gunicorn_has_one_worker_that_dies_with_it(server, tmp_path):
+    folder = str(tmp_path)
+    wait_for_file.defer(folder=folder)
+    command = [sys.executable, "-m", "gunicorn", "--preload", "--workers=2", f"--bind=127.0.0.1:{server.port}", "config.wsgi"]
+    server.process = subprocess.Popen(command, cwd=PROJECT, env=server._environment, start_new_session=True)
+    until(lambda: answers(server))
+    worker, _ = attempt(folder, 1)
+
+    (tmp_path / "go").touch()
+    assert until(lambda: lines(folder, "done")) == ["open"]
+    until(lambda: jobs() == [])
+    assert len(rows("SELECT id FROM procrastinate_workers")) == 1
+
+    server.end(signal.SIGKILL)
+    until(lambda: is_gone(worker))
+
+
+def answers(server):
+    try:
+        return server.http.get(f"{server.url}health")
+    except httpx.TransportError:
+        return None
