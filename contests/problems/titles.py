@@ -1,21 +1,19 @@
 """Find a problem's title: in its package, else in the name of its file."""
 
 import re
-from collections.abc import Mapping
 from pathlib import Path, PurePosixPath
-from typing import Any
 
 from contests.problems.statements.sources import texts_in
 from runners.agent.packages.icpc.domjudge import read_name
+from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.sizes import MB
-from runners.agent.packages.yaml_documents import parse_yaml
 
 LATEX_NAME = re.compile(r"^[^%\n]*?\\problemname\{([^}]{1,500}+)\}", re.MULTILINE)
 
 
 def title_in(root: Path) -> str:
     """Return the title that an ICPC package has in one of three places, in English if there is a choice. Empty if it has none."""
-    return _title_in_settings(root / "problem.yaml") or read_name(root) or _title_in_latex(root)
+    return _title_in_settings(root) or read_name(root) or _title_in_latex(root)
 
 
 def title_from_name(name: str) -> str:
@@ -23,13 +21,9 @@ def title_from_name(name: str) -> str:
     return re.sub(r"[-_ ]+", " ", PurePosixPath(name).stem).strip().title() or "Problem"
 
 
-def _title_in_settings(path: Path) -> str:
-    document: Any = parse_yaml(path.read_bytes(), path.name) if path.is_file() else None
-    name = document.get("name") if isinstance(document, Mapping) else None
-    if isinstance(name, Mapping):
-        languages = sorted((language for language in name if name[language]), key=_english_first)
-        name = name[languages[0]] if languages else None
-    return str(name).strip() if name else ""
+def _title_in_settings(root: Path) -> str:
+    names = read_problem_file(root).names
+    return names[min(names, key=_english_first)] if names else ""
 
 
 def _title_in_latex(root: Path) -> str:
@@ -45,5 +39,5 @@ def _title_in_latex(root: Path) -> str:
     return ""
 
 
-def _english_first(language: object) -> bool:
-    return str(language).lower().partition("-")[0] != "en"
+def _english_first(language: str) -> bool:
+    return language.lower().partition("-")[0] != "en"

@@ -55,6 +55,8 @@ def test_constants_are_not_written_into_a_file_that_two_problems_share():
         ("", {"de": "Fähre", "en": "Ferry"}, "Ferry"),
         ("", {"de": "Fähre", "en-GB": "Ferry"}, "Ferry"),
         ("", {"de": "Fähre", "sv": "Färja"}, "Fähre"),
+        ("name: 007", {}, "007"),
+        ("name: No", {}, "No"),
         ("name: {de: Fähre, en-GB: Ferry}", {}, "Ferry"),
     ],
 )
