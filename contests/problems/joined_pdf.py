@@ -7,9 +7,8 @@ from functools import lru_cache, partial
 from pypdf import PdfReader, PdfWriter
 from pypdf.generic import DecodedStreamObject, DictionaryObject, NameObject
 
-from contests.tasks.limits import LimitExceeded, Limits, within
+from contests.tasks.limits import PDF_READING, LimitExceeded, within
 
-LIMITS = Limits(megabytes=1024, processor_seconds=10, clock_seconds=120)
 A4 = 595, 842
 KEPT = 16
 """A process remembers this many joined PDFs, each in one language."""
@@ -22,16 +21,16 @@ Part = tuple[str, bytes, str]
 def joined(parts: tuple[Part, ...]) -> bytes:
     """Return the PDFs joined into one, with the problems' names as bookmarks. Other processes read them, under limits."""
     with suppress(LimitExceeded):
-        return within(LIMITS, partial(_joined, parts))
+        return within(PDF_READING, partial(_joined, parts))
     with suppress(LimitExceeded):
         affordable = tuple(_if_affordable(part) for part in parts)
-        return within(LIMITS, partial(_joined, affordable))
+        return within(PDF_READING, partial(_joined, affordable))
     return _joined(tuple(_without_pdf(part) for part in parts))
 
 
 def _if_affordable(part: Part) -> Part:
     try:
-        within(LIMITS, partial(_joined, (part,)))
+        within(PDF_READING, partial(_joined, (part,)))
     except LimitExceeded:
         return _without_pdf(part)
     return part

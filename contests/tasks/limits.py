@@ -45,6 +45,8 @@ class Limits:
 
 
 PARSING = Limits()
+PDF_READING = Limits(megabytes=1024, processor_seconds=10, clock_seconds=120)
+"""Shorter, because a request waits for it."""
 
 
 def limited(function: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
