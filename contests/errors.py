@@ -38,6 +38,10 @@ class PackageRefused(Refusal, code="contest.package"):
     """This ZIP cannot be used as a problem."""
 
 
+class DropDecided(Refusal, code="contest.dropDecided"):
+    """This import has already been confirmed, cancelled or finished."""
+
+
 class ContestNotRunning(Refusal, code="contest.notRunning"):
     """The contest is not running now."""
 

@@ -6,7 +6,7 @@ from typing import Any
 from django.http import HttpRequest
 from django.templatetags.static import static
 
-STYLE_SHEETS = ("base", "sidebar", "queue", "dialogs", "controls", "overview", "scoreboard", "submissions", "setup", "print")
+STYLE_SHEETS = ("base", "sidebar", "queue", "dialogs", "controls", "overview", "scoreboard", "submissions", "setup", "drops", "print")
 """In the order of the cascade."""
 
 
@@ -20,6 +20,10 @@ def script(request: HttpRequest) -> str:
 
 def clock(request: HttpRequest) -> str:
     return static("judging/clock.js")
+
+
+def drops(request: HttpRequest) -> str:
+    return static("judging/drops.js")
 
 
 def icon(request: HttpRequest) -> str:
@@ -51,7 +55,7 @@ UNFOLD: dict[str, Any] = {
     "SHOW_VIEW_ON_SITE": False,
     "COLORS": {"primary": PRIMARY},
     "STYLES": [partial(style, name) for name in STYLE_SHEETS],
-    "SCRIPTS": [clock, script],
+    "SCRIPTS": [clock, script, drops],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",
     "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.admin.menu.navigation"},

@@ -7,7 +7,7 @@ from contests.admin.clarifications import views as clarifications
 from contests.admin.contest import api_keys, settings
 from contests.admin.overview import views as overview
 from contests.admin.problems import detail_view as problem
-from contests.admin.problems import example, preview
+from contests.admin.problems import dropping, example, preview
 from contests.admin.problems import list_view as problems
 from contests.admin.rejudgings import views as rejudgings
 from contests.admin.results import ceremony, everything, package, scoreboard, shadow, tables
@@ -34,9 +34,14 @@ urlpatterns = [
     path("<slug:slug>/ceremony/", ceremony.page, name="jury_ceremony"),
     path("<slug:slug>/ceremony/reveal", ceremony.reveal, name="jury_ceremony_reveal"),
     path("<slug:slug>/problems/", problems.page, name="jury_problems"),
-    path("<slug:slug>/problems/add", problems.add, name="jury_add"),
+    path("<slug:slug>/problems/add", dropping.add, name="jury_add"),
     path("<slug:slug>/problems/example.zip", example.download, name="jury_example_problem"),
-    path("<slug:slug>/problems/leave-out", problems.leave_out, name="jury_leave_out"),
+    path("<slug:slug>/problems/leave-out", dropping.leave_out, name="jury_leave_out"),
+    path("<slug:slug>/problems/polled", problems.polled, name="jury_problems_polled"),
+    path("<slug:slug>/drops/", dropping.listed, name="jury_drops"),
+    path("<slug:slug>/drops/<uuid:drop>/confirm", dropping.confirm, name="jury_drop_confirm"),
+    path("<slug:slug>/drops/<uuid:drop>/cancel", dropping.cancel, name="jury_drop_cancel"),
+    path("<slug:slug>/drops/<uuid:drop>/hide", dropping.hide, name="jury_drop_hide"),
     path("<slug:slug>/problems/order", problems.order, name="jury_order"),
     path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
     path("<slug:slug>/problems/measure", problems.measure, name="jury_measure"),

@@ -1,15 +1,13 @@
 """A contest as other contest systems write it: one ZIP with its rules, its lists of teams and problems, and the problems' packages."""
 
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import IO, Any
+from typing import Any
 
 from contests.errors import PackageRefused
 from contests.importing.contest_rules import ContestRules, read_rules
 from contests.importing.documents import Record, is_set, parse, records, text_of
-from contests.importing.problems import unpacked
 from contests.importing.problems.finding import is_history
 from contests.importing.teams.files import read_text
 from contests.importing.teams.icpc import Registration, is_icpc
@@ -17,7 +15,7 @@ from contests.importing.teams.logos import as_png, logo_files
 from judging.text import storable
 
 SALT = "contest package"
-"""Signs the id of a ZIP that is kept until its import is confirmed."""
+"""Signs the id of a ZIP, or of what was read from it, that is kept until its import is confirmed."""
 MAX_FILE_MB = 16
 FORMS = (".json", ".yaml", ".yml")
 TEAM_FILES = (("teams2", "teams"), ("accounts",), ("groups",), ("organizations", "institutions2", "institutions"))
@@ -26,37 +24,34 @@ NOT_IMPORTED = {"languages", "persons", "team-members", "submissions", "judgemen
 
 @dataclass(frozen=True, slots=True)
 class ContestPackage:
-    """An unpacked contest. `folder` has its lists. `teams` is a table, and `logos` are PNG files by the place of a team in it."""
+    """A contest without its problems. `teams` is a table, and `logos` are PNG files by the place of a team in it."""
 
-    root: Path
-    folder: Path
     rules: ContestRules
     teams: str = field(repr=False)
     logos: Mapping[int, bytes] = field(repr=False)
     notes: list[str]
 
 
-@contextmanager
-def opened(content: IO[bytes]) -> Iterator[ContestPackage]:
-    """Read a contest's ZIP, whose files exist until the block ends. Raises PackageRefused with what is wrong."""
-    with unpacked(content, name="contest.zip") as root:
-        yield _read(root)
-
-
-def _read(root: Path) -> ContestPackage:
+def contest_file(root: Path) -> Path:
+    """Return the contest.json or contest.yaml of an unpacked ZIP. The lists lie beside it. Raises PackageRefused."""
     places = [path for form in FORMS for path in sorted(root.rglob(f"contest{form}")) if path.is_file()]
     if not places:
         raise PackageRefused("It has no contest.json or contest.yaml. Problems alone are dropped in step 2.")
     path = min(places, key=lambda path: len(path.parts))
     if sum(one.name == path.name and len(one.parts) == len(path.parts) for one in places) > 1:
         raise PackageRefused("It holds several contests. Make a ZIP of one.")
+    return path
+
+
+def read_contest(root: Path, path: Path) -> ContestPackage:
+    """Read the rules in `path`, and the teams beside it. Raises PackageRefused with what is wrong."""
     folder, notes = path.parent, list(_leave_out_history(path.parent))
     document = _contest(parse(_text(path, notes), path.name), path.name)
     rules = replace(read_rules(document, notes), compile_errors_cost=_compile_errors_cost(folder / "judgement-types.json", notes))
     registration = Registration(main_group=text_of(document, "main_scoreboard_group_id"))
     registration.kinds["accounts"] += records(document.get("users"), "users")
     table = _teams(folder, registration, notes)
-    return ContestPackage(root, folder, rules, table, _logos(root, registration, notes), notes)
+    return ContestPackage(rules, table, _logos(root, registration, notes), notes)
 
 
 def _compile_errors_cost(path: Path, notes: list[str]) -> bool | None:

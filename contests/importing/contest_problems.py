@@ -1,15 +1,16 @@
 """The problems of a contest package, with the limits and statements that the contest lays over their own."""
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.contest_package import ContestPackage
 from contests.importing.formats import format_of
-from contests.importing.problems import Found, Search, prepare
+from contests.importing.problems import Found, Search
+from contests.importing.problems.adding import prepare_limited
 from contests.importing.problems.finding import NOTHING
-from contests.importing.problems.limits import limits_of, points_of, set_limits
+from contests.importing.problems.limits import points_of, set_limits
 from contests.importing.problems.listing import Entry, entries_in
 from contests.models import Activity, Assignment
 from contests.models.external_ids import keep_problem_id
@@ -17,6 +18,7 @@ from contests.problems import packages
 from contests.problems.statements import statement_of
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
+from contests.tasks import LimitExceeded
 from judging.files import store
 from judging.models import StoredFile, present_version
 from judging.text import cut
@@ -24,12 +26,24 @@ from judging.text import cut
 
 @dataclass(frozen=True, slots=True)
 class PreparedProblem:
+    """`doubt` is empty for a recognised problem."""
+
     package: packages.Package
     file: StoredFile
     limits: dict[str, int]
     statements: dict[str, StoredFile]
     points: float | None
     external_id: str
+    format: str
+    doubt: str
+    passed_over: tuple[str, ...]
+
+    @property
+    def seconds(self) -> float | None:
+        """Return the time limit that it will have in the contest."""
+        own = self.package.facts.limits.time_ms if self.package.facts else None
+        time_ms = self.limits.get("timeMs", own)
+        return time_ms / 1000 if time_ms else None
 
 
 @dataclass(slots=True)
@@ -39,25 +53,41 @@ class ContestProblems:
     notes: list[str] = field(default_factory=list)
 
 
-def prepare_problems(package: ContestPackage) -> ContestProblems:
-    """Convert, check and store the problems, outside a transaction. Raises PackageRefused."""
-    problems, entries = ContestProblems(), entries_in(package.folder)
-    folders = {path.name.casefold(): path for path in package.folder.glob("problems/*") if path.is_dir()}
+def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], None]) -> ContestProblems:
+    """Convert, check and store the problems of the best reading, outside a transaction. Raises PackageRefused.
+
+    Before each problem, `report` gets the number of those that are done and the number of all.
+    """
+    problems, entries = ContestProblems(), entries_in(folder)
+    folders = {path.name.casefold(): path for path in folder.glob("problems/*") if path.is_dir()}
     own = {entry: folders[name.casefold()] for entry in entries for name in reversed(entry.names) if name.casefold() in folders}
-    for entry, folder in own.items():
-        _lift_package(folder, entry)
-    missing = list(entries)
-    for found in Search().problems_in(package.root):
-        if (found.fault == NOTHING and not found.entry.file) or found.fault.startswith(f"{found.entry.file} lists it"):
-            continue
-        missing = [entry for entry in missing if entry != found.entry]
-        if entries and not found.entry.file and found.name != package.root.name:
-            problems.notes.append(f"{found.name} is left out: {entries[0].file} does not list it.")
-        else:
-            _add(problems, found, own.get(found.entry))
+    for entry, own_folder in own.items():
+        _lift_package(own_folder, entry)
+
+    with Search().readings_of(root) as readings:
+        present = [found for found in readings.best() if not _is_absent(found)]
+        for done, found in enumerate(present):
+            report(done, len(present))
+            if entries and not found.entry.file and found.name != root.name:
+                problems.notes.append(f"{found.name} is left out: {entries[0].file} does not list it.")
+            else:
+                _add(problems, found, own.get(found.entry))
+        others = [found.key for found in readings.candidates if not found.ticked]
+
+    if others:
+        problems.notes.append(f"Passed over: {', '.join(others)}. To choose among them, drop the ZIP in step 2.")
+    present_entries = {found.entry for found in present}
+    missing = [entry for entry in entries if entry not in present_entries]
     if names := ", ".join(f"{entry.letter} {entry.title or entry.names[0]}".strip() for entry in missing):
         problems.notes.append(f"Not in the ZIP: the packages of {names}. Drop their ZIP files in step 2.")
     return problems
+
+
+def _is_absent(found: Found) -> bool:
+    """Return True if the search only reports that a package is missing. A contest may come without its problems."""
+    if found.entry.file:
+        return found.fault.startswith(f"{found.entry.file} lists it")
+    return found.fault == NOTHING
 
 
 def _lift_package(folder: Path, entry: Entry) -> None:
@@ -72,11 +102,21 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
     entry = found.entry
     name = f"Problem {', '.join(filter(None, (entry.letter, entry.title or found.name)))}"
     try:
-        # The contest's limit is laid over the package's own, so the package stays as it is.
-        package, file = prepare(replace(found, entry=replace(entry, time_limit="")))
-        package, statements = replace(package, title=cut(entry.title, packages.TITLE_LENGTH) or package.title), _statements(folder, entry)
-        problems.ready.append(PreparedProblem(package, file, limits_of(entry), statements, points_of(entry), entry.external_id))
-    except PackageRefused as refusal:
+        prepared = prepare_limited(found)
+        title = cut(entry.title, packages.TITLE_LENGTH) or prepared.package.title
+        problem = PreparedProblem(
+            package=replace(prepared.package, title=title),
+            file=prepared.file,
+            limits=prepared.limits,
+            statements=_statements(folder, entry),
+            points=points_of(entry),
+            external_id=prepared.external_id,
+            format=str(format_of(found.folder) or ""),
+            doubt=found.doubt,
+            passed_over=found.passed_over,
+        )
+        problems.ready.append(problem)
+    except (PackageRefused, LimitExceeded) as refusal:
         problems.faults.append(f"{name}: {refusal.detail}")
     if entry.unused:
         problems.notes.append(f"{name}: not used from {entry.file}: {', '.join(entry.unused)}.")

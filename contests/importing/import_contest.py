@@ -14,7 +14,7 @@ from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
 from contests.importing.contest_package import ContestPackage
-from contests.importing.contest_problems import prepare_problems, use_problem
+from contests.importing.contest_problems import ContestProblems, use_problem
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, Participant, TeamProfile
@@ -106,16 +106,13 @@ def unused_times(package: ContestPackage, plan: Plan) -> Iterator[str]:
 
 
 def take_over(
-    contest: Activity, package: ContestPackage, lines: list[Line], *, only: UUID | None, past_start: bool = False
+    contest: Activity, package: ContestPackage, problems: ContestProblems, lines: list[Line], *, only: UUID | None, past_start: bool = False
 ) -> dict[str, str]:
     """Give a contest that has not begun these times, problems and teams, all or nothing. Return the generated passwords by login name.
 
     Raises ContestHasBegun, RosterMoved, and what adding a problem raises. Doing it again replaces the problems and adds what is missing.
     """
-    # Reading and hashing take long, so they come before the transaction.
-    problems = prepare_problems(package)
-    if problems.faults:
-        raise PackageRefused(problems.faults[0])
+    # Storing and hashing take long, so they come before the transaction.
     logos = {logo: store([logo], name="logo.png", mime_type="image/png", most_bytes=len(logo)) for logo in set(package.logos.values())}
     rules = {name: getattr(package.rules, name) for name in ("penalty_minutes", "scoring", "compile_errors_cost")}
     accounts = participant_import.accounts_of(lines, only=only)

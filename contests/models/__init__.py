@@ -6,6 +6,7 @@ from contests.models.clarifications import Clarification, TakenMatter
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of
 from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, Operator, Organization, Round
 from contests.models.corrections import PointsCorrection
+from contests.models.drops import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.external_ids import AssignmentProfile, GroupProfile
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.options import ContestOptions, options_of
@@ -27,12 +28,17 @@ __all__ = [
     "ApiKey",
     "Assignment",
     "AssignmentProfile",
+    "CandidateState",
     "Clarification",
     "ContestOptions",
     "ContestSubmission",
     "CountdownPause",
     "DeliveredBalloon",
     "Disqualification",
+    "Drop",
+    "DropCandidate",
+    "DropPurpose",
+    "DropState",
     "EventFeed",
     "FeedObject",
     "Feedback",

@@ -118,13 +118,18 @@ def replace(task: Assignment, package: Package, kept: StoredFile, *, expected: P
     Raises PackageRefused, also if a version is `expected` and the present one is another.
     """
     with one_transaction():
-        Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
-        task.refresh_from_db()
-        if expected is not None and present_version(task) != expected:
-            raise PackageRefused("Somebody else replaced the package at this moment. Nothing was changed.")
-        if is_unchanged(task, package, kept):
-            return False
-        _replace(task, package, kept)
+        return use_instead(task, package, kept, expected=expected)
+
+
+def use_instead(task: Assignment, package: Package, kept: StoredFile, *, expected: ProblemVersion | None = None) -> bool:
+    """Do what `replace` does, in the caller's transaction."""
+    Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
+    task.refresh_from_db()
+    if expected is not None and present_version(task) != expected:
+        raise PackageRefused("Somebody else replaced the package at this moment. Nothing was changed.")
+    if is_unchanged(task, package, kept):
+        return False
+    _replace(task, package, kept)
     return True
 
 

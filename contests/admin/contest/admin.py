@@ -32,14 +32,14 @@ from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import Erasing, Removing
 from contests.admin.teams.participant_import import Roster
 from contests.admin.teams.team_sheet import Renewing, after_import, renew_all
-from contests.importing import contest_package, copying, import_contest, participant_import
+from contests.importing import copying, import_contest, participant_import
+from contests.importing.drops import contest_reading
 from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.pools import reservation, routing
 from contests.schedule import prepare, store
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
-from judging.files import open_file, remove_unattached
 from judging.models import Lane
 from judging.text import many
 from runners.database import Clock, database_now
@@ -243,11 +243,10 @@ class ActivityPages(Settled):
     )
     def import_package(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         """Import a contest of another contest system."""
-        with open_file(said["kept_file"]) as content, contest_package.opened(content) as package:
-            generated = import_contest.take_over(
-                row, package, said["lines"], only=self.organization(request), past_start=said["past_start"]
-            )
-        remove_unattached(said["kept_file"].id)  # it may hold passwords
+        package, problems = said["reading"].package, said["reading"].problems
+        only = self.organization(request)
+        generated = import_contest.take_over(row, package, problems, said["lines"], only=only, past_start=said["past_start"])
+        contest_reading.finish(said["drop"])
         row.refresh_from_db()
         words = f"{row.title} has the times, problems and teams of the package."
         return after_import(request, row, words, lines=said["lines"], generated=generated)

@@ -1,6 +1,7 @@
-"""The dialog that imports a contest package: it shows everything that is in the ZIP, and saves nothing before."""
+"""The dialog that imports a contest package: a task reads the ZIP, the dialog shows everything in it, and nothing is saved before."""
 
 from collections.abc import Iterator
+from contextlib import suppress
 from typing import Any
 from uuid import UUID
 
@@ -10,29 +11,34 @@ from django.core import signing
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldBooleanWidget
 
+from contests.admin.problems.drop_reports import import_address, progress_of
 from contests.admin.shared.actions import Dialog
 from contests.admin.shared.consequences import effects_on_parts
 from contests.errors import PackageRefused
-from contests.importing import contest_package, import_contest
-from contests.importing.contest_package import SALT, ContestPackage
-from contests.importing.contest_problems import prepare_problems
+from contests.importing import import_contest
+from contests.importing.contest_package import SALT
+from contests.importing.drops import receiving, states
+from contests.importing.drops.contest_reading import ContestReading, faults_of, reading_of, refuse_faults
+from contests.importing.drops.running import import_now
 from contests.importing.teams.lines import Line
-from contests.problems import packages
-from judging.errors import PayloadTooLarge
-from judging.files import open_file, remove_unattached
+from contests.models import CandidateState, Drop, DropPurpose, DropState
+from contests.models.drops import IN_PROGRESS
+from contests.tasks import why_tasks_wait
 from judging.models import StoredFile
 
-MOST_FAULTS = 20
+CHOOSE = "Choose a ZIP file."
 
 
 class Importing(Dialog):
-    """A ZIP. It is kept while its content is looked at; `kept` names it, signed, so that no other stored file can be named.
+    """A ZIP, which becomes a drop. `kept` names what was read from it, signed, so that no other stored file can be named.
 
-    It may hold passwords, so it is removed when it is refused or imported, and after a day if it is neither.
+    That may hold passwords, so it is removed when it is refused or imported, and after a day if it is neither.
+    The page sends `background`, and then asks for the drop's progress. Without it, the request waits until the ZIP is read.
     """
 
     file = forms.FileField(label="ZIP file", required=False, widget=UnfoldAdminFileFieldWidget)
     kept = forms.CharField(required=False, widget=forms.HiddenInput)
+    background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
     past_start = forms.BooleanField(
         label="Take the package's start although it is over",
         help_text="The problems then open at once.",
@@ -43,10 +49,13 @@ class Importing(Dialog):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         request = about["request"]
-        # The problems' drop place has kept the ZIP already, and names it in the address.
-        self.is_link = request.method != "POST" and "kept" in request.GET
-        super().__init__(*([{"kept": request.GET["kept"]}] if self.is_link else given), **about)
+        # The list of problems names a kept ZIP or a drop in the address.
+        self.is_link = request.method != "POST" and ("kept" in request.GET or "drop" in request.GET)
+        if self.is_link:
+            given = ({"kept": request.GET.get("kept", ""), "background": "HX-Request" in request.headers},)
+        super().__init__(*given, **about)
         self.found: list[object] = []
+        self.progress = ""
 
     @property
     def submit(self) -> str:
@@ -57,59 +66,114 @@ class Importing(Dialog):
         """Yield what the package holds."""
         yield from self.found
 
+    def refusal(self) -> str:
+        """Return the progress, while the ZIP is read."""
+        return self.progress
+
     def clean(self) -> dict[str, Any]:
-        """Read the package. Refuse while it has a fault, and until its content was seen."""
+        """Have the package read. Refuse while it is being read or has a fault, and until its content was seen."""
         said: dict[str, Any] = super().clean() or {}
-        kept, is_unseen = self._kept(said), self.is_link or said.get("file")
-        if kept is None:
+        self.data = self.data.copy()
+        self.data["kept"] = ""
+        if "file" in self.errors:
             return said
         try:
-            with open_file(kept) as content, contest_package.opened(content) as package:
-                only = admin.site.organization(self.request)  # type: ignore[attr-defined]
-                lines, notes = import_contest.teams_in(package, self.row, only=only)
-                faults = [f"{line.name}: {'; '.join(line.faults)}" for line in lines if line.faults]
-                if is_unseen and not faults:
-                    faults = self._preview(package, lines, notes)
+            return said | self._checked(said)
         except PackageRefused as refusal:
-            lines, faults = [], [refusal.detail]
-        for fault in faults[:MOST_FAULTS]:
-            self.add_error("file", fault)
-        if faults:
-            remove_unattached(kept.id)
-        elif is_unseen:
-            self.add_error("kept", "This was not shown yet.")
-        self.data = self.data.copy()
-        self.data["kept"] = "" if faults else signing.dumps(str(kept.id), salt=SALT)
-        return said | {"kept_file": kept, "lines": lines}
+            for fault in refusal.detail.splitlines():
+                self.add_error("file", fault)
+        return said
 
-    def _kept(self, said: dict[str, Any]) -> StoredFile | None:
-        """Keep the file that was chosen, or return the one that was shown before."""
+    def _checked(self, said: dict[str, Any]) -> dict[str, Any]:
+        """Return the drop, its reading and its teams. Raises PackageRefused."""
+        kept = self._kept_file(said.get("kept") or "")
+        drop = self._drop(said, kept)
+        if drop.state in IN_PROGRESS:
+            self._show_progress(drop)
+            return {}
+        self._refuse_ended(drop)
         try:
-            if said.get("file"):
-                return packages.keep(said["file"].file, name="contest.zip")
-            found = StoredFile.objects.filter(id=UUID(signing.loads(said.get("kept") or "", salt=SALT))).first()
-        except (PackageRefused, PayloadTooLarge) as refusal:
-            self.add_error("file", refusal.detail)
-            return None
-        except signing.BadSignature:
-            found = None
-        if found is None:
-            self.add_error("file", "Choose a ZIP file.")
-        return found
+            reading = reading_of(drop)
+            only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+            lines, notes = import_contest.teams_in(reading.package, self.row, only=only)
+            refuse_faults(faults_of(lines))
+            if self._is_unseen(said, reading, was_shown=kept is not None and kept.id == drop.kept_id):
+                self._preview(reading, lines, notes)
+                self.add_error("kept", "This was not shown yet.")
+        except PackageRefused:
+            states.cancel_all([drop])
+            raise
+        self.data["kept"] = signing.dumps(str(drop.kept_id), salt=SALT)
+        return {"drop": drop, "reading": reading, "lines": lines}
 
-    def _preview(self, package: ContestPackage, lines: list[Line], notes: list[str]) -> list[str]:
-        """Show what the package holds, and return the faults of its problems."""
-        plan, problems = import_contest.plan_times(package, self.row), prepare_problems(package)
+    def _is_unseen(self, said: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
+        if self.is_link or said.get("file"):
+            return True
+        # A program may confirm a dropped ZIP without asking for its preview, but not a guess in it.
+        return not was_shown and any(problem.doubt for problem in reading.problems.ready)
+
+    def _kept_file(self, token: str) -> StoredFile | None:
+        with suppress(signing.BadSignature):
+            return StoredFile.objects.filter(id=UUID(signing.loads(token, salt=SALT))).first()
+        return None
+
+    def _drop(self, said: dict[str, Any], kept: StoredFile | None) -> Drop:
+        """Return the drop that the request names, or a new one of its ZIP. Raises PackageRefused."""
+        drops = self.row.drops.filter(purpose=DropPurpose.CONTEST)
+        in_background = bool(said.get("background"))
+        new = Drop(contest=self.row, user=self.request.user, purpose=DropPurpose.CONTEST)  # type: ignore[misc]
+        drop: Drop | None
+        if file := said.get("file"):
+            new.name = file.name
+            drop = receiving.receive(new, [receiving.Upload("contest.zip", file.file)], in_background=in_background)
+        elif kept is None:
+            return self._drop_in_address()
+        elif not (drop := drops.filter(kept_id=kept.id).first() or drops.filter(upload=kept).first()):
+            new.name = kept.name
+            drop = receiving.begin(new, kept, in_background=in_background)
+        if not in_background:
+            import_now(drop)
+        return drop
+
+    def _drop_in_address(self) -> Drop:
+        if self.is_link:
+            with suppress(ValueError, Drop.DoesNotExist):
+                return Drop.objects.get(contest=self.row, purpose=DropPurpose.CONTEST, id=UUID(self.request.GET.get("drop", "")))
+        raise PackageRefused(CHOOSE)
+
+    def _refuse_ended(self, drop: Drop) -> None:
+        """Raise PackageRefused unless the drop waits for the director. The dialog shows its faults, so the list need not."""
+        if drop.state == DropState.ASKING:
+            return
+        refused = drop.candidates.filter(state=CandidateState.REFUSED)
+        faults = "\n".join(refused.values_list("reason", flat=True))
+        refused.update(state=CandidateState.DISMISSED)
+        raise PackageRefused(faults or CHOOSE)
+
+    def _show_progress(self, drop: Drop) -> None:
+        context = {
+            "drop": drop,
+            "progress": progress_of(drop),
+            "why_waiting": why_tasks_wait(),
+            "address": import_address(self.row, drop=str(drop.id)),
+        }
+        self.progress = render_to_string("operators/contest/import_progress.html", context)
+        self.add_error("kept", "This was not read yet.")
+
+    def _preview(self, reading: ContestReading, lines: list[Line], notes: list[str]) -> None:
+        """Show what the package holds. Raises PackageRefused."""
+        package, problems = reading.package, reading.problems
+        plan = import_contest.plan_times(package, self.row)
         if package.rules.starts_at not in {None, plan.after.opens_at}:
             self.fields["past_start"].widget = UnfoldBooleanWidget()
         context = {
             "times": plan.after,
             "rules": package.rules,
             "problems": [f"{problem.package.letter} {problem.package.title}".strip() for problem in problems.ready],
+            "guesses": [problem for problem in problems.ready if problem.doubt or problem.passed_over],
             "teams": [line.name for line in lines],
             "joining": [line for line in lines if line.joins],
         }
         summary = render_to_string("operators/contest/import_preview.html", context)
         times = [*effects_on_parts(plan), *import_contest.unused_times(package, plan)]
         self.found = [summary, *times, *problems.notes, *notes, *package.notes]
-        return problems.faults

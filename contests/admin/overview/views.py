@@ -13,6 +13,7 @@ from contests.admin.menu import CONTEST
 from contests.admin.overview.attention import LATELY, lines, serves
 from contests.admin.overview.checklist import DONE, WARNING, after_end, allowed, before_start
 from contests.admin.overview.conversions import conversion_matters
+from contests.admin.overview.drops import drop_checks
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
 from contests.admin.shared import html
@@ -63,8 +64,14 @@ def _is_set_up(contest: Activity) -> bool:
 def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return the steps of a new contest; the first that is not done is open, unless the address names another."""
     found = problems.facts(request, viewer) | teams.facts(request, viewer)
-    todo = "problems" if not found["problems"] or found["refused"] else "" if found["teams"] else "teams"
-    checks = allowed(before_start(viewer, found["problems"], found["refused"]), request.user)
+    open_drops = list(drop_checks(found["drops"]))
+    if open_drops or found["refused"] or not found["problems"]:
+        todo = "problems"
+    elif not found["teams"]:
+        todo = "teams"
+    else:
+        todo = ""
+    checks = allowed([*open_drops, *before_start(viewer, found["problems"], found["refused"])], request.user)
     left = sum(check.state not in {DONE, WARNING} for check in checks)
     if viewer.phase == "before":
         # The checks say the rest. A wrong conversion is best mended now.

@@ -6,7 +6,6 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.core.files.uploadedfile import UploadedFile
 from unfold.widgets import (
     UnfoldAdminDecimalFieldWidget,
     UnfoldAdminFileFieldWidget,
@@ -16,7 +15,6 @@ from unfold.widgets import (
 
 from contests.access import has_started
 from contests.admin.shared.actions import Reason
-from contests.importing.problems import prepare_one
 from contests.models import HEX, Assignment, Round
 from contests.problems.limits import limits_of
 from contests.problems.packages import time_limit, with_letter
@@ -24,7 +22,6 @@ from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.standings.points import PASS_FAIL
-from judging.errors import Refusal
 from judging.models import ProblemVersion, facts_of, present_version
 from runners.database import database_now
 
@@ -95,9 +92,10 @@ class Adjusting(Reason):
 
 
 class Replacing(Reason):
-    """Another package for a problem. One that cannot be used is refused with its faults."""
+    """Another package for a problem. The page sends `background`; without it, the request waits until the package is read."""
 
     package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
+    background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
     field_order = ("package", "reason")
 
     def effects(self) -> Iterable[object]:
@@ -105,12 +103,3 @@ class Replacing(Reason):
         for other in contests_with(self.row.problem_id):
             if other.id != self.row.round.activity_id:
                 yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
-
-    def clean_package(self) -> UploadedFile:
-        """Convert and check the package. If it is not used in the end, its file is deleted later."""
-        package: UploadedFile = self.cleaned_data["package"]
-        try:
-            self.cleaned_data["prepared"] = prepare_one(package.file, name=package.name or "package.zip")  # type: ignore[arg-type]
-        except Refusal as refusal:
-            raise forms.ValidationError(refusal.detail) from refusal
-        return package

@@ -13,6 +13,7 @@ from unfold.enums import ActionVariant
 from contests.admin.problems.adjusting import Adjusting, Replacing, already
 from contests.admin.problems.converting_again import ConvertAgainForm, offer_rejudging
 from contests.admin.problems.moving import MoveForm
+from contests.admin.problems.replacing import replace_package
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
@@ -145,9 +146,7 @@ class AssignmentPages(WithJuryPage):
         icon="upload",
     )
     def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        if not problem_packages.replace(row, *said["prepared"]):
-            return f"Problem {row.slug} has these files already. Nothing was changed."
-        return f"Problem {row.slug} has a new package. Rejudge it if earlier verdicts may be wrong."
+        return replace_package(request, row, said["package"], in_background=said["background"])
 
     @act(
         "Convert again",

@@ -8,6 +8,7 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
 from contests.admin.problems import rows as problems
+from contests.admin.problems.drop_reports import refusals_of, reports_of
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
@@ -15,6 +16,7 @@ from contests.admin.submissions.rows import rows_of
 from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
+from contests.tasks import why_tasks_wait
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
@@ -35,7 +37,13 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     sent = submissions_in(viewer.contest, author=None, evidence=True).filter(lane=row.task.lane_id)
     cells = [line.cells[row.balloon.id] for line in board.table.rows]
     judged, failing = failing_tests(row.task.lane_id)
+    drops = reports_of(viewer, request.user, replacing=row.task.id)
+    is_importing = any(report.is_in_progress for report in drops)
     facts = {
+        "drops": drops,
+        "refused": refusals_of(viewer.contest, replacing=row.task.id),
+        "is_importing": is_importing,
+        "why_waiting": why_tasks_wait() if is_importing else "",
         "row": row,
         "problem": board.problems[row.balloon.id] if board.has_points else None,
         "judged_by": ability([row.task.lane]),

@@ -1,6 +1,7 @@
 """Add the problems of a folder or ZIP to a contest, each by itself: one that cannot be used does not keep the others away."""
 
 from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
@@ -8,14 +9,19 @@ from django.db import IntegrityError
 
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused
-from contests.importing.problems.finding import Found, Search
+from contests.importing.problems.finding import Search
+from contests.importing.problems.found import Found
 from contests.importing.problems.limits import limits_of, set_limits
 from contests.importing.problems.preparing import prepare
-from contests.importing.problems.unpacking import Source
+from contests.importing.problems.summaries import Summary, summary_of
+from contests.importing.problems.unpacking import Source, Usage
 from contests.models import Activity, Assignment, Round
 from contests.models.external_ids import keep_problem_id
 from contests.problems import packages
+from contests.tasks import limited
 from judging.errors import Refusal
+from judging.models import StoredFile
+from judging.text import many
 from judging.transactions import one_transaction
 from runners.database import database_now
 
@@ -34,6 +40,7 @@ class State(StrEnum):
     REFUSED = "Refused"
     SKIPPED = "Not taken for a problem"
     NOT_IMPORTED = "Not imported"
+    UNCONFIRMED = "Not confirmed"
 
 
 @dataclass(frozen=True, slots=True)
@@ -49,34 +56,116 @@ class Outcome:
         return f"{self.task.slug} {self.task.problem.title}" if self.task else self.name
 
 
-def drop(contest: Activity, source: Source, *, name: str = "", after_start: bool = False, part: Round | None = None) -> Iterator[Outcome]:
-    """Add each problem to `part`, by default the first, or replace it. Once its part has begun, only `after_start` allows replacing."""
+@dataclass(frozen=True, slots=True)
+class PreparedPackage:
+    """A checked and stored package, with the limits and the id that the contest's list gives its problem."""
+
+    package: packages.Package
+    file: StoredFile
+    limits: dict[str, int]
+    external_id: str
+
+
+def drop(
+    contest: Activity, source: Source, *, name: str = "", after_start: bool = False, part: Round | None = None, accept_guesses: bool = False
+) -> Iterator[Outcome]:
+    """Add each problem to `part`, by default the first, or replace it. Once its part has begun, only `after_start` allows replacing.
+
+    A problem in doubt is only described, unless `accept_guesses` confirms the best reading.
+    """
     search = Search()
-    for found in search.problems_in(source, name=name):
-        label = f"{found.name}.zip" if found.archive else found.name
-        try:
-            yield Outcome(label, *_add(contest, found, after_start=after_start, part=part))
-        except Refusal as refusal:
-            yield Outcome(label, State.REFUSED, reason=refusal.detail)
-    yield from (Outcome(skipped, State.SKIPPED) for skipped in search.skipped)
+    with search.readings_of(source, name=name) as readings:
+        for found in readings.candidates:
+            if not found.ticked:
+                yield Outcome(found.key, State.SKIPPED, reason=_describe(found))
+            elif found.doubt and not accept_guesses:
+                yield Outcome(found.key, State.UNCONFIRMED, reason=_describe(found))
+            else:
+                yield _add(contest, found, after_start=after_start, part=part)
+        keys = {found.key for found in readings.candidates}
+        copies = [path for found in readings.best() for path in found.passed_over if path not in keys]
+    for skipped in dict.fromkeys([*search.skipped, *copies]):
+        yield Outcome(skipped, State.SKIPPED)
     if search.contest_files:
         yield Outcome(", ".join(sorted(search.contest_files)), State.NOT_IMPORTED, reason=ONLY_PROBLEMS)
 
 
-def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None) -> tuple[State, Assignment]:
+def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None) -> Outcome:
+    try:
+        prepared = prepare_limited(found)
+        with adding_transaction():
+            state, task = use_prepared(contest, prepared, after_start=after_start, part=part)
+    except Refusal as refusal:
+        return Outcome(label_of(found), State.REFUSED, reason=refusal.detail)
+    return Outcome(label_of(found), state, task, reason=found.doubt)
+
+
+def label_of(found: Found) -> str:
+    """Return the name by which messages call a candidate."""
+    return f"{found.name}.zip" if found.archive else found.name
+
+
+def summarize_limited(found: Found) -> Summary:
+    """Return a candidate's summary, read under the limits on memory and time."""
+    try:
+        return limited(summary_of, found)
+    except Refusal as refusal:
+        return Summary(found.title or found.name, fault=refusal.detail)
+
+
+def _describe(found: Found) -> str:
+    summary = summarize_limited(found)
+    if summary.fault:
+        return f"{found.doubt} It cannot be used: {summary.fault}"
+    limit = f"{summary.seconds:g} s" if summary.seconds else "no time limit"
+    return f"{summary.title} ({summary.format}, {many(summary.tests, 'test')}, {limit}). {found.doubt}"
+
+
+def prepare_limited(found: Found) -> PreparedPackage:
+    """Convert, check and store a problem under the limits on memory and time. Call it outside a transaction. Raises a Refusal."""
     limits = limits_of(found.entry)
-    package, kept = prepare(replace(found, entry=replace(found.entry, time_limit="")))
-    known = packages.from_file(contest, kept.name)
-    state = State.ADDED if known is None else State.UNCHANGED if packages.is_unchanged(known, package, kept) else State.REPLACED
+    package, file, usage = limited(_prepare, found)
+    # The other process counted in its own copy, and the bound is for the whole drop.
+    found.usage.size = usage.size
+    found.usage.files = usage.files
+    return PreparedPackage(package, file, limits, found.entry.external_id)
+
+
+def _prepare(found: Found) -> tuple[packages.Package, StoredFile, Usage]:
+    # The list's time limit is laid over the package's own, so the package stays as it is.
+    package, file = prepare(replace(found, entry=replace(found.entry, time_limit="")))
+    return package, file, found.usage
+
+
+@contextmanager
+def adding_transaction() -> Iterator[None]:
+    """Provide the transaction in which one problem is added. Raises PackageRefused if another one took its name first."""
     try:
         with one_transaction():
-            task = packages.use(contest, package, kept, after_start=after_start, part=part)
-            if state is State.ADDED or not all(has_started(one, at=database_now()) for one in (contest, task.round)):
-                keep_problem_id(task, found.entry.external_id)
-            if set_limits(task, limits) and state is State.UNCHANGED:
-                if not after_start and has_started(contest, at=database_now()):
-                    raise ContestHasBegun(f"The contest has begun. To change the limits of problem {task.slug}, open it.")
-                state = State.REPLACED
+            yield
     except IntegrityError as error:
         raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
+
+
+def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: bool, part: Round | None) -> tuple[State, Assignment]:
+    """Add or replace a problem, in the caller's transaction. Raises ContestHasBegun, PackageRefused."""
+    # Read it again: the contest may have begun while the package was prepared.
+    contest = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
+    known = packages.from_file(contest, prepared.file.name)
+    if known is None:
+        state = State.ADDED
+    elif packages.is_unchanged(known, prepared.package, prepared.file):
+        state = State.UNCHANGED
+    else:
+        state = State.REPLACED
+
+    task = packages.use(contest, prepared.package, prepared.file, after_start=after_start, part=part)
+    now = database_now()
+    contest_has_begun = has_started(contest, at=now)
+    if state is State.ADDED or not (contest_has_begun and has_started(task.round, at=now)):
+        keep_problem_id(task, prepared.external_id)
+    if set_limits(task, prepared.limits) and state is State.UNCHANGED:
+        if contest_has_begun and not after_start:
+            raise ContestHasBegun(f"The contest has begun. To change the limits of problem {task.slug}, open it.")
+        state = State.REPLACED
     return state, task

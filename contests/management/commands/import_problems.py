@@ -27,20 +27,29 @@ class Command(BaseCommand):
         parser.add_argument("paths", nargs="+", type=Path, metavar="path", help="a problem, or a folder or ZIP with many")
         parser.add_argument("--part", help="the name of the part that gets new problems; by default the first")
         parser.add_argument("--after-start", action="store_true", help="replace changed problems although the contest has begun")
+        parser.add_argument("--accept-guesses", action="store_true", help="also import the problems that it prints as not confirmed")
 
-    def handle(self, *, slug: str, paths: list[Path], after_start: bool, part: str | None, **_: Any) -> None:
+    def handle(self, *, slug: str, paths: list[Path], after_start: bool, accept_guesses: bool, part: str | None, **_: Any) -> None:
         contest = Activity.objects.filter(slug=slug).first()
         if contest is None:
             raise CommandError(f"There is no contest {slug!r}.")
         chosen = contest.rounds.filter(title=part).first()
         if part and chosen is None:
             raise CommandError(f"{contest} has no part {part!r}.")
+        states = []
         try:
-            states = [self._report(outcome) for path in paths for outcome in drop(contest, path, after_start=after_start, part=chosen)]
+            for path in paths:
+                outcomes = drop(contest, path, after_start=after_start, part=chosen, accept_guesses=accept_guesses)
+                states += [self._report(outcome) for outcome in outcomes]
         except OSError as error:
             raise CommandError(f"{error.filename}: {error.strerror}.") from error
+        faults = []
         if refused := states.count(State.REFUSED):
-            raise CommandError(f"{many(refused, 'problem')} could not be used.")
+            faults.append(f"{many(refused, 'problem')} could not be used.")
+        if guesses := states.count(State.UNCONFIRMED):
+            faults.append(f"Assize had to guess at {many(guesses, 'problem')}. If its reading is right, add --accept-guesses.")
+        if faults:
+            raise CommandError(" ".join(faults))
 
     def _report(self, outcome: Outcome) -> State:
         self.stdout.write(f"{outcome.state}: {outcome}{outcome.reason and ': '}{outcome.reason}")

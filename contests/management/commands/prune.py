@@ -8,6 +8,7 @@ from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
 from contests.admin.submissions.background_export import remove_old_exports
+from contests.importing.drops.states import forget_old_drops
 from contests.problems.statements.upkeep import remove_unused_statements
 from contests.submissions import retention
 from judging.files import collect_unattached
@@ -41,6 +42,7 @@ class Command(BaseCommand):
         keep = None if keep_days is None else timedelta(days=keep_days)
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
+        forget_old_drops()
         remove_unused_statements()
         remove_old_exports()
         call_command("clearsessions")

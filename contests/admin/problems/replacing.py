@@ -1,0 +1,33 @@
+"""Replace the package of one problem by an uploaded ZIP, which is read like any drop."""
+
+from django.contrib.auth.models import User
+from django.core.files.uploadedfile import UploadedFile
+from django.http import HttpRequest
+
+from contests.admin.problems.drop_reports import replacement_result
+from contests.errors import PackageRefused
+from contests.importing.drops import receiving
+from contests.importing.drops.running import import_now
+from contests.models import Assignment, CandidateState, Drop, DropPurpose, DropState
+
+
+def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFile, *, in_background: bool) -> str:
+    """Return a sentence on what was done, or on what happens next. Raises PackageRefused with a fault that is known by then."""
+    assert isinstance(request.user, User)
+    assert file.file is not None
+    name = file.name or "package.zip"
+    drop = Drop(contest=problem.round.activity, user=request.user, purpose=DropPurpose.REPLACEMENT, replaces_id=problem.id, name=name)
+    receiving.receive(drop, [receiving.Upload(name, file.file)], in_background=in_background)
+    if not in_background:
+        import_now(drop)
+
+    if drop.state == DropState.WAITING:
+        return f"{name} was uploaded as the next package of problem {problem.slug}."
+    if drop.state == DropState.ASKING:
+        return f"Assize had to guess what {name} holds. Problem {problem.slug} keeps its package until you confirm on its page."
+    # The dialog tells the result, so the pages need not.
+    result = drop.candidates.last()
+    drop.delete()
+    if result is None or result.state not in {CandidateState.REPLACED, CandidateState.UNCHANGED}:
+        raise PackageRefused(result.reason if result and result.reason else "The import was cancelled.")
+    return replacement_result(problem.slug, result.state)

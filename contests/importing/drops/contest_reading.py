@@ -1,0 +1,99 @@
+"""Read a contest package once, and keep the result as a file until the director has seen and imported it."""
+
+import json
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import msgspec
+
+from contests.errors import PackageRefused
+from contests.importing import import_contest
+from contests.importing.contest_package import ContestPackage, contest_file, read_contest
+from contests.importing.contest_problems import ContestProblems, prepare_problems
+from contests.importing.drops import states
+from contests.importing.drops.problem_import import permitted_user
+from contests.importing.problems import unpacked
+from contests.importing.teams.lines import Line
+from contests.models import Drop, DropState
+from contests.tasks import limited
+from contests.visibility import organization_of
+from judging.files import open_file, remove_unattached, store
+from judging.models import StoredFile
+from judging.transactions import one_transaction
+
+MOST_FAULTS = 20
+TOO_OLD = "This preview is out of date. Choose the ZIP file again."
+
+
+@dataclass(frozen=True, slots=True)
+class ContestReading:
+    package: ContestPackage
+    problems: ContestProblems
+
+
+def read_contest_drop(drop: Drop, upload: Path) -> None:
+    """Store the package's problems and let the drop wait for the director. Raises DropEnded, or a Refusal with a fault on each line."""
+
+    def report(done: int, total: int) -> None:
+        with one_transaction():
+            states.lock_running(drop)
+            Drop.objects.filter(id=drop.id).update(done=done, total=total)
+
+    with unpacked(upload, name="contest.zip") as root:
+        path = contest_file(root)
+        package = limited(read_contest, root, path)
+        # The lists come first, because their faults are found in a moment.
+        lines, _ = import_contest.teams_in(package, drop.contest, only=organization_of(permitted_user(drop)))
+        refuse_faults(faults_of(lines))
+        import_contest.plan_times(package, drop.contest)
+        problems = prepare_problems(root, path.parent, report=report)
+    refuse_faults(problems.faults)
+
+    kept = _keep(ContestReading(package, problems))
+    try:
+        with one_transaction():
+            states.lock_running(drop)
+            Drop.objects.filter(id=drop.id).update(state=DropState.ASKING, upload=None, kept_id=kept.id)
+            # The list of problems no longer offers this ZIP.
+            Drop.objects.filter(contest=drop.contest_id, kept_id=drop.upload_id).update(kept_id=None, contest_files=[])
+    except states.DropEnded:
+        remove_unattached(kept.id)
+        raise
+
+
+def faults_of(lines: list[Line]) -> list[str]:
+    return [f"{line.name}: {'; '.join(line.faults)}" for line in lines if line.faults]
+
+
+def refuse_faults(faults: list[str]) -> None:
+    if faults:
+        raise PackageRefused("\n".join(faults[:MOST_FAULTS]))
+
+
+def _keep(reading: ContestReading) -> StoredFile:
+    document = msgspec.to_builtins(reading, enc_hook=lambda file: str(file.id), str_keys=True)
+    content = json.dumps(document).encode()
+    return store([content], name="contest.json", mime_type="application/json", most_bytes=len(content))
+
+
+def reading_of(drop: Drop) -> ContestReading:
+    """Return what was read from a drop that waits for the director. Raises PackageRefused once its files are collected."""
+    try:
+        with open_file(StoredFile.objects.get(id=drop.kept_id)) as content:
+            return msgspec.convert(json.load(content), ContestReading, dec_hook=_stored_file, str_keys=True)
+    except (StoredFile.DoesNotExist, msgspec.ValidationError) as error:
+        raise PackageRefused(TOO_OLD) from error
+
+
+def _stored_file(_kind: type, key: Any) -> StoredFile:
+    return StoredFile.objects.get(id=key)
+
+
+def finish(drop: Drop) -> None:
+    """End a drop whose contest was imported, and delete its reading, which may hold passwords."""
+    with one_transaction():
+        if row := Drop.objects.select_for_update().filter(id=drop.id, state=DropState.ASKING).first():
+            states.end(row, DropState.DONE)
+    if drop.kept_id:
+        remove_unattached(drop.kept_id)

@@ -1,0 +1,209 @@
+"""Import the problems of one drop. A candidate is marked as done in the transaction that adds its problem, so a repeat doubles none."""
+
+from collections.abc import Iterable
+from contextlib import suppress
+from pathlib import Path
+
+from django.contrib.admin.models import CHANGE, LogEntry
+from django.contrib.auth.models import User
+from django.db.models import F
+
+from contests.errors import PackageRefused
+from contests.importing.drops import states
+from contests.importing.problems.adding import (
+    PreparedPackage,
+    State,
+    adding_transaction,
+    label_of,
+    prepare_limited,
+    summarize_limited,
+    use_prepared,
+)
+from contests.importing.problems.finding import Search
+from contests.importing.problems.found import Found, Readings
+from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.problems import packages, trials
+from contests.problems.statements import statement_of
+from contests.visibility import organization_of
+from judging.errors import Refusal, StorageBusy, StorageUnavailable
+from judging.models import present_version
+from judging.text import storable
+from judging.transactions import one_transaction, sign
+
+CANDIDATE_STATES = {
+    State.ADDED: CandidateState.ADDED,
+    State.REPLACED: CandidateState.REPLACED,
+    State.UNCHANGED: CandidateState.UNCHANGED,
+}
+
+
+def import_problems_of(drop: Drop, upload: Path) -> None:
+    """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal."""
+    search = Search()
+    with search.readings_of(upload, name=drop.name) as readings:
+        if drop.candidates.exists():
+            # The last attempt may have been killed between adding a problem and measuring it.
+            for candidate in drop.candidates.exclude(assignment=None):
+                _measure(candidate)
+        else:
+            _record(drop, readings, search)
+        by_key = {storable(found.key): found for found in readings.candidates}
+        while candidate := _next_or_finish(drop):
+            _import(drop, candidate, by_key.get(candidate.key))
+
+
+def _record(drop: Drop, readings: Readings, search: Search) -> None:
+    if drop.purpose == DropPurpose.REPLACEMENT and len(readings.candidates) > 1:
+        candidates = _rival_candidates(drop, readings)
+    else:
+        candidates = [_candidate(drop, position, found) for position, found in enumerate(readings.candidates)]
+    waiting = [candidate for candidate in candidates if candidate.state == CandidateState.WAITING]
+    is_whole_contest = any(name.startswith("contest.") for name in search.contest_files)
+
+    with one_transaction():
+        states.lock_running(drop)
+        if drop.candidates.exists():
+            return
+        DropCandidate.objects.bulk_create(candidates)
+        Drop.objects.filter(id=drop.id).update(
+            total=len(waiting),
+            skipped=_storable(search.skipped),
+            contest_files=sorted(search.contest_files),
+            kept_id=drop.upload_id if is_whole_contest and drop.purpose == DropPurpose.PROBLEMS else None,
+        )
+        states.dismiss_refusals(drop.contest_id, [drop.name, *(candidate.name for candidate in candidates)], before=drop)
+
+
+def _candidate(drop: Drop, position: int, found: Found, *, doubt: str = "") -> DropCandidate:
+    candidate = DropCandidate(
+        drop=drop,
+        position=position,
+        key=storable(found.key),
+        name=storable(label_of(found)),
+        state=CandidateState.WAITING,
+        doubt=storable(found.doubt or doubt),
+        is_ticked=found.ticked,
+        excludes=_storable(sorted(found.excludes)),
+        passed_over=_storable(found.passed_over),
+    )
+    if candidate.doubt:
+        summary = summarize_limited(found)
+        candidate.state = CandidateState.UNCONFIRMED
+        candidate.title = storable(summary.title)
+        candidate.format = summary.format
+        candidate.tests = summary.tests
+        candidate.seconds = summary.seconds
+        candidate.reason = storable(summary.fault)
+    return candidate
+
+
+def _rival_candidates(drop: Drop, readings: Readings) -> list[DropCandidate]:
+    """Return candidates of which only one can be chosen, for the replacement of one problem. Raises PackageRefused."""
+    if not readings.has_doubt:
+        raise PackageRefused("It holds several problems. Choose the ZIP of one.")
+    doubt = "The ZIP holds several problems, and only one can be the new package."
+    candidates = [_candidate(drop, position, found, doubt=doubt) for position, found in enumerate(readings.candidates)]
+    has_one_best = len(readings.best()) == 1
+    for candidate in candidates:
+        candidate.is_ticked = candidate.is_ticked and has_one_best
+        candidate.excludes = [other.key for other in candidates if other is not candidate]
+    return candidates
+
+
+def _storable(texts: Iterable[str]) -> list[str]:
+    return [storable(text) for text in texts]
+
+
+def _next_or_finish(drop: Drop) -> DropCandidate | None:
+    """Return the next candidate to import. If there is none, end the drop or let it wait for a confirmation. Raises DropEnded."""
+    with one_transaction():
+        row = states.lock_running(drop)
+        if candidate := row.candidates.filter(state=CandidateState.WAITING).first():
+            return candidate
+        if row.candidates.filter(state=CandidateState.UNCONFIRMED).exists():
+            Drop.objects.filter(id=row.id).update(state=DropState.ASKING)
+        else:
+            states.end(row, DropState.DONE)
+    return None
+
+
+def _import(drop: Drop, candidate: DropCandidate, found: Found | None) -> None:
+    try:
+        if found is None:
+            raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
+        prepared = prepare_limited(found)
+        with adding_transaction():
+            row = states.lock_running(drop)
+            if _is_waiting(candidate):
+                _add(row, candidate, prepared)
+    except (StorageBusy, StorageUnavailable):
+        raise
+    except Refusal as refusal:
+        with one_transaction():
+            states.lock_running(drop)
+            if _is_waiting(candidate):
+                _mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
+    else:
+        _measure(candidate)
+
+
+def _is_waiting(candidate: DropCandidate) -> bool:
+    return DropCandidate.objects.filter(id=candidate.id, state=CandidateState.WAITING).exists()
+
+
+def _mark(candidate: DropCandidate, state: CandidateState, *, reason: str = "", assignment: Assignment | None = None) -> None:
+    candidate.state = state
+    candidate.reason = reason
+    candidate.assignment = assignment
+    candidate.save(update_fields=["state", "reason", "assignment"])
+    Drop.objects.filter(id=candidate.drop_id).update(done=F("done") + 1)
+
+
+def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> None:
+    """Add or replace the problem, in the caller's transaction. Check again what the request checked: minutes may have passed."""
+    user = permitted_user(drop)
+    if drop.purpose == DropPurpose.REPLACEMENT:
+        state, problem = _replace(drop, prepared)
+    else:
+        part = drop.contest.rounds.filter(id=drop.part_id).first() if drop.part_id else None
+        if drop.part_id and part is None:
+            raise PackageRefused("The part that was to get it has been removed. Drop it again.")
+        state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
+    _mark(candidate, CANDIDATE_STATES[state], assignment=problem)
+    if state is not State.UNCHANGED:
+        note = f"Problem {problem.slug} from {candidate.name}"
+        LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)
+    sign(f"user:{user.pk}")
+
+
+def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:
+    problem = Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
+    if problem is None:
+        raise PackageRefused("The problem that it was to replace has been removed.")
+    has_changed = packages.use_instead(problem, prepared.package, prepared.file)
+    return State.REPLACED if has_changed else State.UNCHANGED, problem
+
+
+def permitted_user(drop: Drop) -> User:
+    """Return the drop's user, if that account may still do what the drop does. Raises PackageRefused."""
+    user = drop.user
+    if user and user.is_staff and user.has_perm(drop.permission) and organization_of(user) in {None, drop.contest.organization_id}:
+        return user
+    raise PackageRefused("The account that dropped it may no longer change this contest. Drop it again.")
+
+
+def _measure(candidate: DropCandidate) -> None:
+    """Have the jury's solutions timed, if the problem has no time limit and was not measured yet."""
+    problem = candidate.assignment
+    version = present_version(problem) if problem else None
+    if problem is None or version is None:
+        return
+    statement = statement_of(version, problem.lane.config)
+    if not statement.needs_limit or not statement.solutions:
+        return
+    user = User.objects.filter(id__in=Drop.objects.filter(id=candidate.drop_id).values("user")).first()
+    _, measurement = trials.latest(problem, version.verifications.select_related("lane"))
+    if measurement is None and user and user.has_perm("judging.verify_problemversion"):
+        # The list then offers the button that measures, and that button tells the reason.
+        with suppress(Refusal):
+            trials.measure(problem, version, by=f"user:{user.pk}")

@@ -1,0 +1,135 @@
+"""Store what a director uploads as drops. Loose files, such as 1.in and 1.out, are zipped into one."""
+
+import re
+import shutil
+import zipfile
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from itertools import count
+from pathlib import PurePosixPath
+from typing import IO
+
+from contests.errors import PackageRefused
+from contests.importing.drops import states
+from contests.importing.drops.running import import_drops
+from contests.importing.problems.finding import natural_order
+from contests.models import Activity, Drop, DropState
+from contests.problems import packages
+from judging.errors import Refusal
+from judging.files import clean_name
+from judging.models import StoredFile
+from judging.transactions import one_transaction
+from runners.agent.packages.zip_reader import is_archive
+from runners.database import database_now
+
+ARCHIVE_SUFFIXES = {".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".bz2", ".xz", ".zst"}
+OFFICE_SUFFIXES = {".docx", ".odt", ".xlsx", ".ods", ".pptx"}
+"""These are ZIP files inside, but belong to a problem's loose files."""
+
+HEAD_BYTES = 4096
+GENERIC_NAME = re.compile(r"(in|input|test|tests|case|testcase|data|sample|example|secret)?", re.IGNORECASE)
+ONE_LOOSE_FILE = "It is not a ZIP file. Drop a problem's ZIP, or all its files at once: 1.in, 1.out and so on."
+
+
+@dataclass(frozen=True, slots=True)
+class Upload:
+    name: str
+    content: IO[bytes]
+
+
+def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool) -> list[Drop]:
+    """Make a drop of each ZIP and each FPS file, and one of all other files. They get contest, user, purpose and part of `like`."""
+    drops = []
+    loose = []
+    for upload in sorted(uploads, key=lambda upload: natural_order(upload.name)):
+        if _is_archive(upload) or _is_fps(upload):
+            drops.append(receive(_named(like, upload.name), [upload], in_background=in_background))
+        else:
+            loose.append(upload)
+    if loose:
+        name = loose[0].name if len(loose) == 1 else _name_of_loose_files(loose, like.contest)
+        drops.append(receive(_named(like, name), loose, in_background=in_background))
+    return drops
+
+
+def _named(like: Drop, name: str) -> Drop:
+    return Drop(contest=like.contest, user=like.user, purpose=like.purpose, part_id=like.part_id, name=name)
+
+
+def receive(drop: Drop, uploads: Sequence[Upload], *, in_background: bool) -> Drop:
+    """Store the files and save the new drop. One that cannot be stored is saved with its refusal."""
+    drop.name = clean_name(drop.name)
+    try:
+        with _as_zip(uploads) as content:
+            file = packages.keep(content, name=drop.name)
+    except Refusal as refusal:
+        drop.state = DropState.DONE
+        drop.created_at = database_now()
+        with one_transaction():
+            drop.save(force_insert=True)
+            states.end_refused(drop, DropState.DONE, refusal.detail)
+        states.supersede_earlier(drop)
+        return drop
+    return begin(drop, file, in_background=in_background)
+
+
+def begin(drop: Drop, file: StoredFile, *, in_background: bool) -> Drop:
+    """Save a new drop of a stored file. Without `in_background`, the caller must run it with `import_now`."""
+    drop.upload = file
+    drop.created_at = database_now()
+    with one_transaction():
+        drop.save(force_insert=True)
+        if in_background:
+            import_drops.defer(contest=str(drop.contest_id))
+    states.supersede_earlier(drop)
+    return drop
+
+
+def _is_archive(upload: Upload) -> bool:
+    suffix = PurePosixPath(upload.name).suffix.lower()
+    if suffix in ARCHIVE_SUFFIXES:
+        return True
+    return suffix not in OFFICE_SUFFIXES and is_archive(upload.content)
+
+
+def _is_fps(upload: Upload) -> bool:
+    upload.content.seek(0)
+    # Without its NUL bytes, UTF-16 reads like ASCII.
+    head = upload.content.read(HEAD_BYTES).replace(b"\0", b"")
+    return upload.name.lower().endswith((".xml", ".fps")) and b"<fps" in head
+
+
+@contextmanager
+def _as_zip(uploads: Sequence[Upload]) -> Iterator[IO[bytes]]:
+    """Provide the only archive among the uploads, or else a ZIP of them all. Raises PackageRefused."""
+    first = uploads[0]
+    if len(uploads) == 1 and _is_archive(first):
+        yield first.content
+        return
+    if len(uploads) == 1 and not _is_fps(first):
+        raise PackageRefused(ONE_LOOSE_FILE)
+    names = [clean_name(upload.name) for upload in uploads]
+    if len(set(names)) < len(names):
+        raise PackageRefused("Two of the files have the same name. Make a ZIP of their folders, and drop that.")
+    with packages.scratch() as folder, (folder / "files.zip").open("w+b") as content:
+        with zipfile.ZipFile(content, "w") as archive:
+            for name, upload in zip(names, uploads, strict=True):
+                upload.content.seek(0)
+                with archive.open(name, "w", force_zip64=True) as entry:
+                    shutil.copyfileobj(upload.content, entry)
+        yield content
+
+
+def _name_of_loose_files(uploads: Sequence[Upload], contest: Activity) -> str:
+    """Return sum.zip for sum1.in and sum2.in. Files such as 1.in get a name that is new, so that they replace no other problem."""
+    paths = [PurePosixPath(upload.name) for upload in uploads]
+    inputs = [path for path in paths if path.suffix.lower() in {".in", ".inp"}]
+    stems = {re.sub(r"[-_. ]*[0-9].*", "", path.stem) for path in inputs}
+    if len(stems) == 1:
+        (stem,) = stems
+        if not GENERIC_NAME.fullmatch(stem):
+            return f"{stem}.zip"
+    coming = set(contest.drops.filter(upload__isnull=False).values_list("name", flat=True))
+    names = (f"problem-{number}.zip" for number in count(1))
+    return next(name for name in names if name not in coming and packages.from_file(contest, name) is None)

@@ -1,0 +1,106 @@
+"""The task that works off a contest's drops, oldest first, so that their problems get letters in the order of dropping."""
+
+import shutil
+from collections.abc import Collection, Iterator
+from contextlib import contextmanager, suppress
+from pathlib import Path
+
+from django.contrib.auth.models import User
+
+from contests.importing.drops import states
+from contests.importing.drops.contest_reading import read_contest_drop
+from contests.importing.drops.problem_import import import_problems_of
+from contests.models import Drop, DropPurpose, DropState
+from contests.models.drops import IN_PROGRESS
+from contests.tasks import Queue, scratch, task
+from judging.errors import Refusal, StorageBusy, StorageUnavailable
+from judging.files import blob_name, open_file
+from judging.files.blobs import local_path
+from judging.models import StoredFile
+from judging.transactions import one_transaction
+
+
+def _show_failure(reason: str, *, contest: str) -> None:
+    """End the drop at which the task stopped, and leave the later ones to a new task."""
+    unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
+    if drop := unfinished.select_for_update().first():
+        _fail(drop, reason)
+    if unfinished.exists():
+        import_drops.defer(contest=contest)
+
+
+@task(Queue.IMPORTS, on_failure=_show_failure)
+def import_drops(*, contest: str) -> None:
+    """Work off all drops of the contest. After a kill, it goes on with the first problem that was not added."""
+    unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
+    while drop := unfinished.first():
+        _run(drop)
+
+
+def import_now(drop: Drop) -> None:
+    """Work off a drop in this process, after the contest's earlier ones. A task may run beside it: no step happens twice."""
+    unfinished = Drop.objects.filter(contest=drop.contest_id, state__in=IN_PROGRESS)
+    try:
+        while unfinished.filter(id=drop.id).exists():
+            _run(unfinished.first() or drop)
+    except Refusal as refusal:
+        _fail_now(drop, refusal.detail)
+    except Exception:
+        _fail_now(drop, "The server met an error. Its log has the details.")
+        raise
+    drop.refresh_from_db()
+
+
+def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User) -> None:
+    """Have the chosen guesses imported in the background. Raises DropDecided, PackageRefused."""
+    with one_transaction():
+        states.confirm(drop, keys, by=by)
+        import_drops.defer(contest=str(drop.contest_id))
+
+
+def _run(drop: Drop) -> None:
+    """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable; then it can be run again."""
+    try:
+        with one_transaction():
+            drop = states.lock_running(drop)
+            Drop.objects.filter(id=drop.id).update(state=DropState.RUNNING)
+        assert drop.upload is not None
+        with _on_disk(drop.upload) as path:
+            if drop.purpose == DropPurpose.CONTEST:
+                read_contest_drop(drop, path)
+            else:
+                import_problems_of(drop, path)
+    except states.DropEnded:
+        return
+    except (StorageBusy, StorageUnavailable):
+        raise
+    except Refusal as refusal:
+        with suppress(states.DropEnded), one_transaction():
+            states.end_refused(states.lock_running(drop), DropState.DONE, refusal.detail)
+    except Exception:
+        # Cancelling deletes the upload, also while it is read.
+        if Drop.objects.filter(id=drop.id, state__in=IN_PROGRESS).exists():
+            raise
+    states.release(drop)
+
+
+@contextmanager
+def _on_disk(file: StoredFile) -> Iterator[Path]:
+    """Provide a stored file as a path. An open file would share its position with the processes that read the problems."""
+    if local := local_path(blob_name(file.sha256)):
+        yield local
+        return
+    with scratch() as folder:
+        with open_file(file) as content, (folder / "upload.zip").open("wb") as copy:
+            shutil.copyfileobj(content, copy)
+        yield folder / "upload.zip"
+
+
+def _fail_now(drop: Drop, reason: str) -> None:
+    with suppress(states.DropEnded), one_transaction():
+        _fail(states.lock_running(drop), reason)
+
+
+def _fail(drop: Drop, reason: str) -> None:
+    progress = f" after {drop.done} of {drop.total} problems" if drop.done else ""
+    states.end_refused(drop, DropState.FAILED, f"Its import stopped{progress}. {reason} Drop it again.")

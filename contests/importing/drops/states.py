@@ -1,0 +1,122 @@
+"""End, confirm, cancel and forget drops. Every change holds the lock of the drop's row."""
+
+from collections.abc import Collection, Iterable
+from datetime import timedelta
+from uuid import UUID
+
+from django.contrib.auth.models import User
+from django.db.models import F, Max
+
+from contests.errors import DropDecided, PackageRefused
+from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models.drops import IN_PROGRESS, NOT_ENDED
+from contests.problems.packages import identity
+from judging.files import remove_unattached
+from judging.text import storable
+from judging.transactions import one_transaction
+from runners.database import Clock, database_now
+
+KEPT_FOR = timedelta(days=30)
+UNDECIDED = (CandidateState.UNCONFIRMED, CandidateState.WAITING)
+
+
+class DropEnded(Exception):
+    """The drop was cancelled, deleted or finished by another process, so this one must stop."""
+
+
+def lock_running(drop: Drop) -> Drop:
+    """Lock the drop and return its present row. Raises DropEnded."""
+    row = Drop.objects.select_for_update().filter(id=drop.id, state__in=IN_PROGRESS).first()
+    if row is None:
+        raise DropEnded
+    return row
+
+
+def end(drop: Drop, state: DropState) -> None:
+    """End a locked drop, in the caller's transaction. Call `release` after that."""
+    drop.candidates.filter(state__in=UNDECIDED).update(state=CandidateState.LEFT_OUT)
+    Drop.objects.filter(id=drop.id).update(state=state, upload=None, ended_at=Clock())
+
+
+def end_refused(drop: Drop, state: DropState, reason: str) -> None:
+    """End a locked drop with a refusal of the whole file, in the caller's transaction."""
+    last = drop.candidates.aggregate(last=Max("position", default=0))["last"]
+    drop.candidates.create(position=last + 1, name=drop.name, state=CandidateState.REFUSED, reason=storable(reason))
+    end(drop, state)
+
+
+def release(drop: Drop) -> None:
+    """Delete the upload that this drop had, unless a row still refers to it or the import of a whole contest may need it."""
+    if drop.upload_id and not Drop.objects.filter(contest=drop.contest_id, kept_id=drop.upload_id).exists():
+        remove_unattached(drop.upload_id)
+
+
+def confirm(drop: Drop, keys: Collection[str], *, by: User) -> None:
+    """Mark these guesses for the import and leave the others out, in the caller's transaction. Raises DropDecided, PackageRefused."""
+    row = Drop.objects.select_for_update().filter(id=drop.id, state__in=NOT_ENDED).first()
+    guesses = drop.candidates.filter(state=CandidateState.UNCONFIRMED)
+    if row is None or not guesses.exists():
+        raise DropDecided
+    wanted = set(keys)
+    chosen = [guess for guess in guesses if guess.key in wanted]
+    if len(chosen) < len(wanted):
+        raise PackageRefused("Nothing was imported: one of the ticked problems is not in this file. Look at the list again.")
+    if not chosen and drop.purpose == DropPurpose.REPLACEMENT:
+        raise PackageRefused("Tick the package that replaces the problem, or cancel.")
+    for guess in chosen:
+        if rivals := wanted.intersection(guess.excludes):
+            raise PackageRefused(f"Nothing was imported: {guess.key} and {min(rivals)} exclude each other. Tick one of them.")
+
+    guesses.filter(id__in=[guess.id for guess in chosen]).update(state=CandidateState.WAITING)
+    guesses.update(state=CandidateState.LEFT_OUT)
+    state = DropState.WAITING if row.state == DropState.ASKING else row.state
+    Drop.objects.filter(id=drop.id).update(state=state, user=by, total=F("total") + len(chosen))
+
+
+def cancel(drop: Drop) -> None:
+    """Import nothing more of a drop. The problems that it has added stay. Raises DropDecided."""
+    with one_transaction():
+        row = Drop.objects.select_for_update().filter(id=drop.id, state__in=NOT_ENDED).first()
+        if row is None:
+            raise DropDecided
+        end(row, DropState.CANCELLED)
+        Drop.objects.filter(id=row.id).update(kept_id=None)
+    release(row)
+    if row.kept_id:
+        remove_unattached(row.kept_id)
+
+
+def cancel_all(drops: Iterable[Drop]) -> None:
+    for drop in drops:
+        try:
+            cancel(drop)
+        except DropDecided:
+            continue
+
+
+def dismiss_refusals(contest: UUID, names: Iterable[str], *, before: Drop | None = None) -> None:
+    """Take the refusals of files with these names off the contest's list; with `before`, only those of earlier drops."""
+    refused = DropCandidate.objects.filter(drop__contest=contest, state=CandidateState.REFUSED)
+    if before:
+        refused = refused.filter(drop__created_at__lte=before.created_at).exclude(drop=before)
+    wanted = {identity(name) for name in names}
+    matching = [key for key, name in refused.values_list("id", "name") if identity(name) in wanted]
+    refused.filter(id__in=matching).update(state=CandidateState.DISMISSED)
+
+
+def supersede_earlier(drop: Drop) -> None:
+    """Withdraw the questions, refusals and reports of the drops that this one repeats."""
+    earlier = Drop.objects.filter(contest=drop.contest_id, created_at__lte=drop.created_at).exclude(id=drop.id)
+    earlier = earlier.filter(purpose=drop.purpose, replaces_id=drop.replaces_id)
+    if drop.purpose == DropPurpose.PROBLEMS:
+        earlier = earlier.filter(name=drop.name)
+    cancel_all(earlier.filter(state=DropState.ASKING))
+    earlier.exclude(state__in=NOT_ENDED).update(is_hidden=True)
+    dismiss_refusals(drop.contest_id, [drop.name], before=drop)
+
+
+def forget_old_drops() -> None:
+    """Delete the drops that have been over, or unanswered, for a month. Their uploads are then collected like any unused file."""
+    old = Drop.objects.filter(created_at__lt=database_now() - KEPT_FOR).exclude(state__in=IN_PROGRESS)
+    with one_transaction():
+        old.delete()
