@@ -20,6 +20,9 @@ YAML_AS_WRITTEN = "yaml-as-written"
 FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, YAML_AS_WRITTEN})
 """The features of this runner."""
 
+TESTS_TO_GENERATE = "tests-to-generate"
+"""The package has placeholders for tests. No runner has this feature, and none of any maker gets such a package to judge."""
+
 
 def features_of_generation(generation: int) -> frozenset[str]:
     """Return the features of a released runner, which declares none."""

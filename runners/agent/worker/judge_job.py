@@ -12,17 +12,21 @@ from typing import Any
 
 from runners.agent import GENERATION, VERSION
 from runners.agent.errors import AgentError, InfrastructureFailure, Invalid, Unjudgeable
+from runners.agent.generating.result import Attach, zipped_in_parts
+from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.details import compilation, details, log
 from runners.agent.judging.judgement import Judged, Judgement, Progress, Submission
 from runners.agent.judging.languages import Toolchains
 from runners.agent.judging.places import Places
+from runners.agent.packages import icpc
 from runners.agent.packages.archive import OverLimit
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.examples import thoroughly
 from runners.agent.packages.expected import Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
+from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import Box, Cancelled
 from runners.agent.sandbox.memfd import Blob, Capture, holding
@@ -31,7 +35,7 @@ from runners.agent.worker.job import Claim, File
 from runners.agent.worker.spool import Finished
 
 logger = logging.getLogger(__name__)
-PROBLEM_TYPES = tuple(KINDS)
+PROBLEM_TYPES = (*KINDS, GENERATING_TYPE)
 REASON_CHARACTERS = 4000
 PROPS_LOG_CHARACTERS = 16 << 10
 """The whole document may have 256 KiB of JSON, in which one character can take six bytes."""
@@ -59,10 +63,31 @@ class Workshop:
         self, claim: Claim, fetch: Fetch, cancelled: Cancelled, progress: Progress, on_test: Callable[[Judged], None] = lambda _: None
     ) -> Finished:
         """Judge the job. Whatever is wrong with it becomes a failure with a reason; raises Interrupted when told to stop."""
+        trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places, on_test=on_test)
+
+        def judge() -> Finished:
+            notes, judgement = self._judge(claim, fetch, trial)
+            finished = judged(claim, judgement, notes, isolated=self.box.isolated)
+            return replace(finished, attachments={**finished.attachments, **trial.evidence.attachments()})
+
+        return self._reported(claim, judge)
+
+    def generate(self, claim: Claim, fetch: Fetch, attach: Attach, cancelled: Cancelled, progress: Progress) -> Finished:
+        """Generate the tests of the job's package, and attach them as they are made. Fails and raises as `work` does."""
+        trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places)
+
+        def generate() -> Finished:
+            with self._package(KINDS[icpc.TYPE], claim.package, fetch) as package, zipped_in_parts(attach) as store:
+                generate_tests(package.root, trial, store)
+            return Finished(claim.job_id, claim.lease_token, {"verdict": GENERATED, "runnerVersion": VERSION}, {})
+
+        return self._reported(claim, generate)
+
+    def _reported(self, claim: Claim, do_job: Callable[[], Finished]) -> Finished:
+        """Return the job's report, or that of its failure."""
         try:
-            trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places, on_test=on_test)
             with self.places.job():
-                notes, judgement = self._judge(claim, fetch, trial)
+                return do_job()
         except Unjudgeable as failure:
             return unjudgeable(claim, failure)
         except InfrastructureFailure as failure:
@@ -75,8 +100,6 @@ class Workshop:
             return failed(claim, f"the runner failed: {type(error).__name__}: {error}")
         finally:
             self.box.discard_prepared()
-        finished = judged(claim, judgement, notes, isolated=self.box.isolated)
-        return replace(finished, attachments={**finished.attachments, **trial.evidence.attachments()})
 
     def prepare(self, problem_type: str, file: File, fetch: Fetch, cancelled: Cancelled) -> None:
         """Have a package and the programs in it ready for its first job. Raises InfrastructureFailure, Interrupted."""

@@ -6,6 +6,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 from enum import StrEnum
+from functools import partial
 from pathlib import Path
 
 from runners.agent.client.api import Api
@@ -14,6 +15,7 @@ from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.judging.judgement import Progress
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.worker.job import Claim, File
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.lease import Keeper
@@ -146,7 +148,11 @@ class Worker:
         try:
             self._say_it_arrived(claim)
             with Teller(self._api, claim, progress) as teller:
-                return self._workshop.work(claim, self._fetcher(claim, cancelled), cancelled, teller, teller.note_run)
+                fetch = self._fetcher(claim, cancelled)
+                if claim.problem_type == GENERATING_TYPE:
+                    attach = partial(self._courier(keeper).attach_now, claim)
+                    return self._workshop.generate(claim, fetch, attach, cancelled, teller)
+                return self._workshop.work(claim, fetch, cancelled, teller, teller.note_run)
         except LeaseLost as error:
             log.info("job %s is not ours any more: %s", claim.job_id, error.code)
             keeper.lose()

@@ -11,9 +11,12 @@ from pathlib import Path
 from runners.agent.client.api import Api
 from runners.agent.client.backoff import Backoff
 from runners.agent.client.responses import LeaseLost, Refused, Unreachable
+from runners.agent.errors import InfrastructureFailure, Interrupted
+from runners.agent.worker.job import Claim
 from runners.agent.worker.spool import Finished, Spool
 
 log = logging.getLogger(__name__)
+ALREADY_ATTACHED = "attempt.file.duplicate"
 
 
 class Delivered(StrEnum):
@@ -42,6 +45,23 @@ class Courier:
             if not self._attach(finished, role, data):
                 break
         return self._report(finished)
+
+    def attach_now(self, claim: Claim, role: str, data: bytes) -> None:
+        """Upload and attach a file without which the result is useless. Raises LeaseLost, InfrastructureFailure, Interrupted."""
+
+        def send() -> None:
+            file_id = self.api.upload(role, data)
+            self.api.attach(claim.job_id, claim.lease_token, file_id=file_id, name=role)
+
+        try:
+            if not self._insisting(send):
+                raise Interrupted
+        except LeaseLost:
+            raise
+        except Refused as error:
+            # The first try may have arrived although its answer was lost.
+            if error.code != ALREADY_ATTACHED:
+                raise InfrastructureFailure(f"the server did not take {role}: {error}") from error
 
     def _attach(self, finished: Finished, role: str, data: bytes) -> bool:
         """Upload and attach one file. The report follows even if the server refuses the file: the result matters more.

@@ -6,7 +6,8 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
-from runners.agent.packages.features import FEATURES
+from runners.agent.packages.features import FEATURES, TESTS_TO_GENERATE
+from runners.agent.packages.icpc.generating_plan import read_plan
 from runners.agent.packages.icpc.scoring import Folder
 from runners.agent.packages.validation import Reading
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -39,8 +40,13 @@ def read_declared(root: Path, tree: Folder, reading: Reading) -> Declared:
     declared = Declared(_names(members, "subtasks", reading), _names(members, "features", reading))
     for name in sorted(declared.subtasks - {folder.name for folder in tree.folders}):
         reading.fault(f"{OWN_FILE}: subtasks", f"{name[:100]!r} is not a group of tests in data/")
-    for name in sorted(declared.features - FEATURES):
+    for name in sorted(declared.features - FEATURES - {TESTS_TO_GENERATE}):
         reading.fault(f"{OWN_FILE}: features", f"this version of Assize does not have {name[:100]!r}")
+    if TESTS_TO_GENERATE in declared.features:
+        try:
+            read_plan(root)
+        except Invalid as error:
+            reading.faults += error.faults
     return declared
 
 

@@ -11,6 +11,7 @@ from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import names_of_family
 from runners.agent.judging.languages import Language
 from runners.agent.judging.limits import MEMBERS, Allowance, read_allowance
+from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
@@ -114,6 +115,8 @@ class Package:
 
     def configured(self, over: Mapping[str, Any]) -> Allowance:
         """The package's limits and languages with the job's configuration laid over them. Raises Invalid."""
+        if TESTS_TO_GENERATE in self.declared.features:
+            raise Invalid("package", ["Its tests are not generated yet."])
         reading = Reading()
         top = reading.members(overlay(self.document(), over), "config", known=MEMBERS | {ALL_TESTS})
         if isinstance(top["limits"], Mapping) and "timeMs" not in top["limits"]:

@@ -1,0 +1,1 @@
+"""Generate the tests and answers that a package lacks, in the sandbox."""

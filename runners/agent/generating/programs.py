@@ -1,0 +1,145 @@
+"""Compile and run the programs of a plan: generators, validators, the solution and the interactor."""
+
+import contextlib
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path, PurePosixPath
+
+from runners.agent.errors import InfrastructureFailure, Unjudgeable
+from runners.agent.judging.base import Trial
+from runners.agent.judging.compilation import Program
+from runners.agent.judging.judgement import Submission
+from runners.agent.judging.languages import Language
+from runners.agent.packages.icpc.generating_plan import Plan, PlannedProgram
+from runners.agent.packages.sizes import MB
+from runners.agent.sandbox import Command, Ended, Limits, Outcome
+from runners.agent.sandbox.artefacts import BadArtefact
+from runners.agent.sandbox.memfd import Blob
+from runners.agent.text import printable
+
+LIMITS = Limits(cpu_ms=60_000, memory_bytes=2048 * MB, output_bytes=256 * MB)
+"""Of one run."""
+
+MAX_TOTAL_MINUTES = 60
+"""The processor time of all runs together."""
+
+MESSAGE_CHARACTERS = 2000
+STOPPED = {
+    Ended.CPU: f"needed more than {LIMITS.cpu_ms // 1000} s",
+    Ended.IDLE: "waited without end",
+    Ended.MEMORY: f"needed more than {LIMITS.memory_bytes // MB} MB of memory",
+    Ended.OUTPUT: f"wrote more than {LIMITS.output_bytes // MB} MB",
+}
+
+
+class Programs:
+    """Each program is compiled when it is first needed. `stack` closes them.
+
+    A fault of the package raises Unjudgeable, with a message for the director.
+    """
+
+    def __init__(self, root: Path, plan: Plan, trial: Trial, stack: contextlib.ExitStack) -> None:
+        self._root = root
+        self._trial = trial
+        self._stack = stack
+        self._resources = self._opened(plan.resources)
+        self._compiled: dict[str, Program] = {}
+        self._cpu_ms = 0
+
+    def command(self, planned: PlannedProgram, *arguments: str) -> Command:
+        """Return the command that runs a program, with the resources in its working directory."""
+        return self._started(self._program(planned), arguments)
+
+    def command_in(self, folder: str, planned: PlannedProgram, *arguments: str) -> Command:
+        """Return the command that runs a program in a folder of its own, which is kept. The sandbox cannot keep its top folder."""
+        program = self._program(planned)
+        command = self._started(replace(program, entry=f"../{program.entry}"), arguments)
+        return replace(
+            command,
+            argv=("/bin/sh", "-c", f'cd {folder} && exec "$@"', "sh", *command.argv),
+            folders=(folder,),
+            copies={f"{folder}/{name}": blob for name, blob in self._resources.items()},
+            keep=folder,
+            keep_bytes=2 * LIMITS.output_bytes,
+        )
+
+    def run(self, command: Command, *, name: str) -> Outcome:
+        """Run a command that must end well. `name` begins the message if it does not. The caller closes the outcome."""
+        try:
+            outcome = self._trial.box.run(command, self._trial.cancelled)
+        except BadArtefact as error:
+            raise Unjudgeable(f"{name} did not leave the expected files: {error}.") from error
+        with contextlib.ExitStack() as on_failure:
+            on_failure.callback(outcome.close)
+            self._check(outcome, command, name)
+            on_failure.pop_all()
+        return outcome
+
+    def converse(self, solution: Command, interactor: Command, *, names: tuple[str, str]) -> Outcome:
+        """Run a dialogue that must end well, and return the interactor's outcome. The caller closes it."""
+        try:
+            solved, outcome = self._trial.box.converse(solution, interactor, self._trial.cancelled)
+        except BadArtefact as error:
+            raise Unjudgeable(f"{names[1]} did not leave the expected files: {error}.") from error
+        sides = [(solved, solution, names[0]), (outcome, interactor, names[1])]
+        with contextlib.closing(solved), contextlib.ExitStack() as on_failure:
+            on_failure.callback(outcome.close)
+            # The side that ended first is the cause if both failed.
+            for side in sorted(sides, key=lambda side: side[0].ended_at):
+                self._check(*side)
+            on_failure.pop_all()
+        return outcome
+
+    def _check(self, outcome: Outcome, command: Command, name: str) -> None:
+        said = printable(outcome.stderr[-MESSAGE_CHARACTERS:], MESSAGE_CHARACTERS)
+        if outcome.ended is not Ended.EXITED:
+            raise Unjudgeable(f"{name} {STOPPED.get(outcome.ended, 'was stopped')}.\n{said}".strip())
+        if outcome.status not in command.keep_after:
+            raise Unjudgeable(f"{name} ended with the exit code {outcome.status}.\n{said}".strip())
+        self._cpu_ms += outcome.cpu_ms
+        if self._cpu_ms > MAX_TOTAL_MINUTES * 60_000:
+            raise Unjudgeable(f"Generating needs more than the limit of {MAX_TOTAL_MINUTES} minutes of processor time.")
+
+    def _started(self, program: Program, arguments: tuple[str, ...]) -> Command:
+        command = program.started(self._trial.toolchains, LIMITS, *arguments)
+        return replace(command, files={**self._resources, **command.files})
+
+    def _program(self, planned: PlannedProgram) -> Program:
+        if planned.source not in self._compiled:
+            program = self._compile(planned)
+            self._stack.callback(program.close)
+            self._compiled[planned.source] = program
+        return self._compiled[planned.source]
+
+    def _compile(self, planned: PlannedProgram) -> Program:
+        name = PurePosixPath(planned.source).name
+        installed = self._trial.toolchains.languages
+        languages = [installed[language] for language in planned.languages if language in installed]
+        if not languages:
+            # Not the package's fault: the job goes to another runner.
+            raise InfrastructureFailure(f"{name} needs {' or '.join(planned.languages)}, which this runner does not have.")
+        source = self._opened([planned.source])[name]
+        graders = self._opened(planned.graders)
+        logs = []
+        for language in languages:
+            others = {**self._resources_for(language), **graders}
+            others.pop(name, None)
+            built = self._trial.compile(language, Submission(source, name, language.id, others))
+            if built.program:
+                return built.program
+            logs.append(built.log)
+        raise Unjudgeable(f"{name} does not compile.\n{logs[0][:MESSAGE_CHARACTERS]}".strip())
+
+    def _resources_for(self, language: Language) -> Mapping[str, Blob]:
+        """A resource in C or C++ is included by name. It must not also be linked."""
+        if language.family in {"c", "cpp"}:
+            return {name: blob for name, blob in self._resources.items() if not language.takes(name)}
+        return self._resources
+
+    def _opened(self, paths: list[str]) -> dict[str, Blob]:
+        blobs = {}
+        for path in paths:
+            blob = Blob.of_file(self._root / path)
+            self._stack.callback(blob.close)
+            blobs[PurePosixPath(path).name] = blob
+        return blobs

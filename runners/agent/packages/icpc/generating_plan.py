@@ -1,0 +1,171 @@
+"""The plan of a package whose tests are still to be generated. The server writes it, a runner follows it.
+
+Such a package declares the feature `TESTS_TO_GENERATE` and has placeholders in `data/`. All paths are relative to the package.
+"""
+
+import json
+import re
+from dataclasses import asdict, dataclass
+from pathlib import Path
+from typing import Any
+
+from runners.agent.errors import Invalid
+from runners.agent.packages.archive import name_fault
+
+GENERATING_TYPE = "generate-tests@1"
+"""The problem type of the job. Only a runner that declares it gets one."""
+
+GENERATED = "Generated"
+"""The verdict of such a job."""
+
+PART_PREFIX = "tests-"
+"""The job's result is one ZIP, cut into the attachments `tests-1`, `tests-2` and so on."""
+
+FOLDER = "generators"
+PLAN_NAME = "assize-plan.json"
+PLAN_FILE = f"{FOLDER}/{PLAN_NAME}"
+MAX_PLAN_BYTES = 16 << 20
+PLAIN_NAME = re.compile(r"(?:\w[\w.-]{0,99})?", re.ASCII)
+"""Of a file that a program reads or writes. It is empty if there is none."""
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedProgram:
+    """A source, the languages to try in turn, and the graders that are compiled with it."""
+
+    source: str
+    languages: list[str]
+    graders: list[str]
+
+
+@dataclass(frozen=True, slots=True)
+class PlannedTest:
+    """A test that lacks its input, its answer or both. A test in several groups has several paths."""
+
+    number: int
+    group: str
+    inputs: list[str]
+    answers: list[str]
+    """Empty if the package has the answer."""
+
+    command: list[str]
+    """The generator's name and its arguments. Empty if the package has the input."""
+
+    from_file: str
+    """The file that the generator writes. Empty if it prints the input."""
+
+    @property
+    def input_name(self) -> str:
+        """Return the input's name in the runner's ZIP."""
+        return f"{self.number}.in"
+
+    @property
+    def answer_name(self) -> str:
+        """Return the answer's name in the runner's ZIP."""
+        return f"{self.number}.ans"
+
+
+@dataclass(frozen=True, slots=True)
+class Plan:
+    """The programs, and the tests that they must complete."""
+
+    tests: list[PlannedTest]
+    generators: dict[str, PlannedProgram]
+    validators: list[PlannedProgram]
+    solution: PlannedProgram | None
+    interactor: PlannedProgram | None
+    resources: list[str]
+    """Headers, modules and data that any of the programs may need."""
+
+    input_file: str = ""
+    output_file: str = ""
+    """What the solution reads and writes. Empty for the standard streams."""
+
+    tidies_inputs: bool = False
+    """True if needless white space is removed from generated inputs."""
+
+    @property
+    def places(self) -> dict[str, list[str]]:
+        """Return each name that the runner's ZIP must have, with the placeholders that it replaces."""
+        inputs = {test.input_name: test.inputs for test in self.tests if test.command}
+        answers = {test.answer_name: test.answers for test in self.tests if test.answers}
+        return inputs | answers
+
+    def as_json(self) -> str:
+        return json.dumps(asdict(self), indent=1)
+
+
+def read_plan(root: Path) -> Plan:
+    """Return the plan of the package that is unpacked at `root`. Raises Invalid."""
+    path = root / PLAN_FILE
+    if not path.is_file() or path.stat().st_size > MAX_PLAN_BYTES:
+        raise Invalid("package", [f"{PLAN_FILE}: it is missing or too large, so the tests cannot be generated"])
+    try:
+        plan = _plan(json.loads(path.read_bytes()))
+        _check(plan, root)
+    except (ValueError, TypeError, LookupError, AttributeError, RecursionError) as error:
+        raise Invalid("package", [f"{PLAN_FILE}: it is not a valid plan: {error!s:.200}"]) from error
+    return plan
+
+
+def _plan(document: Any) -> Plan:
+    solution, interactor = document["solution"], document["interactor"]
+    return Plan(
+        tests=[_test(test) for test in document["tests"]],
+        generators={name: _program(program) for name, program in document["generators"].items()},
+        validators=[_program(program) for program in document["validators"]],
+        solution=_program(solution) if solution else None,
+        interactor=_program(interactor) if interactor else None,
+        resources=_texts(document["resources"]),
+        input_file=_plain_name(document["input_file"]),
+        output_file=_plain_name(document["output_file"]),
+        tidies_inputs=bool(document["tidies_inputs"]),
+    )
+
+
+def _program(document: Any) -> PlannedProgram:
+    return PlannedProgram(str(document["source"]), _texts(document["languages"]), _texts(document["graders"]))
+
+
+def _test(document: Any) -> PlannedTest:
+    return PlannedTest(
+        number=int(str(document["number"])),
+        group=str(document["group"]),
+        inputs=_texts(document["inputs"]),
+        answers=_texts(document["answers"]),
+        command=_texts(document["command"]),
+        from_file=_plain_name(document["from_file"]),
+    )
+
+
+def _texts(items: Any) -> list[str]:
+    return [str(item) for item in items]
+
+
+def _plain_name(name: str) -> str:
+    if not PLAIN_NAME.fullmatch(name):
+        raise ValueError(f"{name!r} is not the plain name of a file")
+    return name
+
+
+def _check(plan: Plan, root: Path) -> None:
+    """A director can drop a package with any plan. The server writes to its tests' paths, so each must be a file in `data/`."""
+    if len({test.number for test in plan.tests}) < len(plan.tests):
+        raise ValueError("two tests have the same number")
+    for test in plan.tests:
+        if not test.inputs:
+            raise ValueError(f"test {test.number} has no input")
+        if test.command and test.command[0] not in plan.generators:
+            raise ValueError(f"test {test.number} has no generator")
+        if test.answers and plan.solution is None:
+            raise ValueError("there is no solution to compute the answers")
+        _check_files([*test.inputs, *test.answers], root, below="data")
+    for program in filter(None, [*plan.generators.values(), *plan.validators, plan.solution, plan.interactor]):
+        _check_files([program.source, *program.graders], root, below=FOLDER)
+    _check_files(plan.resources, root, below=FOLDER)
+
+
+def _check_files(names: list[str], root: Path, *, below: str) -> None:
+    for name in names:
+        if name_fault(name) or not name.startswith(f"{below}/") or not (root / name).is_file():
+            raise ValueError(f"{name!r} is not a file in {below}/")
