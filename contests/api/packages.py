@@ -18,6 +18,7 @@ from judging.api.files import sent
 from judging.api.openapi import AUTHENTICATED, BYTES, NOT_MODIFIED, described
 from judging.api.responses import Document, Sha256
 from judging.models import StoredFile, present_versions
+from judging.models.facts import lacks_tests
 from judging.notify import Concerns, announce
 from runners.models import Runner
 from runners.registration import note_second_generation
@@ -74,4 +75,5 @@ def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:
     assignments = Assignment.objects.filter(mine, *(started_now(path) & ~ended_now(path) for path in ("round__", "round__activity__")))
     latest = assignments.order_by("-round__activity__created_at", "round__position", "position")
     versions = {version.id: version for version in present_versions(latest[:MOST]).values()}
-    return [(version.problem.problem_type, version.package) for version in versions.values() if version.package]
+    usable = [version for version in versions.values() if not lacks_tests(version)]
+    return [(version.problem.problem_type, version.package) for version in usable if version.package]

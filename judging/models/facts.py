@@ -5,6 +5,7 @@ from django.db import models
 
 from judging.models.problems import ProblemVersion
 from runners.agent.packages.facts import Limits
+from runners.agent.packages.features import TESTS_TO_GENERATE
 
 
 class VersionFacts(models.Model):
@@ -41,3 +42,14 @@ class VersionFacts(models.Model):
 def facts_of(version: ProblemVersion | None) -> VersionFacts | None:
     """Return a version's facts; None if it has none."""
     return getattr(version, "facts", None)
+
+
+def lacks_tests(version: ProblemVersion | None) -> bool:
+    """Return True if a version has placeholders for tests that a runner must generate."""
+    facts = facts_of(version)
+    return facts is not None and TESTS_TO_GENERATE in facts.features
+
+
+def versions_without_tests() -> models.QuerySet[ProblemVersion]:
+    """Return the versions for which `lacks_tests` is True."""
+    return ProblemVersion.objects.filter(facts__features__contains=[TESTS_TO_GENERATE])

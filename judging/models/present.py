@@ -6,7 +6,9 @@ from uuid import UUID
 
 from django.db.models import Exists, OuterRef, Q
 
+from judging.models.facts import lacks_tests, versions_without_tests
 from judging.models.problems import ProblemVersion
+from judging.models.submissions import Lane
 
 
 class ProblemUse(Protocol):
@@ -42,3 +44,9 @@ def present_versions(uses: Iterable[ProblemUse]) -> dict[UUID, ProblemVersion]:
 def present_version(use: ProblemUse) -> ProblemVersion | None:
     """Return the present version, with problem, package and facts; None if the problem has no version."""
     return present_versions([use]).get(use.id)
+
+
+def lanes_without_tests() -> set[UUID]:
+    """Return the lanes whose present version still waits for its generated tests."""
+    lanes = Lane.objects.filter(problem__in=versions_without_tests().values("problem"))
+    return {lane for lane, version in present_versions(lanes).items() if lacks_tests(version)}

@@ -33,6 +33,7 @@ The clock
   work_off                open the attempts that rejudgings of many submissions ask for, some at a time
   verify                  send in, compare and end what verifications of problem versions ask for, some at a time
   end_cancelled           end a cancelled verification without waiting for the sweep
+  carry_over              give the jobs that waited for generated tests the version that has them
   pause_failing           pause runners whose jobs others judge after they failed at them
   prune                   remove finished jobs when their time is over
   delete_evidence         delete the files that finished jobs left, and keep the jobs
@@ -41,6 +42,7 @@ The clock
 
 from judging.queue.attach import attach, attach_to_runner
 from judging.queue.cancel import cancel
+from judging.queue.carry_over import carry_over
 from judging.queue.channel_key import add_channel_runner, replace_channel_key
 from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery

@@ -8,6 +8,7 @@ from django.db.models import Exists, OuterRef, Q, QuerySet
 
 from judging.models import ItemState, Job, Rejudging, RejudgingItem, RejudgingState
 from judging.models.counting import counting_attempt
+from judging.models.present import lanes_without_tests
 from judging.queue.batches import each_safely, ended, some_of
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.submit import open_job
@@ -52,6 +53,8 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
         rejudging__state=RejudgingState.CANCELLING,
     )
     waiting = RejudgingItem.objects.filter(Q(run=1) | ~Exists(held_up), rejudging=batch, state=ItemState.WAITING)
+    # An attempt at a version without tests would later be replaced by one that is not the rejudging's, and not on hold.
+    waiting = waiting.exclude(submission__lane__in=lanes_without_tests())
     return waiting.filter(~Exists(ending)).order_by("id")
 
 

@@ -76,6 +76,8 @@ def _explain(language: str, machines: Sequence[Machine]) -> str:
     asking = [machine for machine in machines if machine.works] or machines
     if any(machine in able for machine in asking):
         return ""
+    if any(machine.fits == "no tests" for machine in asking):
+        return "The problem's tests are not generated yet. The contest's list of problems says why."
     other = f" Or start or resume {_names(able)}." if able else ""
     if old := [machine for machine in asking if machine.fits == "old"]:
         missing = sorted({feature for machine in old for feature in machine.missing_features})

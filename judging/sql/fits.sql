@@ -3,6 +3,7 @@
 -- Answers:
 --   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
 --             obstacle: a runner then tells the author that there is no such language
+--   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
 --   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration
 --   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
@@ -23,10 +24,16 @@ BEGIN
             RETURN 'language';
         END IF;
     END IF;
-    IF p_generation IS NULL OR p_needs = '' THEN
+    IF p_needs = '' THEN
         RETURN 'yes';
     END IF;
     SELECT f.features INTO wanted FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
+    IF 'tests-to-generate' = ANY (wanted) THEN
+        RETURN 'no tests';
+    END IF;
+    IF p_generation IS NULL THEN
+        RETURN 'yes';
+    END IF;
     IF NOT wanted <@ p_features THEN
         RETURN 'old';
     END IF;

@@ -9,6 +9,10 @@ DECLARE
 BEGIN
     SELECT j.version_id, s.props, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
+    -- A job that generates tests needs only its type. Its version is one that nobody can judge.
+    IF job.problem_type = 'generate-tests@1' THEN
+        RETURN '';
+    END IF;
     IF job.props <> '' AND job.problem_type <> 'output-only@1' THEN
         BEGIN
             named := nullif(lower(left(job.props::json->>'language', 100)), 'zip');
