@@ -5,6 +5,7 @@ from typing import Any
 
 from django.apps import AppConfig
 from django.db.models.signals import post_migrate
+from django.utils.module_loading import import_string
 
 SQL = Path(__file__).parent / "sql"
 
@@ -16,14 +17,21 @@ class ContestsConfig(AppConfig):
     default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
-        """Have the audit compare what a contest's results are computed from, and ask to be told when migrations have run."""
+        """Have the audit compare what results are computed from, add a step to the sweep, and ask to be told when migrations have run."""
         from contests import audited  # noqa: PLC0415 - models are not there while apps load
         from judging import sql  # noqa: PLC0415 - as above
         from judging.ledger import covered  # noqa: PLC0415 - as above
+        from judging.queue import sweep_steps  # noqa: PLC0415 - as above
 
         covered.TABLES += audited.TABLES
         sql.FOLDERS.append(SQL)
+        sweep_steps.STEPS.append(_follow_generating)
         post_migrate.connect(_install_functions, sender=self)
+
+
+def _follow_generating() -> bool:
+    # By its name: the importers stand above this file, and a command that does not sweep need not load them.
+    return bool(import_string("contests.importing.generating.jobs.follow_jobs")())
 
 
 def _install_functions(*, using: str, **_: Any) -> None:

@@ -4,7 +4,7 @@ from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
 from contests.models.contests import Assignment
-from judging.models import ProblemVersion
+from judging.models import Lane, ProblemVersion
 from runners.keys import new_id
 
 CONVERSION_REVISION = 2
@@ -36,6 +36,36 @@ class VersionOrigin(models.Model):
 
     def __str__(self) -> str:
         return f"origin of {self.version}"
+
+
+class GeneratorState(models.TextChoices):
+    """How far a version's tests are."""
+
+    RUNNING = "running"
+    """The job waits or runs. The sweep acts on its end."""
+    BUILDING = "building"
+    """A background task makes the next version from the job's result."""
+    DONE = "done"
+    FAILED = "failed"
+    """It stays so until an operator tries again."""
+    CANCELLED = "cancelled"
+    """No contest had the version any more. The sweep begins again if one does."""
+
+
+class GeneratorRun(models.Model):
+    """The generating of the tests that a version lacks. `job` is the latest try, in a lane that has no other work."""
+
+    version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="+")
+    lane = models.OneToOneField(Lane, on_delete=models.PROTECT, related_name="+")
+    job = models.UUIDField()
+    state = models.CharField(max_length=16, choices=GeneratorState.choices, default=GeneratorState.RUNNING)
+    failure = models.TextField(default="")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"generating the tests of {self.version}"
 
 
 class StatementPdf(models.Model):

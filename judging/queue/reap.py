@@ -18,6 +18,7 @@ from judging.queue.pause_failing import pause_failing
 from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
+from judging.queue.sweep_steps import run_steps
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
@@ -186,6 +187,7 @@ def sweep() -> Swept:
     swept.paused = pause_failing()
     swept.rejudged = work_off()
     swept.verified = verify()
+    run_steps()
     _note(swept)
     return swept
 

@@ -109,7 +109,15 @@ ACTS = {
         "reset": "A",
         "remove": "AC",
     },
-    "contests.Assignment": {"adjust": "AC", "move": "AC", "replace": "AC", "convert_again": "AC", "upload_pdf": "AC", "remove": "AC"},
+    "contests.Assignment": {
+        "adjust": "AC",
+        "move": "AC",
+        "replace": "AC",
+        "convert_again": "AC",
+        "generate_again": "AC",
+        "upload_pdf": "AC",
+        "remove": "AC",
+    },
     "contests.Round": {"adjust": "AC", "retag": "AC", "remove": "AC"},
     "contests.Participant": {
         "message": "ACJ",

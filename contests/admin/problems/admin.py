@@ -17,10 +17,11 @@ from contests.admin.problems.replacing import replace_package
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
-from contests.admin.shared.actions import Said, act
+from contests.admin.shared.actions import Dialog, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
+from contests.importing.generating import jobs as generating
 from contests.importing.problems import converting_again
 from contests.models import Assignment
 from contests.pools import routing
@@ -80,7 +81,7 @@ class AssignmentPages(WithJuryPage):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "move", "replace", "convert_again", "upload_pdf", "remove"]
+    actions_detail = ["adjust", "move", "replace", "convert_again", "generate_again", "upload_pdf", "remove"]
 
     def jury_page(self, row: Assignment) -> str:
         return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
@@ -161,6 +162,19 @@ class AssignmentPages(WithJuryPage):
         converting_again.convert_again(row)
         offer_rejudging(request, row)
         return f"Problem {row.slug} was converted again."
+
+    @act(
+        "Generate again",
+        permission="judging.add_problemversion",
+        text="A new job generates the tests and answers from the same package.",
+        submit="Generate again",
+        form=Dialog,
+        icon="sync",
+        fits=generating.has_failed,
+    )
+    def generate_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        generating.generate_again(row, by=actor(request))
+        return f"The tests of problem {row.slug} are generated again."
 
     @act(
         "Upload statement",

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
 
+from contests.importing.generating.status import Generating, generating_of
 from contests.models import Activity, Assignment
 from contests.problems import trials
 from contests.problems.review import WARNING, notes_on
@@ -33,6 +34,8 @@ class Row:
     tally: Tally | None
     measurement: Verification | None
     readability: Readability
+    generating: Generating | None = None
+    """None if it has its tests."""
 
     @property
     def needs_limit(self) -> bool:
@@ -43,6 +46,8 @@ class Row:
         """Return why it cannot be judged yet; empty if it can."""
         if self.version is None or (self.task.problem.problem_type in KINDS and not self.statement.tests):
             return "needs a usable package"
+        if self.generating:
+            return self.generating.label
         return "needs a time limit" if self.needs_limit else ""
 
     @property
@@ -98,11 +103,13 @@ class Row:
 
     @property
     def can_measure(self) -> bool:
-        return self.needs_limit and bool(self.statement.solutions) and not any(one.is_open for one in self.timings)
+        return self.needs_limit and not self.generating and bool(self.statement.solutions) and not any(one.is_open for one in self.timings)
 
     @property
     def is_busy(self) -> bool:
         """Return True while what the list says of it changes by itself."""
+        if self.generating and not self.generating.has_failed:
+            return True
         is_measuring = self.needs_limit and any(one.is_open for one in self.timings)
         return is_measuring or bool(self.tally and self.tally.open) or self.readability.state is State.CONVERTING
 
@@ -147,13 +154,15 @@ def rows_of(contest: Activity) -> list[Row]:
     batches = list(Verification.objects.filter(version__in=versions.values()).select_related("lane"))
     tallies = verification.tallies(batches)
     batches = [one for one in batches if not _is_void(one, tallies[one.id])]
+    generating = generating_of(versions.values())
     rows = []
     for place, task in enumerate(tasks):
         version = versions.get(task.id)
         trial, measurement = trials.latest(task, (batch for batch in batches if version and batch.version_id == version.id))
         statement = statement_of(version, task.lane.config) if version else Statement()
         tally = tallies[trial.id] if trial else None
-        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readability(version, task)))
+        progress = generating.get(version.id) if version else None
+        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readability(version, task), progress))
     return rows
 
 

@@ -1,0 +1,88 @@
+"""Replace a package's placeholders with the files of a runner's ZIP. The ZIP can supply nothing but those."""
+
+import math
+import shutil
+from pathlib import Path
+
+import yaml
+
+from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB
+from runners.agent.errors import Invalid
+from runners.agent.packages.archive import MAX_ENTRIES, refusing
+from runners.agent.packages.features import TESTS_TO_GENERATE
+from runners.agent.packages.icpc.generating_plan import FOLDER, Plan, PlannedTest, read_plan
+from runners.agent.packages.icpc.own_file import OWN_FILE
+from runners.agent.packages.sizes import size_fault
+from runners.agent.packages.yaml_documents import parse_yaml
+from runners.agent.packages.zip_reader import open_archive
+
+
+def fill_in_tests(root: Path, result: Path) -> list[str]:
+    """Make the package at `root` what the full package would have been converted to. Return notes. Raises Invalid."""
+    plan = read_plan(root)
+    _write_tests(root, result, plan.places)
+    _allow_largest_answer(root, plan)
+    _remove_plan(root)
+    return _notes_on_samples(root, plan)
+
+
+def _write_tests(root: Path, result: Path, places: dict[str, list[str]]) -> None:
+    with refusing(), open_archive(result, max_entries=MAX_ENTRIES) as archive:
+        entries = {entry.orig_filename: entry for entry in archive.entries}
+        if missing := sorted(places.keys() - entries.keys()):
+            raise Invalid("tests", [f"The runner's ZIP lacks {missing[0]}"])
+        if len(archive.entries) > len(places):
+            raise Invalid("tests", ["The runner's ZIP has other files than the tests"])
+        sizes = [(path, entries[name].file_size) for name, paths in places.items() for path in paths]
+        if fault := size_fault(sizes):
+            raise Invalid("tests", [fault])
+        for name, (first, *copies) in places.items():
+            with (root / first).open("wb") as file:
+                file.writelines(archive.pieces(entries[name]))
+            for copy in copies:
+                shutil.copyfile(root / first, root / copy)
+
+
+def _allow_largest_answer(root: Path, plan: Plan) -> None:
+    """The conversion allows a program twice the largest answer, but knew only the placeholders."""
+    largest = max(((root / test.answers[0]).stat().st_size for test in plan.tests if test.answers), default=0)
+    needed = min(math.ceil(2 * largest / MIB), MAX_OUTPUT_MIB)
+    path = root / "problem.yaml"
+    document = parse_yaml(path.read_bytes(), path.name)
+    limits = document.get("limits", {})
+    if needed > limits.get("output", needed):
+        limits["output"] = needed
+        path.write_text(yaml.safe_dump(document, allow_unicode=True, sort_keys=False), encoding="utf-8")
+
+
+def _remove_plan(root: Path) -> None:
+    """Without the plan and its feature, older runners can judge the package too."""
+    shutil.rmtree(root / FOLDER)
+    path = root / OWN_FILE
+    document = parse_yaml(path.read_bytes(), OWN_FILE)
+    document["features"] = [feature for feature in document["features"] if feature != TESTS_TO_GENERATE]
+    left = {key: value for key, value in document.items() if value}
+    if left:
+        path.write_text(yaml.safe_dump(left, allow_unicode=True, sort_keys=False), encoding="utf-8")
+    else:
+        path.unlink()
+
+
+def _notes_on_samples(root: Path, plan: Plan) -> list[str]:
+    """The statement's samples were computed in Polygon, so they show a solution that behaves differently here."""
+    if plan.interactor:
+        return []
+    warning = "warning: The generated answer of test {} differs from the statement's. Unless both are right, use the full package."
+    return [warning.format(test.number) for test in plan.tests if _contradicts_statement(root, test)]
+
+
+def _contradicts_statement(root: Path, test: PlannedTest) -> bool:
+    """A statement may print another input than the test's, and then has another answer too."""
+    answers = [root / name for name in test.answers]
+    return any(_is_as_printed(answer.with_suffix(".in")) and not _is_as_printed(answer) for answer in answers)
+
+
+def _is_as_printed(path: Path) -> bool:
+    """Return True if the statement prints this file of a test, with the same words."""
+    printed = path.with_name(f"{path.name}.statement")
+    return printed.is_file() and printed.read_bytes().split() == path.read_bytes().split()

@@ -1,0 +1,78 @@
+"""Tell the director how far the tests of a problem are."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from uuid import UUID
+
+from contests.importing.generating.runs import wanted_versions
+from contests.models.problems import GeneratorRun, GeneratorState
+from contests.tasks import why_tasks_wait
+from judging.health import queries
+from judging.health.why_waiting import URGENT, Obstacle
+from judging.models import Job, ProblemVersion
+from judging.models.facts import lacks_tests
+from judging.queue.tests_done import at_test
+from judging.rules.states import JobState
+
+WAITING, GENERATING, FAILED = "waits for a runner", "is being generated", "failed to generate"
+NO_CAPABLE_RUNNER = "No approved runner can generate tests. Approve or upgrade one: generating then begins by itself."
+NOT_NEWEST = "The contest is pinned to an old version that has no tests. Pin another version, or choose Replace ZIP."
+
+
+@dataclass(frozen=True, slots=True)
+class Generating:
+    """`label` is for a badge, and `text` says more. `output` is the message of a failure, which can have many lines."""
+
+    label: str
+    text: str
+    output: str = ""
+    job: Job | None = None
+    can_try_again: bool = False
+
+    @property
+    def has_failed(self) -> bool:
+        return self.label == FAILED
+
+
+def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
+    """Return the state of each of these versions that lacks its tests."""
+    lacking = [version.id for version in versions if lacks_tests(version)]
+    if not lacking:
+        return {}
+    wanted = wanted_versions()
+    runs = GeneratorRun.objects.in_bulk(lacking)
+    jobs = Job.objects.select_related("lane", "thread").prefetch_related("delivery_set").in_bulk([run.job for run in runs.values()])
+    reasons = queries.why(jobs.values())
+    found = {}
+    for version in lacking:
+        run = runs.get(version)
+        if run is None and version in wanted:
+            found[version] = Generating(WAITING, "Its tests must be generated. The job is sent in a few seconds.")
+        elif run is None or version not in wanted:
+            found[version] = Generating(FAILED, NOT_NEWEST)
+        else:
+            found[version] = _of_run(run, jobs.get(run.job), reasons.get(run.job, []))
+    return found
+
+
+def _of_run(run: GeneratorRun, job: Job | None, reasons: list[queries.Why]) -> Generating:
+    if run.state == GeneratorState.FAILED:
+        text = "The tests could not be generated. Try again, or replace the ZIP with a corrected or a full package."
+        return Generating(FAILED, text, run.failure, job, can_try_again=True)
+    if reasons:
+        return Generating(WAITING, _why_waiting(reasons[0]), job=job)
+    if job and job.state == JobState.RUNNING:
+        progress = at_test(job)
+        text = f"A runner generates test {progress[0]} of {progress[1]}." if progress else "A runner generates the tests."
+        return Generating(GENERATING, text, job=job)
+    if job and job.state == JobState.COMPLETED:
+        return Generating(GENERATING, why_tasks_wait() or "The generated tests are being stored.", job=job)
+    return Generating(GENERATING, "The job has ended. Its outcome is shown in a few seconds.", job=job)
+
+
+def _why_waiting(reason: queries.Why) -> str:
+    if reason.obstacle is Obstacle.NO_TYPE:
+        return NO_CAPABLE_RUNNER
+    if reason.obstacle in URGENT:
+        return f"The job that generates its tests waits. {reason.words}"
+    return "The job that generates its tests waits for a free runner."
