@@ -52,7 +52,7 @@ def end(job: Job, error: Exception | None) -> None:
         elif _is_final(error) or job.attempts + 1 >= ATTEMPTS:
             _fail(job, error)
         else:
-            log.warning("task_attempt_failed", task=job.task_name, job=job.id, exc_info=error)
+            log.warning("task_attempt_failed", task=job.task_name, job=job.id, error=type(error).__name__, exc_info=error)
             pause = timedelta() if isinstance(error, Killed) else PAUSES[job.attempts]
             result_of(app().job_manager.retry_job(job, retry_at=now + pause))
 

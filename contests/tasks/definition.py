@@ -7,11 +7,14 @@ from dataclasses import dataclass
 from enum import StrEnum
 from typing import Any
 
+import structlog
 from django.db import transaction
 from django.utils.module_loading import import_string
 
 from contests.tasks import supervisor
 from contests.tasks.library import app, django_errors, rows
+
+log = structlog.get_logger()
 
 _WITH_ARGUMENTS = "task_name = %s AND args @> %s::jsonb"
 _STATE = f"""
@@ -95,5 +98,6 @@ def task_named(name: str) -> Task | None:
     try:
         found = import_string(name)
     except ImportError:
+        log.exception("task_not_found", task=name)
         return None
     return found if isinstance(found, Task) else None

@@ -14,7 +14,6 @@ from functools import partial
 from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 
-from django.conf import settings
 from django.db import connection
 
 from contests.tasks import processes
@@ -84,8 +83,7 @@ class Child:
     def __init__(self, function: Callable[[], Any], limits: Limits) -> None:
         self._limits = limits
         self._deadline = time.monotonic() + limits.clock_seconds
-        Path(settings.FILE_UPLOAD_TEMP_DIR).mkdir(parents=True, exist_ok=True)
-        self._answer = tempfile.TemporaryFile(dir=settings.FILE_UPLOAD_TEMP_DIR)  # noqa: SIM115 - closed by `close`
+        self._answer = tempfile.TemporaryFile()  # noqa: SIM115 - closed by `close`
         self._process = _FORK.Process(target=self._run, args=[function, os.getpid()])
         self._process.start()
 
@@ -133,6 +131,7 @@ class Child:
     def _run(self, function: Callable[[], Any], parent: int) -> None:
         """Run in the child."""
         processes.follow(parent)
+        processes.lower_priority()
         processes.leave_signals_to_parent()
         processes.drop_inherited_sockets()
         processes.connect_without_pool()

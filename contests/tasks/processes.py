@@ -17,16 +17,16 @@ _prctl = ctypes.CDLL(None).prctl
 
 
 def follow(parent: int) -> None:
-    """Have the kernel kill this process when the thread that started it ends, and lower its priority."""
+    """Have the kernel kill this process when the thread that started it ends."""
     _prctl(PR_SET_PDEATHSIG, int(signal.SIGKILL))
     if os.getppid() != parent:
         os._exit(1)  # the parent ended before that call
-    lower_priority()
 
 
-def lower_priority() -> None:
-    """Let claims and pages have the processor first."""
-    os.nice(max(0, NICENESS - os.nice(0)))
+def lower_priority(pid: int = 0) -> None:
+    """Let claims and pages have the processor before this process, or before another."""
+    niceness = max(NICENESS, os.getpriority(os.PRIO_PROCESS, pid))
+    os.setpriority(os.PRIO_PROCESS, pid, niceness)
 
 
 def leave_signals_to_parent() -> None:

@@ -10,8 +10,9 @@ import subprocess
 import sys
 import threading
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager
 from functools import partial
-from pathlib import Path
 
 import structlog
 from django.conf import settings
@@ -65,18 +66,31 @@ class Supervisor:
 
     def _run_worker(self) -> None:
         """Wait for this process's turn, then run a worker until it ends."""
-        folder = Path(settings.FILE_UPLOAD_TEMP_DIR)
-        folder.mkdir(parents=True, exist_ok=True)
-        with (folder / "worker.lock").open("a") as lock:
-            # Unlike flock, this lock is not inherited by a process that is forked meanwhile.
-            fcntl.lockf(lock, fcntl.LOCK_EX)
+        with _turn():
             with self._starting:
                 if self._stopping.is_set():
                     return
                 self._worker = _start_worker()
+            # A worker lowers its priority once it has loaded its code. If no task is waiting, it can load it slowly too.
+            if not self.wanted.is_set():
+                processes.lower_priority(self._worker.pid)
             code = self._worker.wait()
+        self.wanted.set()
         if not self._stopping.is_set():
             log.warning("worker_ended", code=code)
+
+
+@contextmanager
+def _turn() -> Iterator[None]:
+    """Wait until no other process of this data folder has a worker."""
+    if not settings.DATA_DIR.is_dir():
+        # Making it would hide from `serve` that a disk is not mounted. Several workers do no harm.
+        yield
+        return
+    with (settings.DATA_DIR / "worker.lock").open("a") as lock:
+        # Unlike flock, this lock is not inherited by a process that is forked meanwhile.
+        fcntl.lockf(lock, fcntl.LOCK_EX)
+        yield
 
 
 def _start_worker() -> subprocess.Popen[bytes]:

@@ -9,10 +9,14 @@ from contests.access import Role
 from contests.demo.packages import package
 from contests.models import Assignment, Round
 from contests.pools.routing import assign
+from contests.problems import joined_pdf
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
 from tests.support.reading import links, texts, words
 from tests.support.site import Cup, pdf, with_statements
+from tests.support.tasks import forking
+
+__all__ = ["forking"]
 
 
 @pytest.fixture
@@ -65,6 +69,23 @@ def test_a_pdf_that_cannot_be_read_says_so_on_its_page_and_the_others_come(cup, 
 
     assert len(whole.pages) == 2
     assert "The PDF of problem A cannot be joined" in whole.pages[0].extract_text()
+
+
+@pytest.mark.slow
+def test_a_pdf_that_needs_too_much_memory_is_left_out_of_the_joined_one(cup, add, forking, monkeypatch):
+    costly = pdf("costly")
+    cup.new_version({"statement.pdf": costly})
+    add({"statement.pdf": pdf("B")})
+
+    def read(stream):
+        if stream.getvalue() == costly:
+            bytearray(2 * 1024**3)
+        return PdfReader(stream)
+
+    monkeypatch.setattr(joined_pdf, "PdfReader", read)
+    whole = PdfReader(io.BytesIO(cup.browser(Role.TEAM).get("/contests/cup/statements").content))
+
+    assert ["cannot be joined" in page.extract_text() for page in whole.pages] == [True, False]
 
 
 def test_problems_of_a_later_part_are_not_among_them(cup, add):

@@ -46,6 +46,7 @@ def jobs():
 @pytest.fixture
 def server(tmp_path):
     """A server that starts its worker unasked, as it does outside tests."""
+    (tmp_path / "data").mkdir()
     server = Server(tmp_path / "data")
     del server._environment["ASSIZE_TESTING"]
     server._environment["ASSIZE_EMBEDDED"] = "1"
