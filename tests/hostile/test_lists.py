@@ -74,7 +74,7 @@ LISTS = {
     "teams.json": (lambda: "[" + "{}," * 900_000 + "{}]", "At most 5000 teams"),
     "teams.yaml": (lambda: "- [" + "a," * 500_000 + "]", "more than 200,000 keys and values"),
     "teams.tsv": (lambda: "teams\t1\n" + "1\n" * 4_000_000, "At most 5000 teams"),
-    "quoted.tsv": (lambda: 'teams\t1\n"' + "a" * 8_000_000 + '"\n', "has no name"),
+    "quoted.tsv": (lambda: 'teams\t1\n"' + "a" * 8_000_000 + '"\n', "is a title"),
     "teams.csv": (lambda: "ab\n" * 2_700_000, "At most 5000 teams"),
 }
 

@@ -1,8 +1,10 @@
-"""The columns of a list of teams, and the headings that people give them."""
+"""The columns of a list of teams, and which of them a row of headings names."""
 
 import re
 import unicodedata
 from collections.abc import Sequence
+
+from contests.importing.teams import headings
 
 API_TITLES = {
     "external_id": "API id",
@@ -11,8 +13,11 @@ API_TITLES = {
     "group_ids": "Group ids",
 }
 """The columns that only other contest systems need. Commas separate the ids of a team's groups."""
+NAME_PARTS = {"first_name": "First name", "middle_name": "Middle name", "last_name": "Last name"}
+"""A list of persons can have these instead of the team's name. They are joined."""
 TITLES = {
     "name": "Team",
+    **NAME_PARTS,
     "number": "Number",
     "affiliation": "Affiliation",
     "login": "Login",
@@ -25,34 +30,108 @@ TITLES = {
     "guest": "Guest",
     **API_TITLES,
 }
-HEADINGS = {
-    "name": "teamname displayname shownname team teams mannschaft equipo nombredelequipo equipe equipa nomedaequipe name nombre nome nom",
-    "number": "teamnumber teamno teamnr number no nr # nummer numero teamid id",
-    "affiliation": "affiliation university institution school college organization organisation company universityname institutionname "
-    "schoolname organizationname hochschule universitat schule universidad institucion escuela universidade instituicao escola universite",
-    "login": "login username loginname user account benutzername usuario",
-    "password": "password passwort kennwort contrasena senha motdepasse",
-    "seat": "seat desk room location platz raum asiento sala",
-    "group": "group groups category site division gruppe grupo groupe categoria sede",
-    "label": "label teamlabel",
-    "icpc_id": "icpcid externalid reservationid",
-    "country": "country countrycode land pais pays",
-    "guest": "guest",
-    **{column: title.lower().replace(" ", "") for column, title in API_TITLES.items()},
-}
-"""Without spaces and accents. Of two headings for one column, the earlier one here wins."""
-KNOWN = {word: column for column, words in HEADINGS.items() for word in words.split()}
+NAMING = frozenset({"name", "login", "first_name", "last_name"})
+"""A table needs one of these."""
+REPEATABLE = frozenset({"group", "last_name"})
+
+SAME_LETTERS = str.maketrans("ıłđøيىكة", "ildoییکه", "ـʼ_")  # noqa: RUF001
+"""Unicode does not take these apart, but people type one for the other. The last three signs only join or stretch letters."""
+
+
+def _word(heading: str) -> str:
+    """Return a heading without capitals, accents, spaces and punctuation."""
+    letters = unicodedata.normalize("NFKD", heading[:100]).casefold().translate(SAME_LETTERS)
+    return re.sub(r"[^\w#]", "", letters)
+
+
+def _dictionary() -> tuple[dict[str, str], dict[str, set[str]]]:
+    """Return each heading's kind, and the languages that have it."""
+    kinds: dict[str, str] = {}
+    languages: dict[str, set[str]] = {}
+    for language, by_kind in headings.BY_LANGUAGE.items():
+        for kind, listed in by_kind.items():
+            for word in map(_word, listed.split(",")):
+                kinds.setdefault(word, kind)
+                languages.setdefault(word, set()).add(language)
+    return kinds, languages
+
+
+KINDS, LANGUAGES = _dictionary()
+RANKS = {word: rank for rank, word in enumerate(KINDS)}
+"""Of two headings of one kind, the one that is listed earlier wins."""
+AMBIGUOUS = frozenset(map(_word, headings.AMBIGUOUS.split(",")))
 
 
 def columns_of(cells: Sequence[str]) -> list[str]:
-    """Return the column that each heading names, or an empty text. Only groups may have several."""
-    words = [re.sub(r"[^\w#]|_", "", unicodedata.normalize("NFKD", cell[:100]).casefold()) for cell in cells]
-    found = ["group" if KNOWN.get(word) == "group" else "" for word in words]
-    for word, column in KNOWN.items():
-        if word in words and column not in found:
-            found[words.index(word)] = column
+    """Return the column that each heading names, or an empty text."""
+    words = _known_words(cells)
+    known = sorted((RANKS[word], place) for place, word in enumerate(words) if word)
+    places: dict[str, int] = {}
+    for _, place in known:
+        places.setdefault(KINDS[words[place]], place)
+
+    found = ["group" if KINDS.get(word) == "group" else "" for word in words]
+    for kind, place in places.items():
+        if kind in TITLES and kind not in NAME_PARTS:
+            found[place] = kind
+    if "name" not in places:
+        for place, column in _columns_of_name(places).items():
+            found[place] = column
     return found
 
 
+def _known_words(cells: Sequence[str]) -> list[str]:
+    """Return each cell's heading, or an empty text. "Time" is a team beside "Escola", but not beside "School"."""
+    words = [_known_word(cell) for cell in cells]
+    known = set(words) - {""}
+    unsupported = set()
+    for word in known & AMBIGUOUS:
+        if not any(LANGUAGES[word] & LANGUAGES[other] for other in known - {word}):
+            unsupported.add(word)
+    return ["" if word in unsupported else word for word in words]
+
+
+def _known_word(cell: str) -> str:
+    """Return the known heading in a cell, or an empty text. A cell can have it in two languages: "Squadra / Team"."""
+    if not cell:
+        return ""
+    whole = _word(cell)
+    if whole in KINDS:
+        return whole
+    translations = [_word(part) for part in re.split(r"[/(\n]", cell[:100])]
+    kinds = {KINDS.get(word) for word in translations}
+    return translations[0] if len(kinds) == 1 and None not in kinds else ""
+
+
+def _columns_of_name(places: dict[str, int]) -> dict[int, str]:
+    """Return the columns that give the name, by place, in a table without a column for the team. `places` has one for each kind."""
+    first = places.get("first_name")
+    last = places.get("last_name", places.get("leading_last_name"))
+    any_name = places.get("any_name")
+    # "Name" is the whole name unless exactly one part is missing: "Vorname;Name", "Nome;Cognome".
+    if any_name is not None and (first is None) == (last is None):
+        return {any_name: "name"}
+    if "full_name" in places:
+        return {places["full_name"]: "name"}
+    parts = [
+        (any_name if first is None else first, "first_name"),
+        (places.get("middle_name"), "middle_name"),
+        (any_name if last is None else last, "last_name"),
+        (places.get("second_last_name"), "last_name"),
+    ]
+    return {place: column for place, column in parts if place is not None}
+
+
 def heading_score(cells: Sequence[str]) -> int:
+    """Return the number of different columns that these cells name."""
     return len(set(columns_of(cells)) - {""})
+
+
+def has_last_name_first(cells: Sequence[str]) -> bool:
+    """Return True for headings in a language that writes a person's last name first."""
+    return any(KINDS.get(word) == "leading_last_name" for word in _known_words(cells))
+
+
+def mentions_heading(text: str) -> bool:
+    """Return True if one of a text's words is a heading, as in "Our teams"."""
+    return any(_word(word) in KINDS for word in text[:100].split())

@@ -6,6 +6,8 @@ from contextlib import suppress
 from charset_normalizer import from_bytes
 
 from contests.errors import PackageRefused
+from contests.importing.teams.columns import heading_score
+from contests.importing.teams.table import MAX_LINE_LENGTH, MAX_TITLE_ROWS
 from runners.agent.judging.source_text import UNMARKED
 from runners.agent.text import marked_encoding
 
@@ -37,13 +39,36 @@ def decode(raw: bytes, name: str) -> tuple[str, str]:
     with suppress(UnicodeError):
         return raw.decode(encoding), ""
     if b"\0" not in raw and not raw.startswith(b"%PDF"):
-        with suppress(UnicodeError):
-            if not NOT_WESTERN.search(text := raw.decode("cp1252")):
-                return text, "cp1252"
-        for guess in from_bytes(raw, cp_isolation=list(CODE_PAGES), threshold=1):
-            if guess.encoding in CODE_PAGES:
-                return str(guess), guess.encoding
+        texts = _readings(raw)
+        guess = _guess(raw, texts)
+        # Known headings are better evidence than statistics. Among equals, `max` takes the first: the guess.
+        scores = {page: _best_heading_score(texts[page]) for page in (guess, *texts) if page in texts}
+        page = max(scores, key=scores.__getitem__, default="")
+        if guess or scores.get(page):
+            return texts[page], page
     raise PackageRefused(f"{name} is not text in a known encoding. Save it as an Excel workbook or as CSV in UTF-8.")
+
+
+def _readings(raw: bytes) -> dict[str, str]:
+    """Return the text in each code page that has all its bytes."""
+    texts = {}
+    for page in CODE_PAGES:
+        with suppress(UnicodeError):
+            texts[page] = raw.decode(page)
+    return texts
+
+
+def _guess(raw: bytes, texts: dict[str, str]) -> str:
+    """Return the likeliest code page by the letters alone, or an empty text."""
+    if "cp1252" in texts and not NOT_WESTERN.search(texts["cp1252"]):
+        return "cp1252"
+    guesses = from_bytes(raw, cp_isolation=list(CODE_PAGES), threshold=1)
+    return next((guess.encoding for guess in guesses if guess.encoding in texts), "")
+
+
+def _best_heading_score(text: str) -> int:
+    lines = text[:MAX_LINE_LENGTH].splitlines()[:MAX_TITLE_ROWS]
+    return max((heading_score(re.split(r"[\t;,|]", line)) for line in lines), default=0)
 
 
 def guess_note(name: str, code_page: str) -> str:

@@ -1,30 +1,19 @@
 """Join the ICPC's files on teams, accounts, groups and organizations, in TSV, JSON or YAML, into one table."""
 
-import csv
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from itertools import islice
-from pathlib import PurePath
 
 from contests.errors import PackageRefused
 from contests.importing.documents import Record, is_set, parse, records, text_of
+from contests.importing.teams import tsv
 from contests.importing.teams.columns import TITLES
 from contests.importing.teams.lines import FORMULA, NUMBER
 from contests.importing.teams.table import MAX_COLUMNS, MAX_TEAMS, TOO_LONG, TOO_WIDE, as_text
 from contests.models.external_ids import MAIN_GROUP_ID
 from judging.text import many
 
-TSV_MEMBERS = {
-    "teams": ("id", "icpc_id", "group_id", "name", "affiliation", "short_affiliation", "country", "organization_id"),
-    "accounts": ("type", "name", "username", "password"),
-    "groups": ("id", "name"),
-    "organizations": ("id", "formal_name", "name"),
-}
-TSV_START = re.compile(r'"?(teams|accounts|groups|institutions|file_version)2?"?([\t ,;])[\t "]*[0-9][\t ,;"]*', re.IGNORECASE)
 DOCUMENT_START = re.compile(r'[\[{]\s*([{"\]]|$)|---$|-$|- +\{?"?[\w-]+"?:(\s|$)|(teams|accounts|users):$')
-MAX_RECORDS = 10 * MAX_TEAMS
-"""Of one file. It can list hidden teams, the jury, or organizations that have no team here."""
 NOT_KEPT = ("members", "photo", "video", "ip", "email")
 
 
@@ -32,17 +21,19 @@ NOT_KEPT = ("members", "photo", "video", "ip", "email")
 class Registration:
     """The records of all files, by kind. Teams outside a `main_group` are guests."""
 
-    kinds: dict[str, list[Record]] = field(default_factory=lambda: {kind: [] for kind in TSV_MEMBERS})
+    kinds: dict[str, list[Record]] = field(default_factory=lambda: {kind: [] for kind in tsv.MEMBERS})
     main_group: str = ""
+    notes_on_files: list[str] = field(default_factory=list)
 
     def add(self, text: str, name: str) -> None:
         """Add a file. Raises PackageRefused."""
-        lines = list(islice(_lines(text), MAX_RECORDS + 1))
-        if lines and (TSV_START.fullmatch(lines[0]) or name.lower().endswith(".tsv")):
-            kind, rows = _tsv(lines, name)
+        if name.lower().endswith(".tsv") or tsv.is_tsv(text, name):
+            file = tsv.read(text, name)
+            kind, rows = file.kind, file.records
+            self.notes_on_files += file.notes
         else:
             kind, rows = _document(text, name)
-        if len(rows) > MAX_RECORDS:
+        if len(rows) > tsv.MAX_RECORDS:
             raise PackageRefused(TOO_LONG)
         self.kinds[kind] += rows
 
@@ -86,6 +77,7 @@ class Registration:
 
     def notes(self) -> Iterator[str]:
         """Yield what the table leaves out."""
+        yield from self.notes_on_files
         teams = self.teams()
         if hidden := len(self.joined()) - len(teams):
             yield f"{many(hidden, 'hidden team')} left out."
@@ -105,54 +97,16 @@ class Registration:
 
 def is_icpc(text: str, name: str) -> bool:
     """Return True for one of these files, False for an ordinary table."""
-    first = next(_lines(text), "")
-    is_bare_tsv = name.lower().endswith(".tsv") and re.match(r"\d+\t\d*\t\d+(\t[^\t]*){4}", first)
-    return bool(
-        name.lower().endswith((".json", ".yaml", ".yml"))
-        or (TSV_START.fullmatch(first))
-        or is_bare_tsv
-        or DOCUMENT_START.match(first.strip())
-    )
-
-
-def _lines(text: str) -> Iterator[str]:
+    if name.lower().endswith((".json", ".yaml", ".yml")) or tsv.is_tsv(text, name):
+        return True
     lines = (found[0] for found in re.finditer(r"[^\r\n]+", text))
-    return (line for line in lines if line.strip() and not line.startswith("#"))
-
-
-def _kind(name: str) -> str:
-    stem = PurePath(name).stem.lower().replace("institutions", "organizations").replace("users", "accounts")
-    return next((kind for kind in TSV_MEMBERS if kind in stem), "")
-
-
-def _tsv(lines: list[str], name: str) -> tuple[str, list[Record]]:
-    if len(lines) > MAX_RECORDS:
-        raise PackageRefused(TOO_LONG)
-    start = TSV_START.fullmatch(lines[0])
-    if start and (start[2] in ",;" or '"' in start[0]):  # saved again by a spreadsheet
-        try:
-            rows = list(csv.reader(lines[1:], delimiter=start[2], strict=True))
-        except csv.Error as error:
-            raise PackageRefused(f"{name} cannot be read: {error}.") from error
-    else:
-        rows = [[_unquoted(cell) for cell in line.split("\t")] for line in lines[bool(start) :]]
-    rows = [row for row in rows if any(row)]
-    first = rows[0] if rows else [""]
-    by_shape = "accounts" if first[0].isalpha() else "groups" if len(first) < 4 else "teams"
-    kind = _kind(start[1] if start else "") or _kind(name) or by_shape
-    found = [dict(zip(TSV_MEMBERS[kind], row, strict=False)) for row in rows]
-    return kind, [{key: cell for key, cell in row.items() if cell != "null" or key in {"name", "password"}} for row in found]
-
-
-def _unquoted(cell: str) -> str:
-    """The format has no quotes, but Excel adds them around a cell with a comma or a quote."""
-    is_quoted = re.fullmatch(r'"(?:[^"]++|"")*+"', cell) and re.search('[",]', cell[1:-1])
-    return cell[1:-1].replace('""', '"') if is_quoted else cell
+    first = next((line for line in lines if line.strip() and not line.startswith("#")), "")
+    return bool(DOCUMENT_START.match(first.strip()))
 
 
 def _document(text: str, name: str) -> tuple[str, list[Record]]:
-    document, kind = parse(text, name), _kind(name)
-    if isinstance(document, Mapping) and len(document) == 1 and (wrapped := _kind(str(next(iter(document))))):
+    document, kind = parse(text, name), tsv.kind_of(name)
+    if isinstance(document, Mapping) and len(document) == 1 and (wrapped := tsv.kind_of(str(next(iter(document))))):
         document, kind = next(iter(document.values())), wrapped
     rows = records(document, name)
     if not kind and any({"rgb", "time_limit", "letter"} & row.keys() for row in rows):

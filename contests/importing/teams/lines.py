@@ -7,7 +7,8 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 
 from contests.errors import PackageRefused
-from contests.importing.teams.columns import API_TITLES, TITLES
+from contests.importing.teams import spreadsheet_errors
+from contests.importing.teams.columns import API_TITLES, NAME_PARTS, NAMING, REPEATABLE, TITLES, has_last_name_first
 from contests.importing.teams.table import UNNAMED, Row, Table
 
 MAX_LENGTHS = {"name": 200, "affiliation": 200, "group": 200, "seat": 64, "label": 64, "icpc_id": 64, "country": 64}
@@ -43,21 +44,31 @@ class Line:
     """Fields of its TeamProfile."""
     api: dict[str, str] = field(default_factory=dict)
     """The cells of API_TITLES."""
+    warnings: list[str] = field(default_factory=list)
+    """What looks wrong, but can be meant: a team can call itself #REF!."""
 
     @property
     def details(self) -> list[str]:
         """Return what a preview has no column for."""
         named = self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
-        return [f"{TITLES[column]} {text}" for column, text in named.items() if text] + ([] if self.ranked else ["Guest"])
+        details = [f"{TITLES[column]} {text}" for column, text in named.items() if text]
+        if not self.ranked:
+            details.append("Guest")
+        return details + self.warnings
 
 
 def lines_of(table: Table) -> list[Line]:
     """Raises PackageRefused if the columns make no sense."""
-    if not {"name", "login"} & set(table.columns):
+    if not NAMING & set(table.columns):
         raise PackageRefused("Choose which column has the names of the teams.")
-    if twice := [title for column, title in TITLES.items() if column != "group" and table.columns.count(column) > 1]:
+    if twice := [title for column, title in TITLES.items() if column not in REPEATABLE and table.columns.count(column) > 1]:
         raise PackageRefused(f"Only one column can be {twice[0]}.")
-    lines = [_line(row, table) for row in table.teams]
+    if "name" in table.columns and NAME_PARTS.keys() & table.columns:
+        raise PackageRefused("Choose either a column Team, or columns for the parts of a name.")
+    name_parts = list(NAME_PARTS)
+    if table.has_headings and has_last_name_first(table.rows[0].cells):
+        name_parts.reverse()
+    lines = [_line(row, table, name_parts) for row in table.teams]
     _mark_repeats(lines)
     return lines
 
@@ -66,12 +77,15 @@ def has_control_character(text: str) -> bool:
     return any(unicodedata.category(character) in {"Cc", "Cs"} or character in REORDERING for character in text)
 
 
-def _line(row: Row, table: Table) -> Line:
+def _line(row: Row, table: Table, name_parts: list[str]) -> Line:
     pairs = [(column, _text(cell, column)) for column, cell in zip(table.columns, row.cells, strict=False) if column in TITLES]
+    warnings = list(_warnings(pairs))
+    if "name" not in table.columns:
+        pairs.append(("name", _joined_name(pairs, name_parts)))
     cells = dict.fromkeys(TITLES, "") | dict(pairs)
     cells["number"] = unicodedata.normalize("NFKC", cells["number"])
     number = NUMBER.fullmatch(cells["number"])
-    if not number and not cells["label"]:
+    if not number and not cells["label"] and not spreadsheet_errors.is_error(cells["number"]):
         cells["label"], cells["number"] = cells["number"], ""
     # As accounts are stored, so that no two spellings of one name pass for two accounts.
     login = unicodedata.normalize("NFKC", cells["login"])
@@ -90,7 +104,21 @@ def _line(row: Row, table: Table) -> Line:
         ranked=cells["guest"].lower() not in YES,
         profile={column: cells[column] for column in ("label", "icpc_id", "country") if cells[column]},
         api={column: cells[column] for column in API_TITLES if cells[column]},
+        warnings=warnings,
     )
+
+
+def _joined_name(pairs: list[tuple[str, str]], name_parts: list[str]) -> str:
+    texts = []
+    for part in name_parts:
+        texts += [text for column, text in pairs if column == part]
+    return " ".join(filter(None, texts))
+
+
+def _warnings(pairs: list[tuple[str, str]]) -> Iterator[str]:
+    for column, text in pairs:
+        if spreadsheet_errors.is_error(text):
+            yield f"{TITLES[column]} looks like a spreadsheet's error"
 
 
 def _text(cell: str, column: str) -> str:

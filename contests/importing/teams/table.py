@@ -8,7 +8,8 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from contests.errors import PackageRefused
-from contests.importing.teams.columns import columns_of, heading_score
+from contests.importing.teams.columns import NAMING, columns_of, heading_score
+from contests.importing.teams.unknown_headings import may_be_headings
 
 MAX_TEAMS = 5000
 MAX_ROWS = 4 * MAX_TEAMS
@@ -18,6 +19,8 @@ MAX_LINE_LENGTH = 10_000
 TOO_LONG = f"At most {MAX_TEAMS} teams at once: divide the list."
 TOO_WIDE = f"At most {MAX_COLUMNS} columns: delete those that are not needed."
 UNNAMED = ["login", "name", "password"]
+SEPARATORS = "\t;,|\N{FULLWIDTH COMMA}\N{FULLWIDTH SEMICOLON}\N{ARABIC COMMA}\N{ARABIC SEMICOLON}"
+"""Only the first three separate the columns of a table without headings."""
 ONE_COLUMN = "\x1f"
 """As a separator: no text has it, so each line is one cell."""
 
@@ -50,6 +53,21 @@ class Table:
     def used(self) -> list[int]:
         """Return the places of the columns that hold something."""
         return sorted({place for row in self.teams for place, cell in enumerate(row.cells) if cell})
+
+    def doubtful_row(self) -> Row | None:
+        """Return the row that may be unknown headings, in a table without known ones. Titles can stand above it."""
+        if self.has_headings or not self.rows:
+            return None
+        wide = (place for place, row in enumerate(self.rows[:MAX_TITLE_ROWS]) if len(row.filled) > 1)
+        first, *others = self.rows[next(wide, 0) :]
+        return first if may_be_headings(first.filled, [row.filled for row in others]) else None
+
+    def take_as_headings(self, row: Row) -> None:
+        """Make this row the headings, and those above it titles."""
+        place = self.rows.index(row)
+        self.titles = [*self.titles, *self.rows[:place]]
+        self.rows = self.rows[place:]
+        self.has_headings = True
 
 
 def as_text(rows: Iterable[Sequence[str]]) -> str:
@@ -91,7 +109,7 @@ def _heading_place(rows: list[Row]) -> int | None:
     wide = [place for place, row in enumerate(rows) if len(row.filled) > 1][:1]
     likely += [place for place in wide if heading_score(rows[place].cells) and not re.search(r"\d", rows[place].filled[0])]
     starts = [place for place, row in enumerate(rows[:4]) if place == 0 or row.number > rows[place - 1].number + 1]
-    likely += [place for place in starts if not wide and {"name", "login"} & set(columns_of(rows[place].cells))]
+    likely += [place for place in starts if not wide and NAMING & set(columns_of(rows[place].cells))]
     return next(iter(likely), None)
 
 
@@ -123,7 +141,7 @@ def _trimmed(cells: list[str], line: str) -> list[str]:
 
 def _separator(lines: list[str]) -> str:
     """Return what stands between the columns. In a list of names, a comma in one of them separates nothing."""
-    scores = {one: max((heading_score(row.cells) for row in _rows(lines[:MAX_TITLE_ROWS], one)), default=0) for one in "\t;,|"}
+    scores = {one: max((heading_score(row.cells) for row in _rows(lines[:MAX_TITLE_ROWS], one)), default=0) for one in SEPARATORS}
     if max(scores.values()) > 1:
         return max(scores, key=lambda one: scores[one])
     unquoted = [re.sub('"[^"]*"', "", line) for line in lines]
