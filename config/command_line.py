@@ -6,11 +6,21 @@ from typing import Any
 import django
 from django.core.management import BaseCommand, CommandError, CommandParser, ManagementUtility
 
-from config import launch
+from config import command_list, launch
 
 
 class CommandLine(ManagementUtility):
     """Adds `Shared` to every command, including those of Django and of libraries."""
+
+    def main_help_text(self, commands_only: bool = False) -> str:  # noqa: FBT001, FBT002 - Django's signature
+        """List Assize's own commands, and all others on request. `help --commands` stays Django's, for scripts."""
+        if commands_only:
+            return super().main_help_text(commands_only=True)
+        if "--all" in self.argv:
+            return f"{command_list.overview()}\n{super().main_help_text()}"
+        if self.settings_exception:
+            return f"{command_list.overview()}\n\nThe settings cannot be loaded: {self.settings_exception}"
+        return command_list.overview()
 
     def fetch_command(self, subcommand: str) -> BaseCommand:
         own = type(super().fetch_command(subcommand))

@@ -1,0 +1,53 @@
+"""`assize --help` and the manual list Assize's own commands by task."""
+
+import re
+
+import pytest
+from django.core.management import get_commands
+
+from config.command_line import CommandLine
+from config.command_list import GROUPS
+from config.launch import PROJECT
+
+LISTED = [name for commands in GROUPS.values() for name in commands]
+
+
+@pytest.fixture
+def printed(capsys, monkeypatch):
+    # The test's process has set Django up, and doing it again would replace the handlers of the logs.
+    monkeypatch.setattr("django.setup", lambda: None)
+
+    def run(*arguments):
+        CommandLine(["assize", *arguments]).execute()
+        return capsys.readouterr().out
+
+    return run
+
+
+def test_each_of_our_commands_is_in_one_group():
+    ours = {path.stem for path in PROJECT.glob("*/management/commands/[!_]*.py")}
+
+    assert sorted(LISTED) == sorted(ours | {"test"})
+
+
+@pytest.mark.parametrize("arguments", [(), ("help",), ("--help",), ("-h",)])
+def test_help_has_one_line_for_each_of_our_commands_and_none_for_djangos(printed, arguments):
+    text = printed(*arguments)
+
+    assert re.findall(r"(?m)^  (\w+)  +[A-Z]", text) == LISTED
+    assert "squashmigrations" not in text
+    assert max(map(len, text.splitlines())) <= 90
+
+
+def test_all_commands_are_listed_on_request(printed):
+    assert set(get_commands()) <= set(printed("help", "--all").split())
+    assert printed("help", "--commands").split() == sorted(get_commands())
+
+
+def test_the_manual_has_the_same_groups():
+    page = (PROJECT / "docs/reference/commands.md").read_text()
+    sections = dict(re.findall(r"(?m)^## (.+)\n((?:(?!## ).*\n)*)", page))
+
+    in_manual = {task: re.findall(r"(?m)^\| `(\w+)", text) for task, text in sections.items()}
+
+    assert in_manual == {task: list(commands) for task, commands in GROUPS.items()}
