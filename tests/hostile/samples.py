@@ -5,6 +5,7 @@ import json
 
 from tests.agent.icpc import ADD, legacy, new
 from tests.support import foreign_problems as foreign
+from tests.support import other_systems
 from tests.support.dropping import under
 from tests.support.zip_files import workbook_files, zip_file
 
@@ -70,6 +71,16 @@ DROPPED = PACKAGES | {
     "dmoj": foreign.dmoj("checker: {name: floats, args: {precision: 6}}\ntime_limit: 2\n")
     | {"t.zip": zip_file(foreign.pairs("t/{}.in", "t/{}.out"))},
     "domjudge": foreign.domjudge(),
+    "hydro": other_systems.hydro_subtasks("type: sum, time: 2s,", "if: [1],", "checker_type: testlib\nchecker: wcmp\nmemory: 64m\n")
+    | {"problem_zh.md": "![a](file://a.png) @[pdf](file://a.pdf)\n```input1\n1 2\n```\n", "additional_file/a.pdf": foreign.PDF},
+    "sinol": other_systems.sinol(
+        "scores: {1: 30, 2: 70}\nsubtask_dependencies: {2: [1]}\ntime_limits: {2: 2000}\noverride_limits: {py: {time_limit: 3000}}\n"
+        "extra_execution_files: {py: [addlib.py]}\nsinol_expected_scores: {add.py: {points: 100}}\n"
+    )
+    | {"prog/add.py": ADD, "prog/addlib.py": ""},
+    "boca": other_systems.boca(),
+    "uoj": other_systems.uoj("use_builtin_checker ncmp\nn_subtasks 2\nsubtask_end_1 1\nsubtask_end_2 3\nsubtask_dependence_2 1\n"),
+    "fps": other_systems.fps('<img><src>a.png</src><base64>QQ==</base64></img><solution language="Python">1</solution>'),
     "plain": foreign.pairs("{}.in", "{}.out") | {"statement.md": "# Sum\nAdd.\n"},
     "repository": under("sum", new()) | {"problems.yaml": _LISTED, "other.zip": zip_file(new())},
 }

@@ -7,7 +7,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from contests.importing.formats import cms, dmoj, domjudge, plain, polygon, tps
+from contests.importing.formats import boca, cms, dmoj, domjudge, fps, hydro, plain, polygon, sinol, tps, uoj
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.recognition import Format, foreign_settings, format_of
 from contests.importing.formats.source import Source
@@ -22,11 +22,11 @@ IMPORTERS = {
     Format.CMS: cms.read,
     Format.TPS: tps.read,
     Format.DMOJ: dmoj.read,
-    Format.HYDRO: plain.read,
-    Format.SINOL: plain.read,
-    Format.BOCA: plain.read,
-    Format.UOJ: plain.read,
-    Format.FPS: plain.read,
+    Format.HYDRO: hydro.read,
+    Format.SINOL: sinol.read,
+    Format.BOCA: boca.read,
+    Format.UOJ: uoj.read,
+    Format.FPS: fps.read,
     Format.PLAIN: plain.read,
 }
 

@@ -7,10 +7,10 @@ from typing import Any
 
 from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
-from contests.importing.formats.plain import guessed_solutions
+from contests.importing.formats.plain import find_pairs, guessed_solutions
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import HEADERS, family_of
-from contests.importing.formats.source import Source, Unconvertible, limit, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
 from contests.importing.formats.statements import language_code, named_statements
 
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
@@ -121,14 +121,31 @@ def _read_gen(source: Source) -> tuple[list[list[Any]], int]:
 def _tests(task: dict[str, Any], count: int, source: Source) -> list[Test]:
     """Name the tests as CMS does, since teams name their answers to an output-only task after them."""
     prefix = "output_" if task.get("output_only") else ""
+    pairs = _numbered_tests(count, source) if source.find("input/input0.txt") else _otherwise_named_tests(count, source)
+    return [Test(given, answer, name=f"{prefix}{at:03}") for at, (given, answer) in enumerate(pairs)]
+
+
+def _numbered_tests(count: int, source: Source) -> list[tuple[Path, Path]]:
     return [
-        Test(
-            source.file(f"input/input{at}.txt", NOT_GENERATED),
-            source.file(f"output/output{at}.txt", NOT_GENERATED),
-            name=f"{prefix}{at:03}",
-        )
+        (source.file(f"input/input{at}.txt", NOT_GENERATED), source.file(f"output/output{at}.txt", NOT_GENERATED))
         for at in range(max(count, 1))
     ]
+
+
+def _otherwise_named_tests(count: int, source: Source) -> list[tuple[Path, Path]]:
+    """Take tests such as `input00.txt` or `1.in` in the order of their numbers, if there are as many as the task says."""
+    inputs = source.files("input")
+    if not inputs:
+        raise Unconvertible(f"input/input0.txt is missing. {NOT_GENERATED}")
+    pairs = find_pairs([*inputs, *source.files("output")], source)
+    names = listed([path.name for path in inputs])
+    if not pairs or len(pairs) != (count or len(inputs)):
+        raise Unconvertible(
+            f"It should have {count or len(inputs)} tests, from input/input0.txt on. input/ has {names}, "
+            f"and output/ has answers to {len(pairs)} of them."
+        )
+    source.notes.append(f"The tests do not have CMS's names, and are taken in this order: {names}.")
+    return pairs
 
 
 def _codename(test: Test) -> str:

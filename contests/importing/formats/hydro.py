@@ -1,9 +1,19 @@
 """Read a problem of Hydro: its export with `problem.yaml` and `testdata/`, or the tests alone with their `config.yaml`."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 
-from contests.importing.formats.source import beginning
+from contests.importing.formats.graders import STANDARD_STREAMS, Streams, include
+from contests.importing.formats.hydro_statements import add_statements
+from contests.importing.formats.hydro_tests import Settings, read_groups
+from contests.importing.formats.limits import Limits, note_languages, use_largest
+from contests.importing.formats.plain import guessed_statements, named_solutions
+from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
+from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside, mentions
+from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, number, sequence
+from contests.importing.formats.testlib import compare_lines_exactly, use_standard_checker, with_header
+from runners.agent.packages.icpc.validators import TEAM_SOURCE
 
 CONFIG_FILES = ("testdata/config.yaml", "testdata/config.yml", "config.yaml", "config.yml", "data/config.yaml", "data/config.yml")
 HYDRO_SETTING = re.compile(
@@ -11,6 +21,30 @@ HYDRO_SETTING = re.compile(
     r"|type\s*:\s*(?:default|submit_answer|objective|remote_judge)\b)"
 )
 LISTS_TESTS = (re.compile(r"(?m)^(?:subtasks|cases)\s*:"), re.compile(r"\b(?:input|cases)\s*:|\btype\s*:\s*(?:min|sum|max)\b"))
+
+TEST_FOLDERS = ("testdata", "data", "tests")
+KEYS = frozenset(
+    {"type", "time", "memory", "subtasks", "cases", "checker_type", "checker", "interactor", "filename"}
+    | {"user_extra_files", "judge_extra_files", "time_limit_rate", "memory_limit_rate"}
+)
+REFUSED_TYPES = {
+    "objective": "It is a quiz (type objective), not a task for a program.",
+    "remote_judge": "Another site judges it (type remote_judge), so it has no tests.",
+    "submit_answer": "Hydro's problems in which teams submit answers (type submit_answer) are not supported.",
+    "communication": "Hydro's problems with a manager (type communication) are not supported.",
+}
+PROTOCOLS: dict[str, Protocol] = {
+    "testlib": "hydro",
+    "hustoj": "hustoj",
+    "qduoj": "qduoj",
+    "lemon": "lemon",
+    "syzoj": "syzoj",
+    "kattis": "kattis",
+}
+"""By `checker_type`."""
+
+GIVES_PARTS = rb"\bquitp\s*\(|\b_pc\s*\(|\bscore\("
+READS_SUBMISSION = rb"""["'](?:\./|/w/)?(?:user_)?code["']"""
 
 
 def config_of(folder: Path) -> str | None:
@@ -20,3 +54,126 @@ def config_of(folder: Path) -> str | None:
         if HYDRO_SETTING.search(text) or all(pattern.search(text) for pattern in LISTS_TESTS):
             return name
     return None
+
+
+def read(source: Source) -> Problem:
+    record = _settings("problem.yaml", source)
+    config_name = config_of(source.root) or CONFIG_FILES[0]
+    config = _settings(config_name, source)
+    _check_type(config)
+    source.note_ignored(config_name, config.keys() - KEYS)
+    files = _test_data(Path(config_name).parent, source)
+    groups, limits = read_groups(config, files, source)
+    problem = Problem(name=str(record.get("title") or source.root.name), groups=groups, text_tests=True)
+    use_largest(problem, limits, source)
+    note_languages(problem, _limits_by_language(problem, config), source)
+    _add_checking(problem, config, files, source)
+    streams = Streams(f"{config['filename']}.in", f"{config['filename']}.out") if config.get("filename") else STANDARD_STREAMS
+    include(problem, source, _graders(config, files, source), streams=streams)
+    add_statements(problem, record.get("content"), source)
+    # Without Hydro's export around it, a folder's files can have any names.
+    if not problem.statements and not record:
+        problem.statements = guessed_statements(source.files("."), source)
+    problem.solutions = [Solution(path, "accepted") for path in source.files("std") if family_of(path)]
+    problem.solutions += named_solutions(sorted({*source.files("."), *source.files("solutions"), *files.values()}), source)
+    source.notes.append("Hydro keeps the samples in the statement, so no test is shown to teams.")
+    return problem
+
+
+def _settings(name: str, source: Source) -> Settings:
+    """Hydro takes a missing or empty file for its defaults."""
+    path = source.find(name)
+    return source.settings(name) if path and source.text(path).strip() else {}
+
+
+def _check_type(config: Settings) -> None:
+    kind = str(config.get("type") or "default")
+    if kind not in {"default", "interactive"}:
+        raise Unconvertible(REFUSED_TYPES.get(kind, f"The type {kind:.50} is not supported. default and interactive are."))
+    if number(config.get("multi_pass") or 0, "multi_pass") > 1:
+        raise Unconvertible("Hydro's problems that run a program several times (multi_pass) are not supported.")
+
+
+def _test_data(folder: Path, source: Source) -> dict[str, Path]:
+    """Return the files beside the settings by their paths and by their bare names. Hydro keeps them all in one folder."""
+    below = [*TEST_FOLDERS, "input", "output"] if folder == Path() else ["*"]
+    files = {path.name: path for path in source.files(folder)}
+    for name in below:
+        for path in source.files(folder, f"{name}/*"):
+            if files.setdefault(path.name, path) != path:
+                raise Unconvertible(f"{source.name(files[path.name])} and {source.name(path)} would be one file in Hydro. Rename one.")
+    return files
+
+
+def _limits_by_language(problem: Problem, config: Settings) -> dict[str, Limits]:
+    times = mapping(config.get("time_limit_rate") or {}, "time_limit_rate")
+    memories = mapping(config.get("memory_limit_rate") or {}, "memory_limit_rate")
+    limits = {}
+    for language in sorted(times.keys() | memories.keys()):
+        seconds = (problem.seconds or 0) * number(times.get(language) or 1, "time_limit_rate")
+        memory_mib = (problem.memory_mib or 0) * number(memories.get(language) or 1, "memory_limit_rate")
+        limits[language] = Limits(seconds, memory_mib)
+    return limits
+
+
+def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], source: Source) -> None:
+    kind = str(config.get("checker_type") or "default")
+    checker = _program_name(config.get("checker"))
+    if config.get("type") == "interactive":
+        interactor = _file(_program_name(config.get("interactor")), "interactor", files)
+        problem.checking = _checking(Checking("hydro", interactor=interactor), interactor, config, files, source)
+    elif kind == "default":
+        source.notes.append(LINES_IGNORED)
+        if checker:
+            source.notes.append(f"warning: As in Hydro, the checker {checker:.100} is not used, because checker_type is not set.")
+    elif kind == "strict":
+        compare_lines_exactly(problem, source)
+    elif kind not in PROTOCOLS:
+        raise Unconvertible(f"The checker_type {kind:.50} is not supported. These are: default, strict, {', '.join(PROTOCOLS)}.")
+    elif kind == "testlib" and checker and "." not in checker and checker not in files:
+        use_standard_checker(problem, checker, source)
+    else:
+        program = _file(checker, "checker", files)
+        problem.checking = _checking(Checking(PROTOCOLS[kind], program), program, config, files, source)
+        if any(group.needs for group in problem.groups) and (kind in {"lemon", "syzoj"} or mentions(program, GIVES_PARTS)):
+            source.notes.append("warning: Unlike in Hydro, a subtask with a part of its points counts as passed for those that need it.")
+    if not problem.checking and not all(test.answer for group in problem.groups for test in group.tests):
+        raise Unconvertible("A test has no answer (output), and there is no checker.")
+
+
+def _checking(checking: Checking, program: Path, config: Settings, files: dict[str, Path], source: Source) -> Checking:
+    """Add the files that the jury's program needs."""
+    extra = [_file(str(name), "judge_extra_files", files) for name in sequence(config.get("judge_extra_files"))]
+    own_files: Files = {TEAM_SOURCE: ""} if mentions(program, READS_SUBMISSION) else {}
+    checking = replace(checking, resources=(*headers_beside(program, source), *extra), extra_files=own_files, rounding="down")
+    return with_header(checking, source)
+
+
+def _program_name(setting: object) -> str:
+    """A program is given as its file, or as `{file, lang}`."""
+    name = setting.get("file") if isinstance(setting, dict) else setting
+    return str(name or "")
+
+
+def _file(name: str, key: str, files: dict[str, Path]) -> Path:
+    if not name:
+        raise Unconvertible(f"The setting {key} is missing.")
+    if name not in files:
+        raise Unconvertible(f"The setting {key} names {name:.200}, which is missing.")
+    return files[name]
+
+
+def _graders(config: Settings, files: dict[str, Path], source: Source) -> dict[str, Path]:
+    """Return the headers for submissions, and the sources in C and C++ that the problem's `compile.sh` builds with them."""
+    extra = {str(name): _file(str(name), "user_extra_files", files) for name in sequence(config.get("user_extra_files"))}
+    script = source.text(extra.pop("compile.sh")) if "compile.sh" in extra else ""
+    compiled = [name for name, path in extra.items() if name in script and family_of(path) in {"c", "cpp"}]
+    others = [name for name, path in extra.items() if name not in compiled and path.suffix not in HEADERS]
+    if others or (script and not compiled):
+        raise Unconvertible(
+            f"user_extra_files has {listed(others or ['compile.sh'])}. Only headers, and graders in C or C++ that compile.sh names, "
+            "can be added to submissions."
+        )
+    if compiled:
+        source.notes.append(f"compile.sh is not run. Submissions are compiled together with {listed(compiled)}.")
+    return extra

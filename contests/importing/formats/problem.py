@@ -1,13 +1,16 @@
 """A problem as all importers describe it."""
 
 from dataclasses import dataclass, field
+from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from typing import Literal
+
+from contests.importing.formats.source import Unconvertible
 
 Files = dict[str, Path | str]
 """Files by their names in the package: an original, or a text."""
 
-Protocol = Literal["testlib", "cms", "dmoj", "coci"]
+Protocol = Literal["testlib", "cms", "dmoj", "coci", "hydro", "uoj", "sinol", "boca", "hustoj", "qduoj", "lemon", "syzoj", "kattis"]
 """How a checker or an interactor is called and gives its result. See `shipped/adapter.py`."""
 
 
@@ -40,6 +43,9 @@ class Group:
     needs: tuple[str, ...] = ()
     """The earlier groups that must pass."""
 
+    is_whole: bool = False
+    """True if a test fails unless the checker gives it all points."""
+
     @property
     def total(self) -> float:
         return sum(test.points for test in self.tests) if self.points is None else self.points
@@ -58,6 +64,9 @@ class Solution:
 
     solves: tuple[str, ...] = ()
     """The groups in which it must earn all points."""
+
+    points: float | None = None
+    """What it must earn in all, if that is known."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -82,6 +91,12 @@ class Checking:
 
     passes_without_points: bool = False
     """True if a test that is accepted with 0 points counts as passed for the groups that need it."""
+
+    rounding: Literal["", "down", "up"] = ""
+    """How a part of a test's points becomes a whole number. Empty if it does not."""
+
+    token: str = ""
+    """The first line of every output, which only the jury's grader knows. The checker does not see it."""
 
 
 @dataclass(slots=True)
@@ -120,3 +135,23 @@ class Problem:
     @property
     def total(self) -> float:
         return sum(group.total for group in self.groups)
+
+
+def whole_shares(points: float, count: int) -> list[float]:
+    """Divide points into whole numbers. The last shares get one more, so that none is lost."""
+    if not count:
+        return []
+    share, left = divmod(int(points), count)
+    return [share] * (count - left) + [share + 1] * left
+
+
+def in_order_of_needs(groups: list[Group]) -> list[Group]:
+    """Keep the order of the groups, unless one depends on a later one."""
+    position = {group.name: at for at, group in enumerate(groups)}
+    if all(position.get(need, -1) < position[group.name] for group in groups for need in group.needs):
+        return groups
+    try:
+        order = TopologicalSorter({group.name: group.needs for group in groups}).static_order()
+        return [groups[position[name]] for name in order if name in position]
+    except CycleError as error:
+        raise Unconvertible("Its groups depend on each other in a circle.") from error

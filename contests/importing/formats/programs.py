@@ -16,6 +16,7 @@ COMPILERS = {"c": ["gcc"], "cpp": ["g++ -std=gnu++17", "g++ -std=gnu++2b", "g++ 
 """Tried in turn: most formats do not say which standard a program needs."""
 
 CLOSES_OUTPUT = rb"close\s*\(\s*(?:stdout|1|STDOUT_FILENO|fileno\s*\(\s*stdout|sys\.stdout\.fileno)\b"
+INCLUDES_TESTLIB = rb'#\s*include\s*["<]testlib\.h'
 UNBUFFERED = "assize_unbuffered.c"
 LINES_IGNORED = "Output is compared word by word. Unlike in the original system, a line break counts as a space."
 
@@ -42,7 +43,7 @@ def output_validator(checking: Checking, source: Source) -> Files:
     """Return the files of an output validator that builds and calls the checker and the interactor."""
     files: Files = {**{path.name: path for path in checking.resources}, **checking.extra_files}
     script = ["#!/bin/sh", "set -e"]
-    closes_output = checking.protocol != "cms" and mentions(checking.interactor, CLOSES_OUTPUT)
+    closes_output = checking.protocol not in {"cms", "sinol"} and mentions(checking.interactor, CLOSES_OUTPUT)
     if closes_output:
         source.mended.add(Mistake.MANAGER_END)
     settings: dict[str, object] = {
@@ -51,12 +52,14 @@ def output_validator(checking: Checking, source: Source) -> Files:
         "swapped_pipes": checking.swapped_pipes,
         "closes_output": closes_output,
         "passes_without_points": checking.passes_without_points,
+        "rounding": checking.rounding,
+        "token": checking.token,
     }
     flags = "-O2 -I. -DCMS" if checking.protocol == "cms" else "-O2 -I."  # CMS's testlib prints shares only with this macro.
     for role, path in (("checker", checking.checker), ("interactor", checking.interactor)):
         if path is None:
             continue
-        if "testlib.h" not in files and mentions(path, rb'#\s*include\s*["<]testlib\.h'):
+        if "testlib.h" not in files and mentions(path, INCLUDES_TESTLIB):
             raise Unconvertible(f"{source.name(path)} needs testlib.h. Put that file beside it.")
         files[path.name] = shipped(path.name) if path.parent == SHIPPED else path
         compilers = COMPILERS.get(family_of(path))

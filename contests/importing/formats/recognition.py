@@ -69,6 +69,8 @@ def format_of(folder: Path) -> Format | None:
 
 def foreign_settings(folder: Path) -> list[str]:
     """Return the files that have the name of a known format's settings, but belong to a system that is not known."""
+    if _marked_format(folder) in {Format.HYDRO, Format.SINOL}:
+        return []
     return [name for name in _markers_in(folder) if _is_foreign(folder, name)]
 
 

@@ -79,7 +79,8 @@ class Source:
         return {str(path.relative_to(self.root / folder)): path for path in self.files(folder, "**/*")}
 
     def name(self, path: Path) -> str:
-        return str(path.relative_to(self.root))
+        """Return a file's name for messages. One that was made of the folder's files lies in `scratch`."""
+        return str(path.relative_to(self.scratch if path.is_relative_to(self.scratch) else self.root))
 
     def text(self, path: Path, fallback: str = "cp1252") -> str:
         """Return a small file's text. `fallback` is its encoding if it is not Unicode."""
@@ -97,7 +98,8 @@ class Source:
 
     def settings(self, name: str) -> dict[str, Any]:
         """Return the keys and values of a JSON or YAML file."""
-        text = self.text(self.file(name))
+        # YAML allows a tab after a key, but PyYAML does not.
+        text = re.sub(r"(?m)^( *[\w-]+:)\t+", r"\1 ", self.text(self.file(name)))
         try:
             return mapping(json.loads(text) if name.endswith(".json") else parse_yaml(text.encode(), name), name)
         except (ValueError, RecursionError) as error:

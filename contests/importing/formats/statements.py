@@ -26,6 +26,22 @@ REFERENCE = re.compile(
     re.IGNORECASE,
 )
 
+CHINESE_LETTER = re.compile("[\u4e00-\u9fff]")
+KANA = re.compile("[\u3040-\u30ff]")
+CHINESE_HEADINGS = {"description": "题目描述", "input": "输入", "output": "输出", "sample": "样例", "hint": "提示"}
+
+
+def guessed_language(text: str) -> str:
+    """Return the language of a statement from a Chinese system, where it does not say one."""
+    if KANA.search(text):
+        return "ja"
+    return "zh" if CHINESE_LETTER.search(text) else "en"
+
+
+def heading(part: str, language: str) -> str:
+    """Return the heading of a part that such a system keeps without one."""
+    return CHINESE_HEADINGS[part] if language.startswith("zh") else part.capitalize()
+
 
 def language_code(word: str) -> str | None:
     """Return the code of a language written as `german`, `de` or `de_CH`, or None for another word."""

@@ -151,7 +151,8 @@ def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, st
         "score_aggregation": "sum" if group.points is None else "min",
         "require_pass": [folders[name] for name in needs],
     }
-    if problem.checking:
+    # Without the test's points as its argument, the validator rejects all but a full result.
+    if problem.checking and not group.is_whole:
         settings["output_validator_args"] = [str(group.tests[0].points if group.points is None else group.points)]
     files: Files = {f"{folder}/test_group.yaml": _yaml(settings)}
     if not is_divided:
@@ -192,6 +193,8 @@ def _solutions(problem: Problem, folders: Mapping[str, str], source: Source) -> 
         said: dict[str, Any] = {folders[one.name]: {"score": one.total} for one in problem.groups if one.name in solution.solves}
         if solution.language or language.family == "python":  # The ICPC format would mean PyPy.
             said["language"] = solution.language or language.id
+        if solution.points is not None:
+            said["score"] = solution.points
         if solution.expected == SLOW_OR_ACCEPTED:
             said["permitted"] = ["AC", "TLE"]
         if said:

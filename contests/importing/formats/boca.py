@@ -1,0 +1,133 @@
+"""Read a problem package of BOCA. Its settings are shell scripts, which are read here and never run."""
+
+import re
+from pathlib import Path
+
+from contests.importing.formats.limits import Limits, note_languages
+from contests.importing.formats.plain import named_solutions
+from contests.importing.formats.problem import Checking, Group, Problem, Test
+from contests.importing.formats.programs import mentions
+from contests.importing.formats.source import Source, Unconvertible, listed
+from contests.importing.formats.statements import KINDS, statement
+
+INFO = "description/problem.info"
+SETTING = re.compile(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$")
+ECHO = re.compile(r"""echo\s+["']?([0-9]{1,9}(?:\.[0-9]{1,9})?)["']?""")
+LEADING_LANGUAGES = ("cpp", "cc", "c")
+"""Their scripts stand for the problem."""
+
+COMPARING_COMMAND = re.compile(r"(?:if \[|echo\b|exit\b|w?diff\b|wd=|(?:then|else|fi)$)")
+"""BOCA's own compare script has no other commands."""
+
+RUNS_ALONE = rb"\A\x7fELF|\A#!(?s:.*?)\bexit\W{1,2}4\b"
+NEEDS_OTHER_FILES = rb"\A#!(?s:.*?)(?:\.\./|\.exe\b)"
+TALKS_TO_PROGRAM = rb"(?m)^[^#\n]*\binteractor"
+
+
+def read(source: Source) -> Problem:
+    info = {key: value.strip().strip("\"'") for key, value in SETTING.findall(source.text(source.file(INFO)))}
+    if interactive := [path for path in source.files("run") if mentions(path, TALKS_TO_PROGRAM)]:
+        raise Unconvertible(f"{source.name(interactive[0])} starts an interactor. BOCA's scripts for running programs are not supported.")
+    problem = Problem(
+        name=info.get("fullname") or info.get("basename") or source.root.name,
+        groups=[Group("", _tests(source))],
+        checking=_checking(source),
+        text_tests=True,
+        solutions=named_solutions([*source.files("."), *source.files("solutions")], source),
+    )
+    _add_limits(problem, source)
+    _add_description(problem, info.get("descfile", ""), source)
+    source.notes.append("BOCA keeps the samples in the statement, so no test is shown to teams.")
+    return problem
+
+
+def _tests(source: Source) -> list[Test]:
+    """An input and its answer have the same name."""
+    tests = [Test(path, source.file(f"output/{path.name}")) for path in source.files("input")]
+    if not tests:
+        raise Unconvertible("There are no tests in input/.")
+    return tests
+
+
+def _scripts(folder: str, source: Source) -> list[Path]:
+    """Return a folder's scripts, one for each language, with the leading one first."""
+    paths = source.files(folder)
+    leading = [path for name in LEADING_LANGUAGES for path in paths if path.name == name]
+    return list(dict.fromkeys([*leading, *paths]))
+
+
+def _commands(script: Path, source: Source) -> list[str]:
+    lines = (re.sub(r"(?:^|\s)#.*", "", line) for line in source.text(script).splitlines())
+    commands = (command.strip() for line in lines for command in line.split(";"))
+    return [command for command in commands if command]
+
+
+def _add_limits(problem: Problem, source: Source) -> None:
+    by_language = {}
+    unread = []
+    for script in _scripts("limits", source):
+        printed = _printed_numbers(script, source)
+        if len(printed) < 3 or not all(printed[:3]):
+            unread.append(source.name(script))
+            continue
+        seconds, repetitions, megabytes = printed[:3]
+        if repetitions != 1 and not by_language:
+            source.notes.append(
+                f"BOCA allows {seconds:g} s for {repetitions:g} runs of a test. Here it runs once, in that part of the time."
+            )
+        by_language[script.name] = Limits(round(seconds / repetitions, 3), megabytes)
+    if unread:
+        source.notes.append(f"warning: These scripts do not just print their limits, and are not run: {listed(unread)}.")
+    if by_language:
+        general = next(iter(by_language.values()))
+        problem.seconds, problem.memory_mib = general.seconds, general.memory_mib
+        note_languages(problem, by_language, source)
+
+
+def _printed_numbers(script: Path, source: Source) -> list[float]:
+    """Return the seconds, repetitions, MB of memory and KB of output. Return none if the script does more than print them."""
+    numbers = []
+    for command in _commands(script, source):
+        if command.startswith("exit"):
+            break
+        printed = ECHO.fullmatch(command)
+        if printed is None:
+            return []
+        numbers.append(float(printed[1]))
+    return numbers
+
+
+def _checking(source: Source) -> Checking | None:
+    """Run the compare script if it is the jury's own and needs nothing else."""
+    scripts = _scripts("compare", source)
+    if not scripts:
+        source.notes.append("No checker came with the problem. Output is compared word by word, and capital letters count.")
+        return None
+    script, name = scripts[0], source.name(scripts[0])
+    source.used.update(scripts)
+    if not mentions(script, rb"\A\x7fELF") and all(COMPARING_COMMAND.match(command) for command in _commands(script, source)):
+        source.notes.append(
+            f"warning: {name} is not used: it only calls diff. Output is compared word by word, so other spacing is accepted."
+        )
+        return None
+    if mentions(script, RUNS_ALONE) and not mentions(script, NEEDS_OTHER_FILES):
+        source.notes.append(f"warning: {name} is the checker for all languages. Try it with a solution.")
+        return Checking("boca", script)
+    source.notes.append(
+        f"warning: {name} is a checker that cannot be run here, and is not used. "
+        "Output is compared word by word, so other right answers are rejected."
+    )
+    return None
+
+
+def _add_description(problem: Problem, name: str, source: Source) -> None:
+    """BOCA gives teams this one file of the folder."""
+    if not name:
+        return
+    path = source.find(f"description/{Path(name).name}")
+    if path is None:
+        source.notes.append(f"warning: {INFO} names the statement {name:.100}, which is missing.")
+    elif path.suffix.lower() in {*KINDS, ".txt"}:
+        problem.statements = statement(path, None, source)
+    else:
+        problem.attachments = {path.name: path}

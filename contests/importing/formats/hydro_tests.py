@@ -1,0 +1,140 @@
+"""Find the tests of a Hydro problem, and divide its 100 points among subtasks and tests as Hydro's judge does."""
+
+import math
+import re
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+from contests.importing.formats.limits import Limits
+from contests.importing.formats.problem import Group, Test, in_order_of_needs, whole_shares
+from contests.importing.formats.source import Source, Unconvertible, listed, mapping, natural, number, sequence
+
+Settings = dict[str, Any]
+
+TOTAL_POINTS = 100
+DEFAULT_LIMITS = Limits(seconds=1, memory_mib=256)
+NO_FILE = (None, "", "/dev/null")
+TIME = re.compile(r"([0-9]{1,12}(?:\.[0-9]*)?)\s*(s|ms?|us?|)", re.IGNORECASE)
+MEMORY = re.compile(r"([0-9]{1,12}(?:\.[0-9]*)?)\s*(?:([kmg])i?b?)?", re.IGNORECASE)
+PER_SECOND = {"s": 1, "": 1000, "m": 1000, "ms": 1000, "u": 10**6, "us": 10**6}
+MIB_PER_UNIT = {"k": 1 / 1024, "m": 1, "g": 1024}
+
+INPUT_ENDING = re.compile(r"\.(?:in|txt|in\.txt)$", re.IGNORECASE)
+NUMBERED_ENDING = re.compile(r"(\D*)\.in([0-9]+)", re.IGNORECASE)
+"""As in `sum.in3`, whose answer is `sum.ou3` or `sum.out3`."""
+
+LAST_NUMBERS = re.compile(r"(?:(?<![0-9])(?P<subtask>[0-9]+)[-_])?(?<![0-9])[0-9]+$")
+FIRST_NUMBER = re.compile(r"[0-9]+[-_]")
+
+
+def read_groups(config: Settings, files: dict[str, Path], source: Source) -> tuple[list[Group], list[Limits]]:
+    """Return the subtasks, and the limits of each test. `files` are the test data by name."""
+    subtasks = _subtasks(config, files, source)
+    general = limits_in(config, DEFAULT_LIMITS)
+    groups, limits = [], []
+    for subtask, points in zip(subtasks, _divided(TOTAL_POINTS, subtasks), strict=True):
+        cases = [mapping(case, "A test in cases") for case in sequence(subtask.get("cases"))]
+        source.count_tests(len(cases))
+        of_subtask = limits_in(subtask, general)
+        limits += [limits_in(case, of_subtask) for case in cases]
+        groups.append(_group(subtask, cases, points, files))
+    return in_order_of_needs(groups), limits
+
+
+def limits_in(settings: Settings, inherited: Limits) -> Limits:
+    """Return the limits that `time` and `memory` give. Bare numbers are milliseconds and megabytes."""
+    limits = inherited
+    if settings.get("time"):
+        time = TIME.fullmatch(str(settings["time"]).strip())
+        if time is None:
+            raise Unconvertible(f"time must be like 1s or 500ms, not {settings['time']!r:.50}.")
+        limits = replace(limits, seconds=float(time[1]) / PER_SECOND[time[2].lower()])
+    if settings.get("memory"):
+        memory = MEMORY.fullmatch(str(settings["memory"]).strip())
+        if memory is None:
+            raise Unconvertible(f"memory must be like 256m or 1g, not {settings['memory']!r:.50}.")
+        limits = replace(limits, memory_mib=math.ceil(float(memory[1]) * MIB_PER_UNIT[(memory[2] or "m").lower()]))
+    return limits
+
+
+def _subtasks(config: Settings, files: dict[str, Path], source: Source) -> list[Settings]:
+    """Return the subtasks with their ids and cases. If the settings list no test, the files' names decide."""
+    if config.get("cases"):
+        return [{"id": 1, "type": "sum", "cases": config["cases"]}]
+    said = [mapping(subtask, "A subtask") for subtask in sequence(config.get("subtasks"))]
+    subtasks = {}
+    for position, subtask in enumerate(said, start=1):
+        key = int(number(subtask.get("id", position), "The id of a subtask"))
+        if key in subtasks:
+            raise Unconvertible(f"Two subtasks have the id {key}.")
+        subtasks[key] = subtask | {"id": key}
+    if not any(subtask.get("cases") for subtask in said):
+        _add_named_tests(subtasks, files, source)
+    return [subtasks[key] for key in sorted(subtasks)]
+
+
+def _add_named_tests(subtasks: dict[int, Settings], files: dict[str, Path], source: Source) -> None:
+    """`a2-1.in` is in subtask 2, which counts whole. Tests such as `a1.in` are in subtask 1, and each earns its own points."""
+    cases: dict[int, list[Settings]] = {}
+    by_lower_name = {name.lower(): name for name in files}
+    for name in sorted(files, key=natural):
+        answer = next((by_lower_name[one] for one in _answer_names(name.lower()) if one in by_lower_name), None)
+        stem = INPUT_ENDING.sub("", name)
+        numbers = LAST_NUMBERS.search(stem)
+        if answer and (numbers or FIRST_NUMBER.match(stem)):
+            named_subtask = numbers["subtask"] if numbers else None
+            key = int(named_subtask or 1)
+            subtasks.setdefault(key, {"id": key, "type": "min" if named_subtask else "sum"})
+            cases.setdefault(key, []).append({"input": name, "output": answer})
+    if not cases:
+        raise Unconvertible("It has no tests. Hydro needs pairs such as 1.in and 1.out in testdata/, or a list of them in config.yaml.")
+    taken = {name for own in cases.values() for case in own for name in case.values()}
+    left_out = [name for name in files if name.lower().endswith((".in", ".out", ".ans")) and name not in taken]
+    if left_out:
+        source.notes.append(f"warning: Left out as in Hydro, because the partner or a number in the name is missing: {listed(left_out)}.")
+    for key, own in cases.items():
+        subtasks[key]["cases"] = own
+
+
+def _answer_names(name: str) -> list[str]:
+    if numbered := NUMBERED_ENDING.fullmatch(name):
+        names = [f"{numbered[1]}.{ending}{numbered[2]}" for ending in ("ou", "out")]
+    elif INPUT_ENDING.search(name):
+        names = [INPUT_ENDING.sub(ending, name) for ending in (".out", ".ans", ".out.txt", ".ans.txt", ".txt")]
+    else:
+        return []
+    renamed = [one.replace("input", "output") for one in names]
+    # A text file is an answer only by the word output in its name.
+    return [one for one in (*names, *renamed) if one != INPUT_ENDING.sub(".txt", name)]
+
+
+def _divided(points: float, parts: list[Settings]) -> list[float]:
+    """Return the points of each part. Those without a score, or with 0, share what the others leave."""
+    stated = [number(part.get("score") or 0, "score") for part in parts]
+    shares = iter(whole_shares(max(points - sum(stated), 0), stated.count(0)))
+    return [score or next(shares) for score in stated]
+
+
+def _group(subtask: Settings, cases: list[Settings], points: float, files: dict[str, Path]) -> Group:
+    name, kind = str(subtask["id"]), subtask.get("type") or "min"
+    needs = tuple(str(need) for need in sequence(subtask.get("if")))
+    tests = [Test(_file(case.get("input"), files), _file(case.get("output"), files)) for case in cases]
+    if any(test.input is None and test.answer is None for test in tests):
+        raise Unconvertible(f"A test of subtask {name} has neither input nor output.")
+    if kind == "sum":
+        scored = [replace(test, points=own) for test, own in zip(tests, _divided(points, cases), strict=True)]
+        return Group(name, scored, needs=needs)
+    if kind == "min" or (kind == "max" and len(tests) == 1):
+        scores = [number(case["score"], "score") for case in cases if case.get("score")]
+        return Group(name, tests, min([points, *scores]), needs)
+    raise Unconvertible(f"Subtask {name} has the type {kind!s:.50}, which is not supported. sum and min are.")
+
+
+def _file(name: object, files: dict[str, Path]) -> Path | None:
+    if name in NO_FILE:
+        return None
+    bare_name = str(name).rpartition("/")[2]
+    if bare_name not in files:
+        raise Unconvertible(f"The settings name the test file {name!s:.200}, which is missing.")
+    return files[bare_name]

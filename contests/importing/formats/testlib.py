@@ -1,0 +1,52 @@
+"""Judge as the systems that bring testlib themselves: by one of its standard checkers, or by a program that includes its header."""
+
+from dataclasses import replace
+from pathlib import Path
+
+from contests.importing.formats.problem import Checking, Problem
+from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, SHIPPED, mentions, shipped
+from contests.importing.formats.source import Source, Unconvertible, listed
+
+WORDS = ("case_sensitive",)
+EXACT = ("case_sensitive", "space_change_sensitive")
+STANDARD_CHECKERS = {
+    **dict.fromkeys(("wcmp", "ncmp", "icmp", "hcmp", "lcmp", "caseicmp", "casencmp", "casewcmp"), WORDS),
+    **dict.fromkeys(("fcmp", "bcmp"), EXACT),
+    **dict.fromkeys(("yesno", "nyesno"), ()),
+    **dict.fromkeys(("acmp", "rcmp"), ("float_absolute_tolerance", "1.5e-6")),
+    **dict.fromkeys(("dcmp", "rcmp6"), ("float_tolerance", "1e-6")),
+    "rncmp": ("float_absolute_tolerance", "1.5e-5"),
+    "rcmp4": ("float_tolerance", "1e-4"),
+    "rcmp9": ("float_tolerance", "1e-9"),
+}
+"""The flags of the default output validator that compare in the same way."""
+
+
+def use_standard_checker(problem: Problem, name: str, source: Source) -> None:
+    """Compare as the checker of this name does."""
+    if name == "uncmp":
+        problem.checking = Checking("testlib", SHIPPED / "unordered.py")
+    elif name == "fcmp":
+        compare_lines_exactly(problem, source)
+    elif name in STANDARD_CHECKERS:
+        problem.comparison = STANDARD_CHECKERS[name]
+    else:
+        known = listed(sorted([*STANDARD_CHECKERS, "uncmp"]), 30)
+        raise Unconvertible(f"The built-in checker {name:.50} is not supported. These are: {known}.")
+    if name == "lcmp":
+        source.notes.append(LINES_IGNORED)
+
+
+def compare_lines_exactly(problem: Problem, source: Source) -> None:
+    problem.comparison = EXACT
+    problem.final_newline = True
+    source.notes.append("Every space in the output counts. Unlike in the original system, the last line must end with a line break too.")
+
+
+def with_header(checking: Checking, source: Source) -> Checking:
+    """Add our stand-in for `testlib.h` if a program needs that file and the problem does not bring it."""
+    program: Path | None = checking.checker or checking.interactor
+    if program is None or not mentions(program, INCLUDES_TESTLIB) or any(path.name == "testlib.h" for path in checking.resources):
+        return checking
+    source.notes.append(f"{source.name(program)} is built with a stand-in for testlib.h. If it does not compile, put that file beside it.")
+    return replace(checking, extra_files={**checking.extra_files, "testlib.h": shipped("testlib_stand_in.h")})
