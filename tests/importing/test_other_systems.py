@@ -173,6 +173,14 @@ def test_the_tests_of_a_cms_task_can_have_other_names(tmp_path, tests):
     assert "do not have CMS's names" in notes
 
 
+@pytest.mark.parametrize("title", ["007", "No", "1.10"])
+@pytest.mark.parametrize(("files", "name"), [(hydro(), "problem.yaml"), (sinol(), "config.yml"), (cms(), "task.yaml")])
+def test_a_title_stays_as_it_is_written(tmp_path, files, name, title):
+    package, _ = converted(tmp_path, files | {name: files[name].replace("Sum", title)})
+
+    assert f"name: '{title}'" in (package.root / "problem.yaml").read_text()
+
+
 def test_a_hydro_statement_gets_its_pictures_and_attachments_but_no_solution(tmp_path):
     text = "![map](file://the%20map.png?type=additional_file) [Big](file://big.zip)\n\n```input1\n1 2\n```\n"
     public = {f"additional_file/{name}": name for name in ("the map.png", "big.zip", "std.cpp", "题解.pdf")}

@@ -11,7 +11,8 @@ from pathlib import Path
 
 import yaml
 
-from contests.importing.formats.source import Source, Unconvertible, is_visible
+from contests.importing.formats.source import Source, Unconvertible, is_visible, mapping
+from runners.agent.packages.icpc.problem_file import read_problem_file
 
 SETTINGS = "testdata.yaml"
 SCORE_TAG = re.compile(rb"@EXPECTED_SCORE@:[ \t]*[0-9]")
@@ -45,7 +46,10 @@ def rewrite(source: Source, target: Path) -> None:
         name = folder.relative_to(target)
         if not any(part.endswith(".files") for part in name.parts):
             _write(folder / SETTINGS, _settings(name, source, by_validator=by_validator))
-    problem = source.settings("problem.yaml")
+    written = read_problem_file(source.root)
+    problem = mapping(written.settings, "problem.yaml")
+    if written.names:
+        problem["name"] = written.names.get("") or dict(written.names)
     if by_validator and problem.get("validation") in ("custom", "custom interactive"):
         _write(target / "problem.yaml", problem | {"validation": f"{problem['validation']} score"})
     source.notes.append(NOTE)

@@ -1,5 +1,6 @@
 """A problem as all importers describe it."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
@@ -10,7 +11,7 @@ from contests.importing.formats.source import Unconvertible
 Files = dict[str, Path | str]
 """Files by their names in the package: an original, or a text."""
 
-Protocol = Literal["testlib", "cms", "dmoj", "coci", "hydro", "uoj", "sinol", "boca", "hustoj", "qduoj", "lemon", "syzoj", "kattis"]
+Protocol = Literal["testlib", "cms", "dmoj", "coci", "hydro", "uoj", "sinol", "boca", "hustoj", "qduoj", "lemon", "syzoj", "kattis", "rime"]
 """How a checker or an interactor is called and gives its result. See `shipped/adapter.py`."""
 
 
@@ -98,6 +99,9 @@ class Checking:
     token: str = ""
     """The first line of every output, which only the jury's grader knows. The checker does not see it."""
 
+    flags: tuple[str, ...] = ()
+    """For the compiler."""
+
 
 @dataclass(slots=True)
 class Problem:
@@ -131,6 +135,8 @@ class Problem:
     statements: Files = field(default_factory=dict)
     attachments: dict[str, Path] = field(default_factory=dict)
     solutions: list[Solution] = field(default_factory=list)
+    generators: Callable[[Files], Files] | None = None
+    """For tests that a runner must generate: returns the files of `generators/`, given the package's other files."""
 
     @property
     def total(self) -> float:

@@ -55,7 +55,8 @@ def output_validator(checking: Checking, source: Source) -> Files:
         "rounding": checking.rounding,
         "token": checking.token,
     }
-    flags = "-O2 -I. -DCMS" if checking.protocol == "cms" else "-O2 -I."  # CMS's testlib prints shares only with this macro.
+    macros = ["-DCMS"] if checking.protocol == "cms" else []  # CMS's testlib prints shares only with this macro.
+    flags = shlex.join(["-O2", "-I.", *macros, *checking.flags])
     for role, path in (("checker", checking.checker), ("interactor", checking.interactor)):
         if path is None:
             continue

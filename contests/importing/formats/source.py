@@ -21,6 +21,7 @@ MAX_TESTS = MAX_ENTRIES // 2
 MAX_LISTED = 12
 BEGINNING_BYTES = 1 << 16
 UTF_16 = (codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE)
+NAMING_KEY = re.compile(r"title(?:_\w+)?|name|nome|nome_breve|filename|sinol_task_id")
 CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
 
 
@@ -100,8 +101,10 @@ class Source:
         """Return the keys and values of a JSON or YAML file."""
         # YAML allows a tab after a key, but PyYAML does not.
         text = re.sub(r"(?m)^( *[\w-]+:)\t+", r"\1 ", self.text(self.file(name)))
+        if not name.endswith(".json"):
+            return _yaml_settings(text.encode(), name)
         try:
-            return mapping(json.loads(text) if name.endswith(".json") else parse_yaml(text.encode(), name), name)
+            return mapping(json.loads(text), name)
         except (ValueError, RecursionError) as error:
             raise Unconvertible(f"{name} is not readable JSON: {error}") from error
 
@@ -118,6 +121,16 @@ class Source:
             unused += [self.name(path) + ("/" if path.is_dir() else "") for path in left]
         if unused:
             self.notes.append(f"Not used: {listed(sorted(unused, key=natural), 50)}.")
+
+
+def _yaml_settings(raw: bytes, name: str) -> dict[str, Any]:
+    settings = mapping(parse_yaml(raw, name), name)
+    # YAML makes 7 of the title 007, and False of No.
+    misread = [key for key, value in settings.items() if NAMING_KEY.fullmatch(key) and not isinstance(value, str | None)]
+    if misread:
+        written = parse_yaml(raw, name, as_text=True)
+        settings |= {key: written[key] for key in misread}
+    return settings
 
 
 def beginning(path: Path) -> str:

@@ -32,6 +32,8 @@ def write(problem: Problem, source: Source, target: Path) -> None:
     files: Files = {"problem.yaml": _yaml(_metadata(problem, source))}
     files |= _own_settings(problem, folders, source)
     files |= _below("data", _data(problem, folders))
+    if problem.generators:
+        files |= _below("generators", problem.generators(files))
     files |= _below("statement", problem.statements) | _below("attachments", problem.attachments)
     files |= _below("submissions", _solutions(problem, folders, source))
     if problem.checking:

@@ -16,6 +16,7 @@ qduoj      input output                                 exit code 0
 lemon      input output answer points file file         points in the first file, a message in the second
 syzoj      none: files in its folder                    a percentage on stdout
 kattis     input answer feedback/, < output             exit code 42 or 43
+rime       --infile --difffile --outfile                exit code 0
 
 If there are both, the checker judges the interactor's output: its file, or for cms its stdout.
 """
@@ -99,6 +100,7 @@ class Validation:
             "boca": (OUTPUT, self.answer, self.given),
             "lemon": (self.given, OUTPUT, self.answer, f"{self.points or 100:g}", SCORE_FILE, MESSAGE_FILE),
             "syzoj": (),
+            "rime": ("--infile", self.given, "--difffile", self.answer, "--outfile", OUTPUT),
         }.get(self.protocol, (self.given, OUTPUT, self.answer))
         return self.call("checker", *arguments, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE)
 
@@ -190,7 +192,7 @@ class Validation:
         """These checkers use no library, and print their messages to stdout."""
         code = done.returncode
         self.tell(done.stdout)
-        if self.protocol in {"hustoj", "qduoj"}:
+        if self.protocol in {"hustoj", "qduoj", "rime"}:
             return float(code == 0)
         if self.protocol == "boca" and code in BOCA_RESULTS:
             return BOCA_RESULTS[code]
