@@ -140,6 +140,8 @@ class Child:
         self._answer.write(_answer_of(function, self._limits.megabytes))
         self._answer.flush()
         connection.close()
+        # The usual end would wait for the threads of the parent's executors, and a server forks in one of those.
+        os._exit(0)
 
 
 def _answer_of(function: Callable[[], Any], megabytes: int) -> bytes:

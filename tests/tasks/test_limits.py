@@ -3,6 +3,7 @@
 import os
 import signal
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -29,6 +30,11 @@ def test_a_limited_function_has_its_own_process_and_connection(transactional_db)
     assert pid != os.getpid()
     assert niceness >= 10
     assert Installation.read().reason == "after"
+
+
+def test_a_thread_of_a_server_can_call_it():
+    with ThreadPoolExecutor(1) as threads:
+        assert threads.submit(limited, os.getppid).result() == os.getpid()
 
 
 def test_a_refusal_comes_back_as_it_was_raised():
