@@ -37,7 +37,7 @@ FOLDER = "exports"
 KEPT_FOR = timedelta(hours=6)
 DIRECT_SUBMISSIONS = 1000
 DIRECT_BYTES = 50 * 1024 * 1024
-"""An export with no more submissions than that, and no more bytes of packages, is sent at once."""
+"""An export within both limits is sent at once. The bytes are those of its packages."""
 PROGRESS_SECONDS = 1
 
 
@@ -144,6 +144,7 @@ def _remove(_reason: str = "", *, key: str, **_: Any) -> None:
 @task(Queue.EXPORTS, on_failure=_remove)
 def make_export(*, key: str, members: str, arguments: dict[str, Any], time_zone: str, language: str) -> None:
     """Write the ZIP to the storage. No row refers to it, so backups leave it out."""
+    make_export.note_progress("Its files are being collected.", key=key)
     with scratch() as folder, timezone.override(time_zone), translation.override(language):
         draft = folder / "export.zip"
         with draft.open("wb") as file:
