@@ -22,9 +22,9 @@ def pools_of(tags: Iterable[str]) -> list[str]:
 class RunnerState(models.TextChoices):
     """An operator's decision about a key. `revoked` is for ever."""
 
-    PENDING = "pendingApproval", "new, not yet allowed"
-    APPROVED = "approved", "allowed"
-    REVOKED = "revoked", "removed for ever"
+    PENDING = "pendingApproval", "waiting for approval"
+    APPROVED = "approved", "approved"
+    REVOKED = "revoked", "revoked"
 
 
 class Transport(models.TextChoices):
@@ -73,7 +73,7 @@ class Pool(models.Model):
     memory_bytes, disk_bytes = _in_bytes("memory_mib"), _in_bytes("disk_mib")
 
     class Meta:
-        verbose_name = "machine group"
+        verbose_name = "pool"
         ordering = ["name"]
         constraints = [
             models.CheckConstraint(
@@ -87,7 +87,7 @@ class Pool(models.Model):
 
 
 class Runner(models.Model):
-    """A judging machine: one Ed25519 key, what it declares of itself, and what operators decided.
+    """A program that judges: one Ed25519 key, what it declares of itself, and what operators decided.
 
     `tags` belong to the operator after the first registration; an empty list means `default`.
     `jobs_done` counts judged results. `slug` names it on the channel, once it has a key there.
@@ -133,14 +133,14 @@ class Runner(models.Model):
     features = ArrayField(models.TextField(), null=True, editable=False)
 
     class Meta:
-        verbose_name = "judging machine"
+        verbose_name = "runner"
         ordering = ["-registered_at"]
         permissions = [
-            ("approve_runner", "Can allow a new judging machine"),
-            ("revoke_runner", "Can remove a judging machine for ever"),
-            ("pause_runner", "Can pause a judging machine and resume it"),
-            ("retag_runner", "Can change a judging machine's groups"),
-            ("key_runner", "Can give a judging machine a key for the channel"),
+            ("approve_runner", "Can approve a runner"),
+            ("revoke_runner", "Can revoke a runner"),
+            ("pause_runner", "Can pause a runner and resume it"),
+            ("retag_runner", "Can retag a runner"),
+            ("key_runner", "Can give a runner a key for the channel"),
         ]
         constraints = [
             models.CheckConstraint(name="runner_fingerprint_is_hex", condition=Q(fingerprint__regex=r"^[0-9a-f]{64}$")),

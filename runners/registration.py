@@ -14,7 +14,7 @@ from runners.abilities import abilities, features
 from runners.authentication import spend
 from runners.database import Clock
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
-from runners.models import Pool, Runner, RunnerState, Transport
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, Transport
 
 
 class TagLimits(Protocol):
@@ -40,8 +40,8 @@ def clean_tags(tags: Iterable[str], *, limits: TagLimits) -> list[str]:
 
 
 def note_pools(tags: Iterable[str]) -> None:
-    """Make sure that the operators' list of pools has these."""
-    Pool.objects.bulk_create([Pool(name=tag) for tag in tags], ignore_conflicts=True)
+    """Make sure that the operators' list of pools has these, and `default`, which no tag needs to name."""
+    Pool.objects.bulk_create([Pool(name=tag) for tag in (DEFAULT_POOL, *tags)], ignore_conflicts=True)
 
 
 @dataclass(frozen=True, slots=True)

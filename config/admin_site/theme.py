@@ -26,6 +26,10 @@ def drops(request: HttpRequest) -> str:
     return static("judging/drops.js")
 
 
+def copy(request: HttpRequest) -> str:
+    return static("judging/copy.js")
+
+
 def icon(request: HttpRequest) -> str:
     """The picture in the browser's tab."""
     return static("judging/assize.svg")
@@ -55,7 +59,7 @@ UNFOLD: dict[str, Any] = {
     "SHOW_VIEW_ON_SITE": False,
     "COLORS": {"primary": PRIMARY},
     "STYLES": [partial(style, name) for name in STYLE_SHEETS],
-    "SCRIPTS": [clock, script, drops],
+    "SCRIPTS": [clock, script, drops, copy],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",
     "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.admin.menu.navigation"},

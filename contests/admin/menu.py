@@ -1,4 +1,4 @@
-"""The side bar: the contest that an operator works on first, then what all contests share, then how judging works inside.
+"""The side bar: the contest that an operator works on first, then runners and their work, then what all contests share.
 
 Settings name this module before there are models, so those are imported where they are used.
 """
@@ -48,18 +48,21 @@ CONTEST = (
     Page("Teams", "groups", "jury_teams", "contests.view_participant"),
     Page("Settings", "settings", "jury_settings", "contests.view_activity"),
 )
+JUDGING = (
+    Page("Runners", "dns", "runners_runner", "runners.view_runner"),
+    Page("Pools", "workspaces", "runners_pool", "runners.view_pool"),
+    Page("Jobs", "gavel", "judging_job", "judging.view_job"),
+    Page("Leases", "timer", "judging_delivery", "judging.view_delivery"),
+    Page("Reaper", "cleaning_services", "reaper", "judging.view_installation"),
+    Page("Health", "monitoring", "health", "judging.view_job"),
+)
 OUTSIDE = (
     Page("All contests", "list", "contests_activity", "contests.view_activity"),
-    Page("Machines (runners)", "dns", "runners_runner", "runners.view_runner"),
-    Page("Machine groups (pools)", "workspaces", "runners_pool", "runners.view_pool"),
     Page("Problem library", "library_books", "judging_problem", "judging.view_problem"),
     Page("Users", "person", "auth_user", "auth.view_user"),
 )
 ADVANCED = (
-    Page("Health", "monitoring", "health", "judging.view_job"),
     Page("Queues", "alt_route", "judging_lane", "judging.view_lane"),
-    Page("Judgings", "gavel", "judging_job", "judging.view_job"),
-    Page("Deliveries", "swap_horiz", "judging_delivery", "judging.view_delivery"),
     Page("All submissions", "upload_file", "judging_submission", "judging.view_submission"),
     Page("Audit log", "receipt_long", "judging_ledgerrecord", "judging.view_ledgerrecord"),
     Page("Problems of contests", "menu_book", "contests_assignment", "contests.view_assignment"),
@@ -77,10 +80,11 @@ ADVANCED = (
 def navigation(request: HttpRequest) -> list[dict[str, Any]]:
     """Return the side bar in Unfold's terms. An account sees only what it may open."""
     contest, others = _contests(request)
-    shared = [*_others(request, others), *_entries(request, OUTSIDE, {"runners_runner": _machines(request)})]
+    shared = [*_others(request, others), *_entries(request, OUTSIDE, {})]
     groups: list[dict[str, Any]] = [
         {"title": contest.title if contest else "", "items": _of_contest(request, contest) if contest else []},
-        {"title": "Outside this contest" if contest else "", "items": shared},
+        {"title": "Judging", "items": _entries(request, JUDGING, {"runners_runner": _runners_mark(request)})},
+        {"title": "Outside this contest" if contest else "Contests and users", "items": shared},
         {"title": "Advanced", "collapsible": True, "items": _entries(request, ADVANCED, {})},
     ]
     return [group for group in groups if group["items"]]
@@ -101,6 +105,7 @@ def current_contest(request: HttpRequest) -> Activity | None:
 def may_open(request: HttpRequest, page: Page) -> bool:
     """Return whether the account has the right, and whether the page is for accounts like this one, which may see one organizer only."""
     pages = {f"{model._meta.app_label}_{model._meta.model_name}": found for model, found in admin.site._registry.items()}
+    pages["reaper"] = pages["judging_installation"]
     found: Any = pages.get(page.route)
     return request.user.has_perm(page.permission) and (found is None or bool(found.is_open_to(request)))
 
@@ -132,7 +137,7 @@ def _entries(request: HttpRequest, pages: tuple[Page, ...], marks: dict[str, dic
     found = []
     for page in pages:
         if may_open(request, page):
-            path = reverse(page.route if page.route == "health" else f"admin:{page.route}_changelist")
+            path = reverse(page.route if page.route in {"health", "reaper"} else f"admin:{page.route}_changelist")
             found.append(_entry(page, path, active=request.path.startswith(path)) | marks.get(page.route, {}))
     return found
 
@@ -199,8 +204,8 @@ def _to_deliver(request: HttpRequest, contest: Any) -> dict[str, Any]:
     return _mark(str(waiting or ""), "info")
 
 
-def _machines(request: HttpRequest) -> dict[str, Any]:
-    """Return the mark of the judging machines: how many are silent, else how many wait to be allowed."""
+def _runners_mark(request: HttpRequest) -> dict[str, Any]:
+    """Return how many runners are silent, else how many wait for approval."""
     from judging.health.queries import silent_machines  # noqa: PLC0415
     from runners.models import Runner, RunnerState  # noqa: PLC0415
 

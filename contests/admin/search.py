@@ -1,4 +1,4 @@
-"""Search (Ctrl K): what people say on the radio leads to its page. A team, a problem, a machine; of this contest first."""
+"""Search (Ctrl K): what people say on the radio leads to its page. A team, a problem, a runner; of this contest first."""
 
 import re
 from collections.abc import Iterator
@@ -8,7 +8,7 @@ from django.http import HttpRequest
 from django.urls import reverse
 from unfold.dataclasses import SearchResult
 
-from contests.admin.menu import CONTEST, OUTSIDE, current_contest, may_open
+from contests.admin.menu import CONTEST, JUDGING, current_contest, may_open
 from contests.admin.shared.html import page_of
 from contests.admin.shared.page import contests_of
 from contests.models import Activity, Participant
@@ -24,7 +24,7 @@ def find(request: HttpRequest, words: str) -> list[SearchResult]:
     """Return pages that fit these words."""
     term = " ".join(words.replace("\x00", "").lower().split())
     contest = current_contest(request)
-    allowed = {page.title for page in (*CONTEST, *OUTSIDE) if may_open(request, page)}
+    allowed = {page.title for page in (*CONTEST, *JUDGING) if may_open(request, page)}
     found: list[SearchResult] = []
     if contest and "Teams" in allowed:
         found += _teams(contest, term)
@@ -32,8 +32,8 @@ def find(request: HttpRequest, words: str) -> list[SearchResult]:
         found += _submissions(contest, term)
     if contest and "Problems" in allowed:
         found += _problems(contest, term)
-    if "Machines (runners)" in allowed:
-        found += _machines(term)
+    if "Runners" in allowed:
+        found += _runners(term)
     return [*found, *(_contests(request, term) if "Overview" in allowed else ())]
 
 
@@ -69,9 +69,10 @@ def _submissions(contest: Activity, term: str) -> Iterator[SearchResult]:
             )
 
 
-def _machines(term: str) -> Iterator[SearchResult]:
-    for runner in Runner.objects.filter(name__icontains=term.removeprefix("machine ").strip()).order_by("name")[:MOST]:
-        yield SearchResult(runner.name, "Judging machine", page_of(runner), "dns")
+def _runners(term: str) -> Iterator[SearchResult]:
+    called = term.removeprefix("runner ").removeprefix("machine ").strip()
+    for runner in Runner.objects.filter(name__icontains=called).order_by("name")[:MOST]:
+        yield SearchResult(runner.name, "Runner", page_of(runner), "dns")
 
 
 def _contests(request: HttpRequest, term: str) -> Iterator[SearchResult]:

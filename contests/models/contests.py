@@ -18,14 +18,14 @@ from judging.models.submissions import PRIORITIES
 from judging.rules.states import Priority
 from runners.keys import new_id
 
-POOL_HELP = "Machines of these groups judge it. Empty: as the contest says, or `default`."
+POOL_HELP = "Runners of these pools judge it. Empty: as the contest says, or `default`."
 HEX = r"^#[0-9a-fA-F]{6}$"
 
 
 class Grain(models.TextChoices):
     """The submissions that are judged one at a time."""
 
-    SUBMISSION = "submission", "each submission as soon as a machine is free"
+    SUBMISSION = "submission", "each submission as soon as a runner is free"
     CONTESTANT = "contestant", "a team's tries at a problem one after the other"
 
 
@@ -72,7 +72,7 @@ class Activity(models.Model):
     title = models.CharField(max_length=200)
     opens_at = models.DateTimeField("start", null=True, blank=True, help_text="Empty: it runs from the moment you save.")
     closes_at = models.DateTimeField("end", null=True, blank=True, help_text="Empty: it never ends.")
-    pools = ArrayField(models.CharField(max_length=64), verbose_name="machine groups", default=list, blank=True, help_text=POOL_HELP)
+    pools = ArrayField(models.CharField(max_length=64), verbose_name="pools", default=list, blank=True, help_text=POOL_HELP)
     priority = models.PositiveSmallIntegerField(choices=PRIORITIES, default=Priority.CONTEST)
     grain = models.CharField("order of judging", max_length=10, choices=Grain.choices, default=Grain.SUBMISSION)
     enrolment_open = models.BooleanField("anyone may join", default=False)
@@ -96,7 +96,7 @@ class Activity(models.Model):
     practice_for = models.OneToOneField("self", on_delete=models.SET_NULL, null=True, editable=False, related_name="practice")
     """The contest before whose start teams try out their computers in this one."""
     demo = models.BooleanField(
-        "trial run", default=False, help_text="All submissions can be deleted at once, and machines without isolation may judge them."
+        "trial run", default=False, help_text="All submissions can be deleted at once, and runners without isolation may judge them."
     )
     created_at = models.DateTimeField(db_default=Now(), editable=False)
 
@@ -104,8 +104,8 @@ class Activity(models.Model):
         ordering = ["-created_at"]
         verbose_name = "contest"
         permissions = [
-            ("retag_activity", "Can change the machine groups that judge a contest"),
-            ("reserve_room", "Can reserve machines for a contest and give them back"),
+            ("retag_activity", "Can retag a contest"),
+            ("reserve_room", "Can reserve runners for a contest and give them back"),
         ]
         constraints = [
             models.CheckConstraint(
@@ -177,12 +177,12 @@ class Round(models.Model):
     title = models.CharField(max_length=200)
     opens_at = models.DateTimeField("start", null=True, blank=True, help_text="Empty: with the contest.")
     closes_at = models.DateTimeField("end", null=True, blank=True, help_text="Empty: with the contest.")
-    pools = ArrayField(models.CharField(max_length=64), verbose_name="machine groups", default=list, blank=True, help_text=POOL_HELP)
+    pools = ArrayField(models.CharField(max_length=64), verbose_name="pools", default=list, blank=True, help_text=POOL_HELP)
 
     class Meta:
         ordering = ["activity", "position"]
         verbose_name = "part"
-        permissions = [("retag_round", "Can change the machine groups that judge a part")]
+        permissions = [("retag_round", "Can retag a part")]
         constraints = [
             models.UniqueConstraint(name="round_position_once", fields=["activity", "position"]),
             models.CheckConstraint(

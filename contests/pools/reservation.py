@@ -28,7 +28,7 @@ def reserve(activity: UUID, *, runners: Sequence[UUID], pool: str) -> Reservatio
     """
     names = clean_tags([pool], limits=settings.LIMITS)
     if not names or not runners:
-        raise MalformedRequest("A reservation has a name and at least one machine.")
+        raise MalformedRequest("A reservation has a name and at least one runner.")
     with one_transaction():
         reservation = _reservation(activity, names[0])
         _note(reservation, runners)
@@ -73,7 +73,7 @@ def _reservation(activity: UUID, pool: str) -> Reservation:
     there = Reservation.objects.filter(activity=activity).first()
     if there is not None:
         if there.pool != pool:
-            raise RoomTaken(f"This contest has {there.pool} already; give those machines back first.")
+            raise RoomTaken(f"This contest has {there.pool} already; give those runners back first.")
         return there
     if pool in use() or Reservation.objects.filter(pool=pool).exists():
         raise RoomTaken(f"{pool} is in use; the reservation needs a name of its own.")
@@ -83,11 +83,11 @@ def _reservation(activity: UUID, pool: str) -> Reservation:
 def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
     taken = ReservedRunner.objects.filter(runner__in=runners).exclude(reservation=reservation)
     if (first := taken.select_related("reservation").first()) is not None:
-        raise RoomTaken(f"A machine is reserved already, as {first.reservation.pool}.")
+        raise RoomTaken(f"A runner is reserved already, as {first.reservation.pool}.")
     approved = Runner.objects.select_for_update().filter(id__in=runners, state=RunnerState.APPROVED).order_by("id")
     found = list(approved.values_list("id", "tags"))
     if len(found) != len(set(runners)):
-        raise RoomTaken("One of the machines is not approved.")
+        raise RoomTaken("One of the runners is not approved.")
     there = set(reservation.runners.values_list("runner", flat=True))
     ReservedRunner.objects.bulk_create(
         ReservedRunner(reservation=reservation, runner=id_, tags_before=tags) for id_, tags in found if id_ not in there

@@ -5,9 +5,11 @@ saying it again finishes it.
 """
 
 from dataclasses import dataclass
+from datetime import datetime
 
 from django.conf import settings
 from django.db import connection
+from django.db.models import Q
 
 from contests.errors import RoomTaken
 from contests.models import Activity, Reservation, ReservedRunner, Round
@@ -24,8 +26,15 @@ SELECT u.pool, sum(u.runners)::int, sum(u.rounds)::int, sum(u.activities)::int F
            1 AS runners, 0 AS rounds, 0 AS activities
         FROM runners_runner r WHERE r.state <> 'revoked'
     UNION ALL SELECT unnest(o.pools), 0, 1, 0 FROM contests_round o
-    UNION ALL SELECT unnest(a.pools), 0, 0, 1 FROM contests_activity a) u
+    UNION ALL SELECT unnest(CASE WHEN cardinality(a.pools) = 0 THEN ARRAY['{DEFAULT_POOL}']::varchar[] ELSE a.pools END), 0, 0, 1
+        FROM contests_activity a) u
 GROUP BY u.pool
+"""
+_BACKLOGS = """
+SELECT p.pool, sum(w.jobs)::int, min(w.since)
+FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since FROM judging_job WHERE state = 'queued' GROUP BY lane_id) w
+    JOIN judging_lane l ON l.id = w.lane_id, unnest(l.pools) p (pool)
+GROUP BY p.pool
 """
 
 
@@ -42,6 +51,33 @@ def use() -> dict[str, Use]:
     with connection.cursor() as cursor:
         cursor.execute(_USE)
         return {pool: Use(*counts) for pool, *counts in cursor.fetchall()}
+
+
+def serves(pool: str) -> Q:
+    """Return the condition that a runner is in a pool."""
+    named = Q(tags__contains=[pool])
+    return named | Q(tags=[]) if pool == DEFAULT_POOL else named
+
+
+def judged_in(pool: str) -> Q:
+    """Return the condition that a contest is in a pool."""
+    named = Q(pools__contains=[pool])
+    return named | Q(pools=[]) if pool == DEFAULT_POOL else named
+
+
+@dataclass(frozen=True, slots=True)
+class Backlog:
+    """The jobs that wait in a pool: how many, and when the oldest was made."""
+
+    jobs: int = 0
+    since: datetime | None = None
+
+
+def backlogs() -> dict[str, Backlog]:
+    """Return the waiting jobs by pool. A job in several pools counts in each."""
+    with connection.cursor() as cursor:
+        cursor.execute(_BACKLOGS)
+        return {pool: Backlog(jobs, since) for pool, jobs, since in cursor.fetchall()}
 
 
 def rename(pool: str, *, to: str) -> Use:
@@ -79,7 +115,7 @@ def _must_stay_apart(pool: str, new: str) -> None:
     Its own machines and activity may carry the new name already: an interrupted rename left it there.
     """
     if Reservation.objects.filter(pool=new).exists():
-        raise RoomTaken(f"{new} is reserved for {Reservation.objects.get(pool=new).activity}; give its machines back first.")
+        raise RoomTaken(f"{new} is reserved for {Reservation.objects.get(pool=new).activity}; give its runners back first.")
     room = Reservation.objects.filter(pool=pool).first()
     if room is None:
         return

@@ -12,14 +12,15 @@ from contests.admin.menu import current_contest
 from contests.admin.shared import html
 from contests.admin.shared.json_preview import document
 from judging.files.file_responses import shown
+from judging.health.wording import reworded
 
 register = template.Library()
 
 for piece in (html.badge, html.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.link, html.pools, html.ask):
     register.simple_tag(piece)
-for tag in (html.minute, html.fingerprint, html.need):
+for tag in (html.minute, html.fingerprint, html.need, html.job_link, html.runner_link, html.lease_outcome, html.copyable):
     register.simple_tag(tag)
-for change in (html.spoken, html.page_of, html.with_warnings, document, shown, current_contest):
+for change in (html.spoken, html.page_of, html.with_warnings, document, shown, current_contest, reworded):
     register.filter(change)
 
 

@@ -24,6 +24,7 @@ class Mend(StrEnum):
     """The page that mends it."""
 
     MAINTENANCE = "maintenance"
+    REAPER = "reaper"
     RUNNERS = "runners"
     PROBLEMS = "problems"
     LANES = "lanes"
@@ -38,10 +39,11 @@ class Mend(StrEnum):
 
 _PAGES = {
     Mend.MAINTENANCE: "maintenance",
-    Mend.RUNNERS: "judging machines",
+    Mend.REAPER: "the reaper",
+    Mend.RUNNERS: "runners",
     Mend.PROBLEMS: "the problem library",
     Mend.LANES: "queues",
-    Mend.JOBS: "judgings",
+    Mend.JOBS: "jobs",
     Mend.LEDGER: "the audit log",
 }
 
@@ -124,15 +126,15 @@ def _of_the_fleet(facts: Facts) -> Iterable[Alarm]:
     for runner in facts.paused:
         yield Alarm(f"{runner.name} is paused. {_short(runner.reason)}", Mend.RUNNERS, red=False, row=str(runner.id))
     for each in facts.blame.runners:
-        words = f"{each.name} brought no verdict for {many(each.failed, 'judging')}, and others do better: look at it, or pause it."
+        words = f"{each.name} brought no verdict for {many(each.failed, 'job')}, and others do better: look at it, or pause it."
         yield Alarm(f"{words} The last reason it gave: {_short(each.reason)}", Mend.RUNNERS, red=False, row=str(each.id))
     if facts.pending:
-        yield Alarm(f"{many(facts.pending, 'machine')} waiting for approval.", Mend.RUNNERS, red=False)
+        yield Alarm(f"{many(facts.pending, 'runner')} waiting for approval.", Mend.RUNNERS, red=False)
 
 
 def _of_the_problems(facts: Facts) -> Iterable[Alarm]:
     for each in facts.blame.problems:
-        words = f"Submissions to {each.name} get no verdict, whichever machine tries: look at its package."
+        words = f"Submissions to {each.name} get no verdict, whichever runner tries: look at its package."
         yield Alarm(f"{words} The last reason: {_short(each.reason)}", Mend.PROBLEMS, row=str(each.id))
 
 
@@ -144,27 +146,27 @@ def _short(reason: str) -> str:
 def _of_the_queue(facts: Facts) -> Iterable[Alarm]:
     if facts.last_sweep_at is None or facts.now - facts.last_sweep_at > SWEEP_LATE:
         yield Alarm(
-            f"Submissions of lost machines do not come back: nothing has looked for them lately. Is `{settings.COMMAND} reap` in cron?",
-            Mend.MAINTENANCE,
+            f"The reaper has not run lately, so jobs of lost runners do not return to the queue. Is `{settings.COMMAND} reap` in cron?",
+            Mend.REAPER,
         )
     if facts.external_waits:
         yield Alarm("Submissions wait to be judged elsewhere, and judging elsewhere is switched off.", Mend.MAINTENANCE)
     if facts.overdue:
         yield Alarm(
-            f"{many(facts.overdue, 'submission')} not yet taken back from machines that stopped answering.",
+            f"{many(facts.overdue, 'lease')} expired, and not yet ended by the reaper.",
             Mend.JOBS,
             filter="state__exact=running",
         )
     if facts.overtime:
-        words = f"{many(facts.overtime, 'judging')} taking longer than the problem allows, on machines that still answer."
-        yield Alarm(f"{words} Cancel them, or give them to another machine.", Mend.JOBS, red=False, filter="state__exact=running")
+        words = f"{many(facts.overtime, 'job')} taking longer than the problem allows, on runners that still answer."
+        yield Alarm(f"{words} Cancel them, or return them to the queue.", Mend.JOBS, red=False, filter="state__exact=running")
     if facts.oldest is not None and facts.now - facts.oldest > LONG_WAIT:
         yield Alarm("Submissions have been waiting for more than ten minutes.", Mend.LANES)
     if facts.failed:
-        yield Alarm(f"{many(facts.failed, 'judging')} given up in the last hour.", Mend.JOBS, filter="state__exact=failed")
+        yield Alarm(f"{many(facts.failed, 'job')} given up in the last hour.", Mend.JOBS, filter="state__exact=failed")
     if facts.level == "closed":
         yield Alarm("Judging is closed for maintenance.", Mend.MAINTENANCE)
     if facts.level == "draining":
-        yield Alarm("Judging is stopping for maintenance: machines get no new submissions.", Mend.MAINTENANCE, red=False)
+        yield Alarm("Judging is stopping for maintenance: runners get no new submissions.", Mend.MAINTENANCE, red=False)
     if facts.paused_lanes:
         yield Alarm(f"{many(facts.paused_lanes, 'queue')} paused with work waiting.", Mend.LANES, red=False)

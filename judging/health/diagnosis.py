@@ -36,18 +36,18 @@ def diagnose(failures: Sequence[Failure]) -> str:
     if len(runners) == 1:
         return _alone(failures[0])
     if len(reasons) == 1:
-        return f"{len(runners)} machines gave the same reason, so that it lies with the submission or its problem: {WITH_THE_JOB}"
-    return f"{len(runners)} machines gave {len(reasons)} different reasons: read each below before it is rejudged."
+        return f"{len(runners)} runners gave the same reason, so that it lies with the submission or its problem: {WITH_THE_JOB}"
+    return f"{len(runners)} runners gave {len(reasons)} different reasons: read each below before it is rejudged."
 
 
 def _alone(one: Failure) -> str:
     """Only one runner has tried it: what else it did at the time tells whose fault that is."""
     if one.judges_others:
         return f"Only {one.name} has tried it, and judged others then. It probably lies with the submission or its problem: {WITH_THE_JOB}"
-    return f"Only {one.name} has tried it, and judged nothing else at the time: look at that machine, then rejudge. Another goes first."
+    return f"Only {one.name} has tried it, and judged nothing else at the time: look at that runner, then rejudge. Another goes first."
 
 
 def _silent(failures: Sequence[Failure], runners: int) -> str:
-    where = f"with {failures[0].name}" if runners == 1 else f"with {runners} machines"
+    where = f"with {failures[0].name}" if runners == 1 else f"with {runners} runners"
     why = "either it dies of this submission, or nothing renews the lease"
-    return f"Each time the machine fell silent, {where}: {why}. Look at its log, then rejudge."
+    return f"Each time the runner fell silent, {where}: {why}. Look at its log, then rejudge."

@@ -181,7 +181,7 @@ def tempo() -> list[Minute]:
 
 def running() -> list[Job]:
     """Held jobs, those whose lease ends first in front."""
-    held = Job.objects.filter(state=JobState.RUNNING).select_related("lane__problem", "runner")
+    held = Job.objects.filter(state=JobState.RUNNING).select_related("lane__problem", "submission", "runner")
     return list(held.annotate(now=Clock()).order_by("lease_until")[:RUNNING_CAP])
 
 

@@ -22,13 +22,13 @@ class Obstacle(StrEnum):
     """Another job of the same thread is being judged; its report lets this one go."""
     BEHIND_SIBLING = "behind an earlier try"
     """Another waiting job of the same thread goes first."""
-    NO_TYPE = "no machine of this type"
+    NO_TYPE = "no runner of this type"
     """No approved runner declares this problem type."""
-    NO_FLAG = "no machine with this external flag"
+    NO_FLAG = "no runner with this external flag"
     """Runners declare the type, but none with the same external flag."""
-    NO_POOL = "no machine in these groups"
+    NO_POOL = "no runner in these pools"
     """Runners could judge it, but none of them serves one of its pools. An operator retags."""
-    UNFIT = "no machine for its language or package"
+    UNFIT = "no runner for its language or package"
     """Runners serve its lane, but they lack its language or are too old for its package."""
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
@@ -184,28 +184,28 @@ def sentence(obstacle: Obstacle, need: Need, squads: Iterable[Squad]) -> str:
     return _WORDS[obstacle].format(
         kind=kind,
         pools=pools,
-        approved=many(able.approved, "machine"),
-        connected=many(able.connected, "machine"),
+        approved=many(able.approved, "runner"),
+        connected=many(able.connected, "runner"),
         other="non-external" if need.external else "external",
-        idle=many(able.idle, "machine"),
-        paused=f"{many(able.paused, 'machine')} {'is' if able.paused == 1 else 'are'}",
-    ) + (f" {many(able.pending, 'machine')} waiting for approval would match." if obstacle in _APPROVAL_HELPS and able.pending else "")
+        idle=many(able.idle, "runner"),
+        paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
+    ) + (f" {many(able.pending, 'runner')} waiting for approval would match." if obstacle in _APPROVAL_HELPS and able.pending else "")
 
 
 _APPROVAL_HELPS = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.NONE_CONNECTED, Obstacle.ALL_BUSY})
 _WORDS = {
-    Obstacle.CLOSED: "The installation is closed for maintenance: nothing is handed out until it is reopened.",
-    Obstacle.DRAINING: "The installation is draining: nothing more is handed out until it is reopened.",
-    Obstacle.PAUSED: "Its queue is paused: no machine gets anything of it until it is resumed.",
+    Obstacle.CLOSED: "The installation is closed for maintenance: no runner gets a job until it is reopened.",
+    Obstacle.DRAINING: "The installation is draining: no runner gets another job until it is reopened.",
+    Obstacle.PAUSED: "Its queue is paused: no runner gets anything of it until it is resumed.",
     Obstacle.EXTERNAL_OFF: "External judging is switched off for the whole installation.",
     Obstacle.SIBLING_RUNNING: "An earlier try of the same submission or team is being judged; this one follows when that ends.",
     Obstacle.BEHIND_SIBLING: "An earlier try of the same submission or team goes first.",
-    Obstacle.NO_TYPE: "No approved machine can judge {kind}.",
-    Obstacle.NO_FLAG: "Machines can judge this type, but all of them are {other}.",
-    Obstacle.NO_POOL: "No approved machine for {kind} serves the group {pools}.",
-    Obstacle.UNFIT: "No machine has both its language and a runner that is new enough.",
+    Obstacle.NO_TYPE: "No approved runner can judge {kind}.",
+    Obstacle.NO_FLAG: "Runners can judge this type, but all of them are {other}.",
+    Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
+    Obstacle.UNFIT: "No runner both has its language and is new enough.",
     Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
-    Obstacle.ALL_PAUSED: "{paused} paused, and no other machine that may judge it answers.",
+    Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
     Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",
     Obstacle.IN_LINE: "It is in line: {idle} may take it at any moment.",
 }

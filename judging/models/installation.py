@@ -24,6 +24,10 @@ class Installation(models.Model):
     external_judging = models.BooleanField(default=False)
     last_sweep_at = models.DateTimeField(null=True, editable=False)
     last_sweep = models.CharField(max_length=200, blank=True, default="", editable=False)
+    # Servers run the reaper every few seconds, so its last run says neither what it last did nor whether cron works.
+    last_work_at = models.DateTimeField(null=True, editable=False)
+    last_work = models.CharField(max_length=200, blank=True, default="", db_default="", editable=False)
+    last_reap_command_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         verbose_name = "maintenance"

@@ -66,11 +66,11 @@ class Job(models.Model):
     lost = models.UUIDField(null=True)
 
     class Meta:
-        verbose_name = "judging"
+        verbose_name = "job"
         ordering = ["-created_at", "-id"]
         permissions = [
-            ("cancel_job", "Can cancel a judging"),
-            ("give_back_job", "Can give a judging to another machine"),
+            ("cancel_job", "Can cancel a job"),
+            ("give_back_job", "Can return a job to the queue"),
             ("void_job", "Can remove a verdict"),
         ]
         constraints = [
@@ -133,7 +133,7 @@ class Delivery(models.Model):
 
     class Meta:
         ordering = ["job", "fence"]
-        verbose_name_plural = "deliveries"
+        verbose_name = "lease"
         constraints = [
             models.UniqueConstraint(name="delivery_fence_once", fields=["job", "fence"]),
             models.UniqueConstraint(name="delivery_one_open", fields=["job"], condition=Q(ended_at__isnull=True)),
@@ -145,7 +145,7 @@ class Delivery(models.Model):
         ]
 
     def __str__(self) -> str:
-        return f"delivery {self.fence} of {self.job_id}"
+        return f"lease {self.fence} of {self.job_id}"
 
 
 class Attachment(models.Model):

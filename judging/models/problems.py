@@ -58,7 +58,7 @@ class Problem(models.Model):
     title = models.CharField(max_length=200)
     problem_type = models.CharField(max_length=128, default="standard-io@1")
     external = models.BooleanField("judged elsewhere", default=False)
-    max_deliveries = models.PositiveSmallIntegerField("deliveries, at most", default=5, validators=[MinValueValidator(1)])
+    max_deliveries = models.PositiveSmallIntegerField("leases, at most", default=5, validators=[MinValueValidator(1)])
     timeout_seconds = models.PositiveIntegerField(
         "longest run, in seconds", default=DEFAULT_TIMEOUT_SECONDS, validators=[MinValueValidator(1)]
     )
@@ -82,12 +82,12 @@ class Problem(models.Model):
             ),
             models.CheckConstraint(
                 name="problem_has_deliveries",
-                violation_error_message="A judging must be handed out at least once.",
+                violation_error_message="A job needs at least one lease.",
                 condition=Q(max_deliveries__gte=1),
             ),
             models.CheckConstraint(
                 name="problem_has_time",
-                violation_error_message="A judging needs at least a second.",
+                violation_error_message="A job needs at least a second.",
                 condition=Q(timeout_seconds__gte=1),
             ),
         ]

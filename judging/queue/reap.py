@@ -11,7 +11,7 @@ from django.conf import settings
 from django.db import connection
 
 from judging.errors import Refusal, StorageUnavailable
-from judging.models import Job, Lane, Thread
+from judging.models import Installation, Job, Lane, Thread
 from judging.queue.lock import LockedThread, lock_free_jobs, write_all
 from judging.queue.maintenance import close_if_drained
 from judging.queue.pause_failing import pause_failing
@@ -24,6 +24,7 @@ from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.text import many
 from judging.transactions import one_read, one_transaction
+from runners.database import Clock
 from runners.models import Runner, RunnerState
 
 _BATCH = 500
@@ -90,29 +91,19 @@ class Swept:
             (self.lapsed, "lease", "expired"),
             (self.returned, "job", "returned to the queue"),
             (self.given_up, "job", "given up"),
-            (self.orphaned, "job", "taken from removed runners"),
+            (self.orphaned, "job", "taken from revoked runners"),
             (self.processed, "result", "of the channel read"),
             (self.rejudged, "attempt", "of rejudgings opened or ended"),
             (self.verified, "jury solution", "queued"),
             (self.paused, "failing runner", "paused"),
-            (self.bad, "row", "could not be swept"),
+            (self.bad, "row", "failed"),
         ]
         return ", ".join(f"{many(count, thing)} {event}" for count, thing, event in counts if count)
 
     @property
     def summary(self) -> str:
         """Return what the operators' pages say of it: the counts that are not 0."""
-        counts = {
-            "given to other machines": self.returned,
-            "given up": self.given_up,
-            "taken from removed machines": self.orphaned,
-            "results of the channel read": self.processed,
-            "rejudged": self.rejudged,
-            "jury solutions begun": self.verified,
-            "machines paused": self.paused,
-            "failed, see the server's log": self.bad,
-        }
-        return ", ".join(f"{count} {words}" for words, count in counts.items() if count) or "nothing to do"
+        return str(self) or "nothing to do"
 
 
 TOGETHER = 10
@@ -293,11 +284,20 @@ def _take_back(locked: LockedThread, job: UUID) -> Ended | None:
 
 
 def _note(swept: Swept) -> None:
-    """When the queue was last swept, for the operators' dashboard."""
+    """Store when the reaper ran and what it did, for its page."""
+    summary = swept.summary[:200]
     with one_transaction(), connection.cursor() as cursor:
         cursor.execute(
             "INSERT INTO judging_installation (id, level, reason, external_judging, last_sweep_at, last_sweep) "
             "VALUES (1, 'open', '', false, judge_now(), %s) ON CONFLICT (id) DO UPDATE "
             "SET last_sweep_at = EXCLUDED.last_sweep_at, last_sweep = EXCLUDED.last_sweep",
-            [swept.summary[:200]],
+            [summary],
         )
+        if str(swept):
+            Installation.objects.update(last_work_at=Clock(), last_work=summary)
+
+
+def note_reap_command() -> None:
+    """Store that the `reap` command has just swept. By this the reaper's page tells whether cron works."""
+    with one_transaction():
+        Installation.objects.update(last_reap_command_at=Clock())

@@ -65,13 +65,12 @@ def dusty(db):
 def test_a_runner_that_fails_where_others_do_not_is_named_with_the_way_to_it(client, dusty):
     page = client.get("/admin/live/")
 
-    assert (
-        "dusty brought no verdict for 10 judgings, and others do better: look at it, or pause it. The last reason it gave: no disk"
-        in words(page)
+    assert "dusty brought no verdict for 10 jobs, and others do better: look at it, or pause it. The last reason it gave: no disk" in words(
+        page
     )
     assert f"/admin/runners/runner/{dusty.id}/change/" in page.content.decode()
-    assert "Within an hour 10 deliveries came back without a verdict, 0 judgings were given up." in words(page)
-    assert "It brought no verdict for 10 judgings within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
+    assert "Within an hour 10 leases ended without a verdict, and 0 jobs were given up." in words(page)
+    assert "It brought no verdict for 10 jobs within an hour" in words(client.get(f"/admin/runners/runner/{dusty.id}/change/"))
 
 
 def test_one_bad_checker_blames_its_problem_and_no_runner(client, db):
@@ -87,7 +86,7 @@ def test_one_bad_checker_blames_its_problem_and_no_runner(client, db):
 
     page = client.get("/admin/live/")
 
-    assert "Submissions to knapsack get no verdict, whichever machine tries: look at its package." in words(page)
+    assert "Submissions to knapsack get no verdict, whichever runner tries: look at its package." in words(page)
     assert "The last reason: the checker ended with 139" in words(page)
     assert f"/admin/judging/problem/{bad.problem.id}/change/" in page.content.decode()
     assert "others do better" not in words(page)

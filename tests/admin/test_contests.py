@@ -99,7 +99,7 @@ def test_pools_that_strand_waiting_work_have_to_be_confirmed(client, contest):
 
     asked = client.post(f"{ACTIVITIES}{activity.id}/retag/", {"more": "attic", "reason": "try"})
 
-    assert "No machine would be left for waiting standard-io@1 in attic." in words(asked)
+    assert "No runner would be left for waiting standard-io@1 in attic." in words(asked)
     assert pools_of(assignment) == ["hall-a"]
 
 
@@ -201,7 +201,7 @@ def test_an_activity_shows_how_many_runners_judge_it(client, contest):
     activity, *_ = contest
     factories.box(tags=("hall-a",))
 
-    assert "1 machine, 0 connected" in words(client.get(f"{ACTIVITIES}{activity.id}/change/"))
+    assert "1 runner, 0 connected" in words(client.get(f"{ACTIVITIES}{activity.id}/change/"))
 
 
 def test_a_pool_shows_what_uses_it(client, contest):

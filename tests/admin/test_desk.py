@@ -113,7 +113,7 @@ def test_the_steps_stay_after_the_start_until_there_are_problems_and_teams(clien
     assert "Copy from another contest" in bare
     assert "No problems yet" in bare
     assert "Paste a table or choose a file" in without_teams
-    assert "Judging machines Open" in words(client.get(DESK)), "the overview of a contest that is set up"
+    assert "Runners Open" in words(client.get(DESK)), "the overview of a contest that is set up"
 
 
 def test_another_contest_s_problem_of_the_same_name_is_left_alone(client, contest):
@@ -410,7 +410,7 @@ def test_the_search_finds_a_team_a_problem_and_a_machine(client, running):
 
     assert "Blue • Team, Finals" in found["blue"]
     assert "Problem, Finals" in found["a"]
-    assert "judge-04 • Judging machine" in found["judge-04"]
+    assert "judge-04 • Runner" in found["judge-04"]
     assert "Blue" in found["17"]
 
 
@@ -435,7 +435,7 @@ def test_the_search_is_about_the_contest_of_the_page_on_which_it_is_open(client,
         ("#17", "#17 Blue • Team, Finals"),
         ("team blue", "#17 Blue • Team, Finals"),
         ("problem A", "• Problem, Finals"),
-        ("machine judge-04", "judge-04 • Judging machine"),
+        ("machine judge-04", "judge-04 • Runner"),
         ("team 1", "No results"),
         ("problem Z", "No results"),
     ],

@@ -16,12 +16,12 @@ def failures(*told):
     ("told", "said"),
     [
         ([(A, "x"), (B, "x")], "lies with the submission"),
-        ([(A, "x"), (A, "x")], "Only one has tried it, and judged nothing else at the time: look at that machine"),
+        ([(A, "x"), (A, "x")], "Only one has tried it, and judged nothing else at the time: look at that runner"),
         ([(A, "x"), (A, "y")], "Only one has tried it"),
-        ([(A, "x"), (B, "y")], "2 machines gave 2 different reasons"),
+        ([(A, "x"), (B, "y")], "2 runners gave 2 different reasons"),
         ([(A, LEASE_RAN_OUT), (A, LEASE_RAN_OUT)], "fell silent, with one"),
-        ([(A, LEASE_RAN_OUT), (B, LEASE_RAN_OUT)], "fell silent, with 2 machines"),
-        ([(A, LEASE_RAN_OUT), (B, "x")], "2 machines gave 2 different reasons"),
+        ([(A, LEASE_RAN_OUT), (B, LEASE_RAN_OUT)], "fell silent, with 2 runners"),
+        ([(A, LEASE_RAN_OUT), (B, "x")], "2 runners gave 2 different reasons"),
     ],
 )
 def test_the_reasons_are_compared_between_machines(told, said):
@@ -37,4 +37,4 @@ def test_a_runner_that_judged_others_at_the_time_is_not_to_blame():
     said = diagnose([Failure("1", "one", "x", judges_others=True)] * 2)
 
     assert "It probably lies with the submission or its problem" in said
-    assert "look at that machine" not in said
+    assert "look at that runner" not in said

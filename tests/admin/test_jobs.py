@@ -33,7 +33,7 @@ def test_cancelling_ends_the_job_and_the_ledger_says_who_and_why(client, admin):
     record = LedgerRecord.objects.get(job=job, type="cancelled")
     assert Job.objects.get(id=job).state == "cancelled"
     assert (record.actor, record.data["reason"]) == (f"user:{admin.id}", "the jury said so")
-    assert told(client) == ["The judging was cancelled."]
+    assert told(client) == ["The job was cancelled."]
 
 
 def test_a_refusal_is_a_sentence_in_the_dialog(client):
@@ -215,8 +215,8 @@ def test_jobs_are_filtered_by_whoever_had_them(client, judged):
 def test_a_waiting_job_says_why(client):
     job = factories.submission(factories.work(problem_type="quantum@9")).job
 
-    assert "No approved machine can judge quantum@9." in page_of(client, job)
-    assert "no machine of this type" in words(client.get(JOBS))
+    assert "No approved runner can judge quantum@9." in page_of(client, job)
+    assert "no runner of this type" in words(client.get(JOBS))
 
 
 def test_a_held_job_shows_its_holder_and_what_is_left_of_its_lease(client, held):
@@ -242,7 +242,7 @@ def test_the_story_tells_who_held_it_until_when_and_why_it_came_back(client, clo
     assert "Handed out for 600 s (delivery 1 of 5). Until" in page
     assert "The lease ran out. The machine was never heard of. Back in the queue; the delivery was given back." in page
     assert box.runner.name in page
-    assert "the server" in page
+    assert "the reaper" in page
 
 
 @pytest.mark.slow
@@ -265,7 +265,7 @@ def test_a_job_that_was_given_up_shows_the_reason(client):
     assert "Given up after 1 deliveries: infrastructure failure: disk full" in page_of(client, claimed.row.id)
 
 
-NO_LANGUAGE = "the judging's props name no language"
+NO_LANGUAGE = "the job's props name no language"
 
 
 def fail_at(box, reason, *, times=1):
@@ -284,9 +284,9 @@ def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
 
     page, listed = page_of(client, job), words(client.get(f"{JOBS}?state__exact=failed"))
 
-    assert "Why was it given up? 4 of 4 deliveries count" in page
+    assert "Why was it given up? 4 of 4 leases count" in page
     assert f"one: {NO_LANGUAGE}" in page
-    assert "2 machines gave the same reason, so that it lies with the submission or its problem" in page
+    assert "2 runners gave the same reason, so that it lies with the submission or its problem" in page
     assert "it has to be sent in again" in page
     assert f"failed {NO_LANGUAGE}" in listed
 
@@ -295,7 +295,7 @@ def test_what_one_machine_says_of_a_job_is_that_machine_s(client):
     job = factories.submission(factories.work(cap=2)).job
     fail_at(factories.box(name="dusty"), "no space left on device", times=2)
 
-    assert "Only dusty has tried it, and judged nothing else at the time: look at that machine" in page_of(client, job)
+    assert "Only dusty has tried it, and judged nothing else at the time: look at that runner" in page_of(client, job)
 
 
 def test_a_job_that_came_back_says_why_while_it_waits(client):
@@ -304,7 +304,7 @@ def test_a_job_that_came_back_says_why_while_it_waits(client):
 
     page, listed = page_of(client, job), words(client.get(JOBS))
 
-    assert "Why did it come back? 1 of 5 deliveries count dusty: no space left on device" in page
+    assert "Why did it come back? 1 of 5 leases count dusty: no space left on device" in page
     assert "came back 1 of 5 times, last: no space left on device" in listed
 
 

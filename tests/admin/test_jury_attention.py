@@ -37,8 +37,8 @@ def test_a_new_machine_that_could_judge_what_waits_is_allowed_from_there(cup, ju
     cup.sent(cup.ravens)
     factories.pending_box(name="judge-09")
 
-    assert "No machine can judge problem A. 1 submission waits. 1 new machine could judge it." in words(jury.get(OVERVIEW))
-    assert "This key is new." in follow(jury, "Allow judge-09")
+    assert "No runner can judge problem A. 1 submission waits. 1 new runner could judge it." in words(jury.get(OVERVIEW))
+    assert "This key is new." in follow(jury, "Approve judge-09")
 
 
 def test_a_language_that_teams_used_and_no_machine_can_judge_leads_to_the_machines(cup, jury):
@@ -47,16 +47,16 @@ def test_a_language_that_teams_used_and_no_machine_can_judge_leads_to_the_machin
     before = words(jury.get(OVERVIEW))
     Runner.objects.update(machine='{"languages": ["java"]}')
 
-    assert "No machine can judge" not in before
-    assert "No machine can judge Python 3. Teams have sent such programs." in words(jury.get(OVERVIEW))
-    assert "judge-04" in follow(jury, "Open judging machines")
+    assert "No runner can judge" not in before
+    assert "No runner can judge Python 3. Teams have sent such programs." in words(jury.get(OVERVIEW))
+    assert "judge-04" in follow(jury, "Open runners")
 
 
 def test_a_paused_machine_is_resumed_from_there(cup, jury, clock):
     cup.sent(cup.ravens)
     Runner.objects.filter(id=factories.box().id).update(name="judge-04", last_seen_at=clock.now(), paused_at=clock.now())
 
-    assert "1 machine that can judge problem A is paused. 1 submission waits." in words(jury.get(OVERVIEW))
+    assert "1 runner that can judge problem A is paused. 1 submission waits." in words(jury.get(OVERVIEW))
     assert "Resume" in follow(jury, "Resume judge-04")
 
 
@@ -66,9 +66,9 @@ def test_two_paused_machines_are_named_as_paused_though_a_third_does_not_answer(
         Runner.objects.filter(id=factories.box().id).update(name=name, last_seen_at=clock.now(), paused_at=clock.now())
     factories.box(name="judge-06")
 
-    assert "2 machines that can judge problem A are paused. 1 submission waits." in words(jury.get(OVERVIEW))
-    listed = follow(jury, "Open the paused machines")
-    assert "Resume the selected machines" in listed
+    assert "2 runners that can judge problem A are paused. 1 submission waits." in words(jury.get(OVERVIEW))
+    listed = follow(jury, "Open the paused runners")
+    assert "Resume the selected runners" in listed
     assert ("judge-04" in listed, "judge-05" in listed, "judge-06" in listed) == (True, True, False)
 
 

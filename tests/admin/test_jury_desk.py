@@ -122,7 +122,7 @@ def test_one_submission_is_rejudged_without_those_of_a_team_whose_name_has_its_n
     cup.judged(cup.otters, "Wrong answer")
     page = jury.get(page_of(sent))
 
-    jury.post(links(page, "Rejudge")[0], {"reason": "the machine was too hot"})
+    jury.post(links(page, "Rejudge")[0], {"reason": "the runner was too hot"})
 
     assert [item.submission_id for item in RejudgingItem.objects.all()] == [sent.id]
 
@@ -199,13 +199,13 @@ def test_a_silent_machine_is_named_with_what_happens_next(cup, jury, clock):
     overview = words(jury.get("/admin/contest/cup/"))
 
     assert re.search(r"judge-04 stopped answering \d+ s ago while it judged this submission\.", page)
-    assert "No other machine can judge this problem now" in page
+    assert "No other runner can judge this problem now" in page
     assert re.search(r"judge-04 has not answered for \d+ s\. It is judging Ravens's A\.", overview)
 
     other = factories.box()
     Runner.objects.filter(id=other.id).update(last_seen_at=clock.now())
-    assert "another machine starts again" in words(jury.get(page_of(sent)))
-    assert "1 other machine is free." in words(jury.get(page_of(sent)))
+    assert "another runner starts again" in words(jury.get(page_of(sent)))
+    assert "1 other runner is free." in words(jury.get(page_of(sent)))
 
 
 def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury, clock):
@@ -216,7 +216,7 @@ def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury,
 
     cup.sent(cup.ravens)
 
-    assert "It was judging nothing. Submissions wait for a machine." in words(jury.get("/admin/contest/cup/"))
+    assert "It was judging nothing. Submissions wait for a runner." in words(jury.get("/admin/contest/cup/"))
 
 
 def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, clock):
@@ -230,7 +230,7 @@ def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, c
     overview, page = words(jury.get("/admin/contest/cup/")), words(jury.get(page_of(sent)))
 
     assert "judge-04 silent" in overview
-    assert "It was judging Ravens's A, which was taken from it. Submissions wait for a machine." in overview
+    assert "It was judging Ravens's A, which was taken from it. Submissions wait for a runner." in overview
     assert "judge-04 did not answer any more, so the submission was taken from it." in page
     assert "Its reason" not in page
 
@@ -267,7 +267,7 @@ def test_problems_that_wait_for_the_same_reason_share_a_line(cup, jury):
         task = assign(round_, made.problem, slug=letter)
         factories.submission(replace(made, lane=task.lane))
 
-    assert "No machine can judge problem A, B or C. 3 submissions wait." in words(jury.get("/admin/contest/cup/"))
+    assert "No runner can judge problem A, B or C. 3 submissions wait." in words(jury.get("/admin/contest/cup/"))
 
 
 def test_a_submission_that_no_machine_can_judge_says_so(cup, jury):
@@ -275,8 +275,8 @@ def test_a_submission_that_no_machine_can_judge_says_so(cup, jury):
 
     page = words(jury.get(page_of(sent)))
 
-    assert "No machine can judge problem A." in page
-    assert "Open judging machines" in page
+    assert "No runner can judge problem A." in page
+    assert "Open runners" in page
 
 
 def test_a_rejudging_is_on_hold_shows_its_effect_and_can_be_undone(cup, jury):

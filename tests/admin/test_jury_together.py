@@ -91,7 +91,7 @@ def test_an_alert_is_taken_too_and_only_by_who_may_act(cup, jury, answers):
     assert answers.get("/admin/contest/cup/take").status_code == 405
     jury.post("/admin/contest/cup/take", {"matter": f"waiting {task.id}"})
 
-    assert "No machine can judge problem A. 1 submission waits. chief is on it" in words(jury.get("/admin/contest/cup/"))
+    assert "No runner can judge problem A. 1 submission waits. chief is on it" in words(jury.get("/admin/contest/cup/"))
 
 
 def test_a_message_is_read_by_its_team_alone(cup, jury):

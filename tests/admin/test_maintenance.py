@@ -55,7 +55,7 @@ def test_only_switches_that_change_something_are_offered(client):
 
 
 def test_the_dialog_says_what_still_runs(client, held):
-    assert "1 submission still being judged." in words(client.get(f"{PAGE}drain/"))
+    assert "1 job still being judged." in words(client.get(f"{PAGE}drain/"))
 
 
 def test_external_judging_is_switched(client):
@@ -93,12 +93,12 @@ def test_a_quiet_installation_needs_nobody(client, connected):
 @pytest.mark.parametrize(
     ("prepare", "words_", "mends"),
     [
-        (lambda: factories.submission(factories.work(problem_type="quantum@9")), "No approved machine can judge quantum@9.", "runners"),
-        (lambda: factories.submission(factories.work(pools=("attic",))), "serves the group attic.", "runners"),
+        (lambda: factories.submission(factories.work(problem_type="quantum@9")), "No approved runner can judge quantum@9.", "runners"),
+        (lambda: factories.submission(factories.work(pools=("attic",))), "serves the pool attic.", "runners"),
         (lambda: queue.switch_maintenance(Maintenance.CLOSED, reason="x"), "closed for maintenance", "installation"),
-        (factories.pending_box, "1 machine waiting for approval.", "runners"),
+        (factories.pending_box, "1 runner waiting for approval.", "runners"),
     ],
-    ids=["no machine of the type", "no machine in the group", "closed", "pending"],
+    ids=["no runner of the type", "no runner in the group", "closed", "pending"],
 )
 def test_what_needs_a_person_leads_to_the_page_that_mends_it(client, connected, prepare, words_, mends):
     queue.sweep()
@@ -124,7 +124,7 @@ def test_a_lease_that_is_over_and_a_long_wait_are_told(client, clock):
 
     page = dashboard(client)
 
-    assert "1 submission not yet taken back from machines that stopped answering." in page
+    assert "1 lease expired, and not yet ended by the reaper." in page
     assert "Submissions have been waiting for more than ten minutes." in page
 
 
@@ -138,7 +138,7 @@ def test_the_numbers_are_those_of_the_queue(client, connected):
 
     assert "3 wait to be judged" in page
     assert "1 being judged" in page
-    assert "1 / 1 machines connected" in page
+    assert "1 / 1 runners connected" in page
     assert "0 / 1 free" in page
 
 
@@ -164,7 +164,7 @@ def test_the_charts_count_the_last_hour(client, judged):
 def test_the_messages_of_a_switch(client):
     switch(client, "drain")
 
-    assert told(client) == ["Machines finish what they judge; then judging stops."]
+    assert told(client) == ["Runners finish what they judge; then judging stops."]
 
 
 def test_a_sweep_by_hand_brings_a_lapsed_job_back(client, held, clock):
@@ -175,7 +175,7 @@ def test_a_sweep_by_hand_brings_a_lapsed_job_back(client, held, clock):
 
     assert "1 submission to be taken back now." in asked
     assert Job.objects.get(id=held[1].row.id).state == "queued"
-    assert "Done: 1 given to other machines" in " ".join(told(client))
+    assert "Done: 1 lease expired, 1 job returned to the queue" in " ".join(told(client))
 
 
 def test_a_part_that_keeps_itself_fresh_does_not_swallow_what_the_next_page_is_to_say(client):

@@ -1,5 +1,5 @@
 """The rights of each role on each page and for each act, in one table. A: administrator,
-C: contest operator, J: judge, O: observer. Every act asks by GET, and by POST refuses who says no reason for it.
+C: contest operator, J: judge, O: observer. Every act asks by GET, and an empty POST does nothing, unless the act is in NO_QUESTION.
 """
 
 from typing import Any
@@ -85,7 +85,7 @@ ACTS = {
         "forget": "A",
         "add_for_channel": "A",
     },
-    "runners.Pool": {"rename": "AC"},
+    "runners.Pool": {"rename": "AC", "retag_runners": "AC"},
     "contests.Activity": {
         "change_times": "AC",
         "start_now": "AC",
@@ -138,6 +138,15 @@ ON_MANY = {
     "judging.Job": {"rejudge_many": "ACJ", "prioritise_many": "AC", "cancel_many": "AC"},
     "judging.Submission": {"rejudge_many": "ACJ", "download_many": "ACJ"},
     "runners.Runner": {"approve_many": "AC", "retag_many": "AC", "pause_many": "AC", "resume_many": "AC"},
+}
+# Nobody could dispute these, so they need no reason, and an empty POST does them.
+NO_QUESTION = {
+    "judging.Job": {"give_back"},
+    "judging.Lane": {"resume"},
+    "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
+    "runners.Runner": {"pause", "resume", "retag", "channel_key", "forget", "pause_many", "resume_many", "retag_many"},
+    "contests.Activity": {"retag", "give_back"},
+    "contests.Round": {"retag", "remove"},
 }
 ON_ALL = {"judging_job_prioritise_listed": "AC", "judging_submission_rejudge_listed": "ACJ", "judging_submission_sources": "ACJ"}
 READS_SOURCES = "ACJ"
@@ -249,8 +258,10 @@ def test_acts_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(sce
             address = act_address(label, act)
             if address is None:
                 continue
-            found = client.get(address).status_code, client.post(address, {}).status_code
-            if found != ((200, 200) if role in who else (403, 403)):
+            found = {client.get(address).status_code}
+            if role not in who or act not in NO_QUESTION.get(label, ()):
+                found.add(client.post(address, {}).status_code)
+            if found != {200 if role in who else 403}:
                 wrong[label, act] = found
 
     assert wrong == {}
@@ -265,7 +276,10 @@ def test_acts_on_many_ask_those_who_are_in_the_table_and_do_nothing_without_a_re
             if act == "download_many":
                 continue
             ticked = {"action": act, "_selected_action": [row_of(label).pk]}
-            for said in (ticked, ticked | {"confirmed": "1"}):
+            posts = [ticked]
+            if role not in who or act not in NO_QUESTION.get(label, ()):
+                posts.append(ticked | {"confirmed": "1"})
+            for said in posts:
                 answer = client.post(route(label, "changelist"), said)
                 if ("1 chosen" in words(answer)) is not (role in who):
                     wrong[label, act] = answer.status_code

@@ -102,7 +102,7 @@ def test_a_rejudging_of_two_contests_tells_one_organizer_nothing_of_the_other(ho
 def test_machines_are_reserved_one_click_from_the_side_bar(client, word):
     (address,) = links(client.get(CONTEST + "teams/"), f"({word}s)")
 
-    assert links(client.get(address), "Reserve machines")
+    assert links(client.get(address), "Reserve runners")
 
 
 def test_the_list_of_runners_shows_the_whole_key_of_a_new_one(client):

@@ -57,7 +57,7 @@ def test_a_room_is_reserved_in_one_dialog_and_given_back_as_it_was(client, final
     client.post(f"/admin/contests/activity/{finals.id}/give-back/", {"reason": "over"})
 
     assert "three: gpu, hall-a" in asked
-    assert said == ["2 machines judge only Finals now, as room-1."]
+    assert said == ["2 runners judge only Finals now, as room-1."]
     assert reserved == ([["room-1"], ["room-1"], ["gpu", "hall-a"]], (["room-1"], [["room-1"]]))
     assert (tags(boxes), pools(finals)) == ([["hall-a"], [], ["gpu", "hall-a"]], (["hall-a"], [["hall-a"]]))
     assert not Reservation.objects.exists()
@@ -94,7 +94,7 @@ def test_who_else_would_wait_for_ever_is_told_first(client, finals, boxes):
 
     answer = reserve(client, finals, boxes)
 
-    assert "No machine would be left for standard-io@1 in gpu" in words(answer)
+    assert "No runner would be left for standard-io@1 in gpu" in words(answer)
     assert not Reservation.objects.exists()
     reserve(client, finals, boxes, anyway="on")
     assert Reservation.objects.get().runners.count() == 3
@@ -107,7 +107,7 @@ def test_every_contest_that_would_have_no_machine_is_named_first(client, finals,
 
     answer = words(reserve(client, finals, boxes))
 
-    assert "No machine would be left to judge Mirror." in answer
+    assert "No runner would be left to judge Mirror." in answer
     assert "judge Over" not in answer
     assert not Reservation.objects.exists()
 
@@ -115,7 +115,7 @@ def test_every_contest_that_would_have_no_machine_is_named_first(client, finals,
 def test_a_room_in_which_the_activity_cannot_be_judged_is_told_first(client, finals):
     other = factories.box(problem_types=("output-only@1",))
 
-    assert "No machine would be left for standard-io@1 in room-1" in words(reserve(client, finals, [other]))
+    assert "No runner would be left for standard-io@1 in room-1" in words(reserve(client, finals, [other]))
 
 
 def test_saying_it_again_after_a_crash_finishes_it(finals, boxes, monkeypatch):

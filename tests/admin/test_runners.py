@@ -76,7 +76,7 @@ def test_approving_many_keys(client):
 
 def test_an_approval_does_not_overtake_a_revocation(client):
     box = factories.pending_box()
-    queue.revoke(box.id, by="user:1", reason="unknown machine")
+    queue.revoke(box.id, by="user:1", reason="unknown runner")
 
     answer = act(client, box, "approve", compared="on")
 
@@ -90,17 +90,18 @@ def test_revoking_says_which_jobs_go_back_and_sends_them(client, held):
     asked = words(client.get(f"{RUNNERS}{box.id}/revoke/"))
     act(client, box, "revoke", reason="stolen", password="secret")
 
-    assert f"Goes back to the queue: {Job.objects.get().lane.problem.slug} attempt 1" in asked
+    job = Job.objects.get()
+    assert f"Goes back to the queue: s{job.submission.number} {job.lane.problem.slug}, attempt 1" in asked
     assert Job.objects.get(id=claimed.row.id).state == "queued"
     assert Runner.objects.get(id=box.id).revoke_reason == "stolen"
-    assert told(client) == [f"{box.runner.name} never judges again; 1 submission went back to the queue."]
+    assert told(client) == [f"{box.runner.name} is revoked; 1 job went back to the queue."]
 
 
 def test_revoking_the_last_runner_warns_of_the_work_it_leaves(client, held):
     box, _ = held
     factories.submission()
 
-    assert "No machine is left for waiting work: standard-io@1 default" in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
+    assert "No runner is left for waiting work: standard-io@1 default" in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
 
 
 def test_retagging_by_boxes_to_tick_and_new_names(client):
@@ -122,7 +123,7 @@ def test_retagging_that_strands_waiting_work_has_to_be_confirmed(client):
     before = Runner.objects.get(id=box.id).tags
     act(client, box, "retag", reason="new signs", pools=["hall-b"], anyway="on")
 
-    assert "No machine would be left for waiting standard-io@1 in hall-a." in words(asked)
+    assert "No runner would be left for waiting standard-io@1 in hall-a." in words(asked)
     assert before == ["hall-a"]
     assert Runner.objects.get(id=box.id).tags == ["hall-b"]
 
@@ -143,11 +144,8 @@ def test_retagging_many_at_once(client):
 
     asked = words(client.post(RUNNERS, {name: chosen[name] for name in ("action", "_selected_action")}))
     client.post(RUNNERS, chosen | {"more": "hall-z"})
-    without = [runner.tags for runner in Runner.objects.all()]
-    client.post(RUNNERS, chosen | {"more": "hall-z", "reason": "new signs"})
 
-    assert "2 machines; 0 submissions being judged now" in asked
-    assert without == [["hall-a"], ["hall-a"]]
+    assert "2 runners; 0 jobs being judged now" in asked
     assert [runner.tags for runner in Runner.objects.all()] == [["hall-z"], ["hall-z"]]
 
 
@@ -288,8 +286,8 @@ def test_a_runner_whose_failures_stand_out_is_suggested_for_a_look(client):
 
     page = words(client.get(reverse("admin:runners_runner_change", args=[box.id])))
 
-    assert "It brought no verdict for 10 judgings within an hour" in page
-    assert "100 % of its last 10 judgings without a verdict" in page
+    assert "It brought no verdict for 10 jobs within an hour" in page
+    assert "100 % of its last 10 jobs without a verdict" in page
 
 
 def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
@@ -303,21 +301,21 @@ def test_a_paused_runner_is_given_nothing_until_it_is_resumed(client, admin):
     act(client, box, "resume", reason="It has one.")
 
     assert "Pause: dusty" in asked
-    assert "No machine is left for waiting work: standard-io@1 default" in asked
+    assert "No runner is left for waiting work: standard-io@1 default" in asked
     assert paused is queue.Nothing.PAUSED
     assert "dusty" in listed
     assert "dusty was paused: It needs a new disk." in asked_again
     assert factories.claimed(box)
     assert [entry.change_message for entry in LogEntry.objects.filter(user=admin).order_by("id")] == [
         "dusty is paused. It needs a new disk.",
-        "dusty is given submissions again. It has one.",
+        "dusty is given jobs again. It has one.",
     ]
 
 
 def test_a_channel_key_is_shown_once_and_noted_without_it(client, admin):
     box = factories.box()
 
-    shown = client.post(f"{RUNNERS}{box.id}/channel-key/", {"reason": "new machine"})
+    shown = client.post(f"{RUNNERS}{box.id}/channel-key/", {"reason": "new runner"})
     key = shown.context["secret"].text
 
     assert key in words(shown)
@@ -345,8 +343,8 @@ def test_a_runner_that_knows_only_the_channel_is_added_with_its_key(client, admi
 
 
 def test_who_may_not_make_keys_is_not_offered_to(staff, client):
-    assert "Add a machine for the channel" in words(client.get(RUNNERS))
-    assert "Add a machine for the channel" not in words(staff("runners.view_runner").get(RUNNERS))
+    assert "Add a runner for the channel" in words(client.get(f"{RUNNERS}new/"))
+    assert "Add a runner for the channel" not in words(staff("runners.view_runner", "runners.approve_runner").get(f"{RUNNERS}new/"))
 
 
 def test_the_list_says_by_which_transport_since_when(client, clock):

@@ -105,7 +105,7 @@ def test_what_a_runner_left_is_listed_and_downloaded(client, held):
     answer = client.get(reverse("admin:judging_submission_attachment", args=[claimed.row.submission, log.id]))
 
     assert Attachment.objects.count() == 1
-    assert "Files that machines left" in page
+    assert "Files that runners left" in page
     assert b"".join(answer.streaming_content) == b"compiled"
 
 

@@ -89,17 +89,17 @@ def test_runners_that_match_are_added_up():
 
 
 def test_the_sentence_names_the_work_and_the_numbers():
-    assert sentence(Obstacle.NO_POOL, WORK, [squad(pools=("hall-b",))]) == "No approved machine for standard-io@1 serves the group hall-a."
+    assert sentence(Obstacle.NO_POOL, WORK, [squad(pools=("hall-b",))]) == "No approved runner for standard-io@1 serves the pool hall-a."
     assert (
         sentence(Obstacle.NONE_CONNECTED, WORK, [squad(approved=2, connected=0, idle=0)])
-        == "2 machines may judge it, but none is connected."
+        == "2 runners may judge it, but none is connected."
     )
 
 
 def test_the_sentence_tells_of_keys_that_only_wait_for_approval():
     words = sentence(Obstacle.NO_TYPE, WORK, [squad(approved=0, connected=0, idle=0, pending=1)])
 
-    assert words == "No approved machine can judge standard-io@1. 1 machine waiting for approval would match."
+    assert words == "No approved runner can judge standard-io@1. 1 runner waiting for approval would match."
 
 
 def test_every_obstacle_has_words():

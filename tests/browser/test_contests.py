@@ -75,22 +75,22 @@ def test_a_room_is_reserved_for_one_activity_and_given_back(visit, log_in, shoot
     page = visit()
     log_in(page, page_of(scene.activity))
 
-    dialog = asked(page, "Reserve machines")
-    dialog.get_by_label("Name of their group").fill("aula")
+    dialog = asked(page, "Reserve runners")
+    dialog.get_by_label("Name of the pool").fill("aula")
     dialog.get_by_label("judge-1: hall-a").check()
     dialog.get_by_label("judge-2: hall-a").check()
     shoot(page, "reserve-a-room")
     answer(dialog, "Reserve them")
-    dialog.get_by_text(f"No machine would be left for {WAITING_TYPE} in aula.").wait_for()
+    dialog.get_by_text(f"No runner would be left for {WAITING_TYPE} in aula.").wait_for()
     dialog.get_by_label("Do it even if").check()
     dialog.get_by_role("button", name="Reserve them").click()
-    told(page, "2 machines judge only Finals 2026 now, as aula.")
+    told(page, "2 runners judge only Finals 2026 now, as aula.")
     reserved = tags(scene)
 
-    dialog = asked(page, "Give machines back")
+    dialog = asked(page, "Give runners back")
     dialog.get_by_text("judge-1: hall-a").wait_for()
     answer(dialog, "Give them back")
-    told(page, "The machines of aula are back in their groups.")
+    told(page, "The runners of aula are back in their pools.")
 
     assert reserved == [["aula"], ["aula"], ["hall-a"]]
     assert tags(scene) == [["hall-a"]] * 3

@@ -29,8 +29,8 @@ def test_logging_in_shows_what_needs_a_person(visit, log_in, shoot, scene):
 
     log_in(page)
 
-    assert page.get_by_text("No approved machine can judge interactive@1.").first.is_visible()
-    assert page.get_by_role("link", name=re.compile("1 machine waiting for approval")).is_visible()
+    assert page.get_by_text("No approved runner can judge interactive@1.").first.is_visible()
+    assert page.get_by_role("link", name=re.compile("1 runner waiting for approval")).is_visible()
     shoot(page, "dashboard")
 
 
@@ -41,7 +41,7 @@ def test_the_dashboard_is_live_without_reloading(visit, log_in, scene):
 
     Runner.objects.filter(id=scene.pending.id).update(state=RunnerState.APPROVED)
 
-    page.get_by_text("1 machine waiting for approval.").wait_for(state="detached")
+    page.get_by_text("1 runner waiting for approval.").wait_for(state="detached")
     assert page.evaluate("window.same")
 
 
@@ -49,7 +49,7 @@ def test_a_red_line_leads_to_the_page_that_mends_it(visit, log_in, scene):
     page = visit()
     log_in(page)
 
-    page.get_by_role("link", name=re.compile("1 machine waiting for approval")).click()
+    page.get_by_role("link", name=re.compile("1 runner waiting for approval")).click()
 
     page.wait_for_url("**/admin/runners/runner/**")
 
@@ -71,14 +71,14 @@ def test_approving_a_runner(visit, log_in, shoot, scene):
     log_in(page)
     page.goto(f"/admin/runners/runner/{scene.pending.id}/change/")
 
-    page.get_by_role("link", name="Allow", exact=True).click()
+    page.get_by_role("link", name="Approve", exact=True).click()
     dialog = page.get_by_role("dialog")
     dialog.get_by_role("heading", name="Allow: judge-4").wait_for()
     shoot(page, "approve-a-runner")
-    dialog.get_by_role("button", name="Allow this machine").click()
+    dialog.get_by_role("button", name="Approve this runner").click()
     dialog.get_by_text("Compare the fingerprints first").wait_for()
     dialog.get_by_label("I have compared").check()
-    dialog.get_by_role("button", name="Allow this machine").click()
+    dialog.get_by_role("button", name="Approve this runner").click()
 
     page.get_by_text("judge-4 may judge now.").wait_for()
     assert Runner.objects.get(id=scene.pending.id).state == RunnerState.APPROVED
@@ -110,7 +110,7 @@ def test_a_dialog_is_reached_by_the_keyboard_alone(visit, log_in, scene):
     page.keyboard.press("Tab")
     page.keyboard.press("Enter")
 
-    page.get_by_text("The judging was cancelled.").wait_for()
+    page.get_by_text("The job was cancelled.").wait_for()
 
 
 SETTLED_WHILE_TYPING = """field => new Promise(done => {
@@ -142,9 +142,9 @@ def test_cancelling_a_job(visit, log_in, shoot, scene):
     page.get_by_role("link", name="Cancel").click()
     page.get_by_role("dialog").get_by_text("is judging it now").wait_for()
     shoot(page, "cancel-a-job")
-    confirm(page, "Cancel the judging")
+    confirm(page, "Cancel the job")
 
-    page.get_by_text("The judging was cancelled.").wait_for()
+    page.get_by_text("The job was cancelled.").wait_for()
     assert Job.objects.get(id=scene.held.id).state == "cancelled"
     shoot(page, "job-cancelled")
 
@@ -165,7 +165,7 @@ def test_a_dialog_whose_permission_was_taken_meanwhile_says_that_nothing_was_don
     dialog = _cancel_dialog(page, job)
     User.objects.update(is_superuser=False)
 
-    dialog.get_by_role("button", name="Cancel the judging").click()
+    dialog.get_by_role("button", name="Cancel the job").click()
 
     dialog.get_by_text("Nothing was done. You may lack the permission by now").wait_for()
     assert Job.objects.get(id=job.id).state == "queued"
@@ -178,7 +178,7 @@ def test_a_dialog_whose_session_ended_meanwhile_leads_to_the_login(visit, log_in
     dialog = _cancel_dialog(page, job)
     Session.objects.all().delete()
 
-    dialog.get_by_role("button", name="Cancel the judging").click()
+    dialog.get_by_role("button", name="Cancel the job").click()
 
     page.wait_for_url("**/admin/login/**")
     assert Job.objects.get(id=job.id).state == "queued"
@@ -261,7 +261,7 @@ def test_cancelling_what_was_ticked_in_a_list(visit, log_in, shoot, scene):
     page.get_by_text("They end without a verdict").wait_for()
     shoot(page, "cancel-many")
     page.get_by_label("Reason").fill("The tests were wrong")
-    page.get_by_role("button", name="Cancel these judgings").click()
+    page.get_by_role("button", name="Cancel these jobs").click()
     page.wait_for_url("**/admin/judging/job/**")
 
     assert not Job.objects.filter(state="queued").exists()

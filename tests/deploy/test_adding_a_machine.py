@@ -19,17 +19,18 @@ from tests.support.reading import texts
 @pytest.mark.parametrize(
     ("public", "server", "note"),
     [
-        ("https://judge.example:8443", "https://judge.example:8443", "choose Allow"),
+        ("https://judge.example:8443", "https://judge.example:8443", "choose Approve"),
         ("", "http://testserver", "plain HTTP"),
         ("http://127.0.0.1:8000", "http://127.0.0.1:8000", "only on the server itself"),
     ],
 )
 def test_the_page_shows_the_line_with_the_sites_address(transactional_db, settings, public, server, note):
     settings.PUBLIC_URL = public
-    page = operator_with("runners.view_runner", "runners.approve_runner").get("/admin/runners/runner/")
+    page = operator_with("runners.view_runner", "runners.approve_runner").get("/admin/runners/runner/new/")
 
-    assert texts(page, "#add-machine .az-secret") == [f"wget -nv -O- {server}/runner/install.sh | sh -s {server}"]
-    assert note in texts(page, "#add-machine")[0]
+    assert texts(page, "#add-runner pre")[0] == f"wget -nv -O- {server}/runner/install.sh | sh -s {server}"
+    assert f"assize-runner run --server {server} --state ~/runner" in texts(page, "#add-runner pre")
+    assert note in texts(page, "#add-runner")[0]
 
 
 def test_a_machine_without_an_account_downloads_the_whole_runner(client, transactional_db):

@@ -1,4 +1,4 @@
-"""Contests: their times, teams and results, and under Advanced the machine groups that judge them."""
+"""Contests: their times, teams and results, and under Advanced the pools that judge them."""
 
 from datetime import datetime
 from functools import partial
@@ -175,10 +175,10 @@ class ActivityPages(Settled):
             row.save()
 
     @act(
-        "Change machine groups",
+        "Retag",
         permission="contests.retag_activity",
-        text="Machines of these groups judge the contest, from now on. Parts with groups of their own keep them.",
-        submit="Change its groups",
+        text="Runners of these pools judge the contest, from now on. Parts with pools of their own keep them.",
+        submit="Retag this contest",
         form=Routed,
         icon="sell",
         shared=True,
@@ -188,9 +188,9 @@ class ActivityPages(Settled):
         return f"{row.title} is judged in {', '.join(pools_of(kept))} now."
 
     @act(
-        "Reserve machines",
+        "Reserve runners",
         permission="contests.reserve_room",
-        text="These machines judge this contest and nothing else, from their next submission on, until they are given back.",
+        text="These runners judge this contest and nothing else, from their next job on, until they are given back.",
         submit="Reserve them",
         form=Room,
         shared=True,
@@ -200,12 +200,12 @@ class ActivityPages(Settled):
     def reserve(self, request: HttpRequest, row: Activity, said: Said) -> str:
         reservation.reserve(row.id, runners=said["runners"], pool=said["pool"])
         count = len(said["runners"])
-        return f"{count} machine{' judges' if count == 1 else 's judge'} only {row.title} now, as {said['pool']}."
+        return f"{count} runner{' judges' if count == 1 else 's judge'} only {row.title} now, as {said['pool']}."
 
     @act(
-        "Give machines back",
+        "Give runners back",
         permission="contests.reserve_room",
-        text="The machines and the contest get back the groups they had. Waiting submissions follow at once.",
+        text="The runners and the contest get back the pools they had. Waiting jobs follow at once.",
         submit="Give them back",
         form=GivingBack,
         shared=True,
@@ -214,7 +214,7 @@ class ActivityPages(Settled):
     )
     def give_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
         pool = reservation.give_back(row.id)
-        return f"The machines of {pool} are back in their groups."
+        return f"The runners of {pool} are back in their pools."
 
     @act(
         "Add teams",

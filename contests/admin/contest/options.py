@@ -44,7 +44,7 @@ class OptionsForm(forms.Form):
     languages = forms.MultipleChoiceField(
         choices=lambda: [(language.id, language.title) for language in languages()],
         widget=UnfoldAdminCheckboxSelectMultipleWidget,
-        help_text="Teams are offered those that the problem takes and a machine can judge.",
+        help_text="Teams are offered those that the problem takes and a runner can judge.",
         error_messages={"required": "Tick at least one language."},
     )
     practice_after_end = _switch("Teams can practise after the end", "Also after a part's deadline. Their verdicts change no result.")

@@ -41,7 +41,7 @@ class ActivityForm(PlannedForm):
     class Meta:
         help_texts = {
             "slug": "The word in the contest's addresses, and its name in the API.",
-            "pools": "Machines of these groups judge it. Empty: those of the group default.",
+            "pools": "Runners of these pools judge it. Empty: those of the pool default.",
             "priority": "What is in an earlier class is judged first. It stays once the contest has problems.",
             "grain": "It stays once the contest has problems.",
         }

@@ -1,4 +1,4 @@
-"""Parts of contests, with times and machine groups of their own where they have any."""
+"""Parts of contests, with times and pools of their own where they have any."""
 
 from typing import Any
 
@@ -13,7 +13,7 @@ from contests.access import Window
 from contests.admin.contest.plain_forms import RoundForm
 from contests.admin.runners.pool_fields import Routed, Settled, ability
 from contests.admin.shared import html
-from contests.admin.shared.actions import Said, act
+from contests.admin.shared.actions import Note, Said, act
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.time_change import SavedChange, TimeChange
@@ -74,7 +74,7 @@ def save_part(said: Said) -> str:
 
 
 class RoundsOf(TabularInline):
-    """A contest's parts. Their times and machine groups change on each part's own page."""
+    """A contest's parts. Their times and pools change on each part's own page."""
 
     model = Round
     fields = ("position", "title", "opens_at", "closes_at")
@@ -122,7 +122,7 @@ class RoundPages(Settled):
     name = column("Part", lambda row: html.named(row.title, below=f"{row.activity.title}, part {row.position}"))
     opens = column("Start", lambda row: html.moment(row.opens_at))
     closes = column("End", lambda row: html.moment(row.closes_at))
-    in_pools = column("Machine groups", lambda row: html.pools(routing.effective_pools(row), note="" if row.pools else "as the contest"))
+    in_pools = column("Pools", lambda row: html.pools(routing.effective_pools(row), note="" if row.pools else "as the contest"))
     runners = column("Judged by", lambda row: ability(Lane.objects.filter(assignment__round=row)) if row.pk else html.NOTHING)
 
     @act(
@@ -137,23 +137,24 @@ class RoundPages(Settled):
         return save_part(said)
 
     @act(
-        "Change machine groups",
+        "Retag",
         permission="contests.retag_round",
-        text="Machines of these groups judge this part, from now on. With none it follows its contest.",
-        submit="Change its groups",
+        text="Runners of these pools judge this part, from now on. With none it follows its contest.",
+        submit="Retag this part",
         form=Routed,
         icon="sell",
         shared=True,
     )
     def retag(self, request: HttpRequest, row: Round, said: Said) -> str:
         kept = routing.retag_round(row.id, pools=said["tags"])
-        return f"{row.title} is judged in {', '.join(kept) or 'the groups of its contest'} now."
+        return f"{row.title} is judged in {', '.join(kept) or 'the pools of its contest'} now."
 
     @act(
         "Delete",
         permission="contests.add_round",
         text="For a part that was made by mistake. A part with problems cannot be deleted.",
         submit="Delete it",
+        form=Note,
         icon="delete",
         variant=ActionVariant.DANGER,
         then="changelist",

@@ -32,6 +32,7 @@ from judging.files.blobs import storage
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import URGENT, Obstacle, strength
+from judging.health.wording import reworded
 from judging.models import Delivery, Installation, Job, ProblemVersion, RejudgingItem, RejudgingState, Thread, present_versions
 from judging.queue.unfit import unfit_lanes
 from judging.rules.failures import LEASE_RAN_OUT
@@ -117,11 +118,9 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
         )
     elif lost:
         names = ", ".join(runner.name for runner in lost[:5]) + (f" and {len(lost) - 5} more" if len(lost) > 5 else "")
-        words = f"{names}." + (" Submissions wait for a machine." if waits else "")
+        words = f"{names}." + (" Submissions wait for a runner." if waits else "")
         address = reverse("admin:runners_runner_changelist")
-        yield Line(
-            "machines", f"{len(lost)} machines do not answer.", words, "Open judging machines", address, lost[0].last_seen_at, red=False
-        )
+        yield Line("machines", f"{len(lost)} runners do not answer.", words, "Open runners", address, lost[0].last_seen_at, red=False)
 
 
 def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
@@ -129,10 +128,10 @@ def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
     taken = Delivery.objects.filter(runner=runner, failure=LEASE_RAN_OUT, ended_at__gt=runner.last_seen_at).order_by("-ended_at")
     submission = taken.values_list("job__submission", flat=True).first()
     if submission is None:
-        return "It was judging nothing." + (" Submissions wait for a machine." if waits else " No team waits because of it.")
+        return "It was judging nothing." + (" Submissions wait for a runner." if waits else " No team waits because of it.")
     found = contest.submissions.filter(id=submission).values_list("team__name", "assignment__slug").first()
     what = f"{found[0] or 'the jury'}'s {found[1]}" if found else "a submission of another contest"
-    return f"It was judging {what}, which was taken from it." + (" Submissions wait for a machine." if waits else "")
+    return f"It was judging {what}, which was taken from it." + (" Submissions wait for a runner." if waits else "")
 
 
 def _unjudgeable(contest: Activity) -> Iterator[Line]:
@@ -151,7 +150,7 @@ def _unjudgeable(contest: Activity) -> Iterator[Line]:
         count = sum(waiting[task] for task in tasks)
         able = [strength(need_of(task.lane), fleet) for task in tasks]
         new, paused = min(each.pending for each in able), min(each.paused for each in able)
-        more = f" {many(new, 'new machine')} could judge {'it' if len(tasks) == 1 else 'them'}." if new else ""
+        more = f" {many(new, 'new runner')} could judge {'it' if len(tasks) == 1 else 'them'}." if new else ""
         waits = f"{count} {'submission waits' if count == 1 else 'submissions wait'}.{more}"
         cause = cause_of(obstacle, *(task.slug for task in tasks), paused=paused)
         yield Line(f"waiting {tasks[0].id}", cause, waits, cure.words, cure.address)
@@ -164,7 +163,7 @@ def _unfit(contest: Activity) -> Iterator[Line]:
     for remedy in dict.fromkeys(words for _, words in found):
         if letters := ", ".join(task.slug for task in tasks if (task.lane_id, remedy) in found):
             address = reverse("admin:runners_runner_changelist")
-            yield Line(f"unfit {remedy[:40]}", f"Submissions to {letters} wait.", remedy, "Open judging machines", address)
+            yield Line(f"unfit {remedy[:40]}", f"Submissions to {letters} wait.", remedy, "Open runners", address)
 
 
 def _languages(contest: Activity) -> Iterator[Line]:
@@ -175,7 +174,7 @@ def _languages(contest: Activity) -> Iterator[Line]:
     if names := ", ".join(language.title for language in lacking if any(language.is_called(name) for name in used)):
         address = reverse("admin:runners_runner_changelist")
         rest = "Teams have sent such programs."
-        yield Line("languages", f"No machine can judge {names}.", rest, "Open judging machines", address, red=False)
+        yield Line("languages", f"No runner can judge {names}.", rest, "Open runners", address, red=False)
 
 
 def _versions(contest: Activity) -> Versions:
@@ -228,7 +227,8 @@ def _errors(contest: Activity) -> Iterator[Line]:
         assert first.job is not None
         who = first.team.called if first.team else "The jury"
         waits = f"{len(others) + 1} submissions have no verdict." if others else f"{who} has no verdict."
-        words = f"{(first.job.reason or 'no machine could judge it').rstrip('.')}. {waits}"
+        reason = reworded(first.job.reason) or "no runner could judge it"
+        words = f"{reason.rstrip('.')}. {waits}"
         address = reverse("jury_submission", args=[contest.slug, first.id])
         yield Line(f"error {letter}", f"Judge error on {letter}:", words, f"Open {first}", address, first.job.finished_at)
 

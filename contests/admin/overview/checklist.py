@@ -149,17 +149,17 @@ def _machines(rows: Sequence[Row]) -> Check:
     lacking = [letter for letter, found in able.items() if not found.connected]
     if lacking:
         what = "this contest" if len(lacking) == len(able) else ", ".join(lacking)
-        return Check(WRONG, f"No machine that answers can judge {what}", "Machines", machines)
+        return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
-    words = f"{many(connected, 'judging machine')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
-    return Check(DONE if connected else WRONG, words, "" if connected else "Machines", machines)
+    words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
+    return Check(DONE if connected else WRONG, words, "" if connected else "Runners", machines)
 
 
 def _languages(contest: Activity) -> Iterator[Check]:
     if lacking := missing(contest):
         names = ", ".join(language.title for language in lacking)
-        words = f"No machine can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}"
-        yield Check(WARNING, words, "Machines", reverse("admin:runners_runner_changelist"))
+        words = f"No runner can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}"
+        yield Check(WARNING, words, "Runners", reverse("admin:runners_runner_changelist"))
 
 
 def _hidden(contest: Activity) -> str:

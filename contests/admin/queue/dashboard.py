@@ -12,6 +12,7 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from django.urls import path, reverse
 
+from contests.admin.queue import reaper
 from contests.admin.queue.charts import Chart, chart
 from judging.health import blame, queries
 from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, alarms
@@ -24,6 +25,7 @@ from judging.queue.unfit import unfit_lanes
 SEE = "judging.view_job"
 ROUTES = {
     Mend.MAINTENANCE: "admin:judging_installation_changelist",
+    Mend.REAPER: "reaper",
     Mend.RUNNERS: "admin:runners_runner_changelist",
     Mend.PROBLEMS: "admin:judging_problem_changelist",
     Mend.LANES: "admin:judging_lane_changelist",
@@ -79,6 +81,7 @@ def urls() -> list[Any]:
     site: Any = admin.site
     return [
         path("health/", site.admin_view(site.health), name="health"),
+        path("reaper/", site.admin_view(reaper.page), name="reaper"),
         path("live/", admin.site.admin_view(live), name="live"),
         path("live/tempo/", admin.site.admin_view(tempo), name="live_tempo"),
     ]

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from django.contrib import admin
-from django.db.models import QuerySet
+from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest
 from django.utils.html import format_html
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
@@ -13,7 +13,7 @@ from unfold.enums import ActionVariant
 from contests.admin.queue.priorities import Prioritising, is_open
 from contests.admin.queue.timeline import history_of
 from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act, actor
+from contests.admin.shared.actions import Dialog, Note, Reason, Said, act, actor
 from contests.admin.shared.base import column
 from contests.admin.shared.bulk_actions import bulk_act, joint_act
 from contests.admin.shared.confirmation import Sworn
@@ -21,10 +21,12 @@ from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
 from contests.admin.shared.senders import ACTIVITY, sender
 from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
 from contests.admin.submissions.submission_filters import HeldBy
+from contests.pools.history import PoolHistory
 from judging import queue
 from judging.health import queries
 from judging.health.why_waiting import URGENT
-from judging.models import Job
+from judging.health.wording import reworded
+from judging.models import Delivery, Job
 from judging.rules.states import Cause, JobState
 from runners.database import Clock
 
@@ -32,15 +34,30 @@ from runners.database import Clock
 def essence(reason: str) -> str:
     """A reason from where it tells something: what every given-up job's begins with is said by its state and its deliveries."""
     _, found, rest = reason.partition(" deliveries: ")
-    return (rest if found else reason).removeprefix(f"{Cause.INFRASTRUCTURE}: ")
+    return reworded(rest if found else reason).removeprefix(f"{Cause.INFRASTRUCTURE}: ")
 
 
-class EndNow(Reason):
-    """Why a job is ended or taken back, and what that does to its holder."""
+def _pools_of(job: Any, history: PoolHistory) -> list[str]:
+    """Return the pools in which a job waits, or those in which it was claimed or ended. Only waiting jobs follow a retag."""
+    if job.state == JobState.QUEUED:
+        return list(job.lane.pools)
+    return history.pools_at(job.lane, job.last_claimed_at or job.finished_at)
+
+
+class EndingLease(Dialog):
+    """Say what happens to the runner that holds the job."""
 
     def effects(self) -> Iterable[object]:
         if self.row.state == JobState.RUNNING:
             yield f"{self.row.runner} is judging it now; its lease token is retired, and whatever it still reports is refused."
+
+
+class EndNow(Reason, EndingLease):
+    """Ask why a job is cancelled: its submission is left without a verdict."""
+
+
+class Returning(Note, EndingLease):
+    """Confirm that a job goes back to the queue."""
 
 
 @admin.register(Job)
@@ -48,7 +65,7 @@ class JobPages(Prioritising):
     """Every attempt at judging a submission."""
 
     change_form_template = "operators/queue/job.html"
-    list_display: Any = ["name", "now", "from_whom", "pools", "deliveries", "since"]
+    list_display: Any = ["name", "now", "holder", "from_whom", "pools", "leases", "since"]
     list_filter: Any = [
         ("state", ChoicesCheckboxFilter),
         ("priority", ChoicesCheckboxFilter),
@@ -58,7 +75,8 @@ class JobPages(Prioritising):
         (f"lane__{ACTIVITY}", SeenSelectFilter),
     ]
     list_filter_submit = True
-    search_help_text = "The id of a judging, submission or thread, or how it begins"
+    search_help_text = "A submission such as s12, or an id"
+    submission_path = "submission"
     also_found_by = ("submission", "thread")
     organization_path = "thread__organization"
     when_empty = "They appear here as soon as somebody submits. Reset the filters to see them all."
@@ -68,26 +86,33 @@ class JobPages(Prioritising):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
-        return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(now=Clock(), sender=sender("submission_id"))
+        last_lease = Delivery.objects.filter(job=OuterRef("id")).order_by("-fence")
+        return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(
+            now=Clock(), sender=sender("submission_id"), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1])
+        )
 
     from_whom = column("From", "shared/sender_cell")
 
     def complete(self, rows: list[Any]) -> None:
         why = queries.why(rows)
+        history = PoolHistory(row.lane for row in rows)
         for row in rows:
             row.why = why.get(row.id, [])
+            row.pools = _pools_of(row, history)
 
-    name = label = column("Judging", "queue/job_cell")
-    now = column("Now", lambda job: html.part("queue/state_cell", job=job, reason=essence(job.reason or ""), urgent=URGENT))
-    pools = column("Machine groups", lambda job: html.pools(job.lane.pools))
-    deliveries = column("Deliveries", lambda job: f"{job.deliveries} of {job.cap}")
+    name = label = column("Job", "queue/job_cell")
+    now = column("State", lambda job: html.part("queue/state_cell", job=job, reason=essence(job.reason or ""), urgent=URGENT))
+    holder = column("Runner", "queue/holder_cell")
+    pools = column("Pools", lambda job: html.pools(job.pools))
+    leases = column("Leases", lambda job: f"{job.deliveries} of {job.cap}")
     since = column("Created", lambda job: html.moment(job.created_at))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         """One job: why it waits or who holds it, its deliveries, its history, its result."""
         siblings = Job.objects.filter(submission=row.submission_id).exclude(id=row.id).select_related("result").order_by("attempt")
         return {
-            "title": f"{row.lane.problem.slug}, attempt {row.attempt}",
+            "title": html.job_name(row),
+            "job_pools": _pools_of(row, PoolHistory([row.lane])),
             "job": row,
             "why": queries.why([row]).get(row.id, []),
             "urgent": URGENT,
@@ -99,9 +124,9 @@ class JobPages(Prioritising):
     @act(
         "Cancel",
         permission="judging.cancel_job",
-        text="The judging ends without a verdict, and only a rejudge judges the submission again. If the judging is a rejudge that had "
+        text="The job ends without a verdict, and only a rejudge judges the submission again. If the job is a rejudge that had "
         "replaced a waiting attempt, the submission waits again as before.",
-        submit="Cancel the judging",
+        submit="Cancel the job",
         form=EndNow,
         icon="block",
         variant=ActionVariant.DANGER,
@@ -109,14 +134,14 @@ class JobPages(Prioritising):
     )
     def cancel(self, request: HttpRequest, row: Job, said: Said) -> str:
         instead = queue.cancel(row.id, by=actor(request), reason=said["reason"])
-        return "The judging was cancelled. The submission waits again as before." if instead else "The judging was cancelled."
+        return "The job was cancelled. The submission waits again as before." if instead else "The job was cancelled."
 
     @bulk_act(
-        "Cancel the selected judgings",
+        "Cancel the selected jobs",
         permission="judging.cancel_job",
         text="They end without a verdict, and only a rejudge judges a submission again. Where a rejudge had replaced a waiting "
         "attempt, the submission waits again as before.",
-        submit="Cancel these judgings",
+        submit="Cancel these jobs",
         variant=ActionVariant.DANGER,
     )
     def cancel_many(self, request: HttpRequest, row: Job, said: Said) -> str:
@@ -124,20 +149,20 @@ class JobPages(Prioritising):
         return "cancelled."
 
     @act(
-        "Give it to another machine",
+        "Return to the queue",
         permission="judging.give_back_job",
-        text="The judging is taken from its machine and waits for another. The delivery stays counted; this never fails the judging.",
-        submit="Give it to another",
-        form=EndNow,
+        text="The lease ends, and the job waits for a runner again. The lease counts towards its limit, but this never fails the job.",
+        submit="Return it",
+        form=Returning,
         icon="undo",
         fits=lambda row: row.state == JobState.RUNNING,
     )
     def give_back(self, request: HttpRequest, row: Job, said: Said) -> str:
         queue.give_back(row.id, by=actor(request), reason=said["reason"])
-        return "The judging is back in the queue."
+        return "The job is back in the queue."
 
     @joint_act(
-        "Rejudge the submissions of the selected judgings", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany
+        "Rejudge the submissions of the selected jobs", permission=REJUDGE, text=EACH_AGAIN, submit="Rejudge these", form=RejudgeMany
     )
     def rejudge_many(self, request: HttpRequest, rows: list[Job], said: Said) -> str:
         made = begin(request, list(dict.fromkeys(row.submission_id for row in rows)), said, chosen=f"{len(rows)} ticked in the list")
@@ -160,7 +185,7 @@ class JobPages(Prioritising):
     @act(
         "Rejudge",
         permission="judging.rejudge_submission",
-        text="The submission is judged again. If a machine judges it now, that is finished first.",
+        text="The submission is judged again. If a runner judges it now, that is finished first.",
         submit="Rejudge",
         form=Rejudge,
         icon="replay",

@@ -12,7 +12,7 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 
 from contests.admin.shared import html
-from contests.admin.shared.actions import Said, act
+from contests.admin.shared.actions import Note, Said, act
 from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import document
@@ -61,9 +61,9 @@ class LanePages(FoundById):
     name = column("Queue", "queue/lane_cell")
     waiting = column("Waiting", lambda lane: str(lane.depth))
     oldest = column("Oldest waits", lambda lane: html.span(lane.oldest_at, lane.now) or "nothing waits")
-    in_pools = column("Machine groups", lambda lane: html.pools(lane.pools))
+    in_pools = column("Pools", lambda lane: html.pools(lane.pools))
 
-    @display(description="Machines")
+    @display(description="Runners")
     def able(self, lane: Any) -> SafeString:
         """Return how many may judge it, and are connected and free."""
         tone = "bad" if lane.depth and not lane.able.connected else "off" if not lane.able.approved else "good"
@@ -72,7 +72,7 @@ class LanePages(FoundById):
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         """One lane: its waiting jobs, the runners that may judge it, and why its oldest jobs wait."""
-        waiting = Job.objects.filter(lane=row, state=JobState.QUEUED).select_related("lane__problem", "thread")
+        waiting = Job.objects.filter(lane=row, state=JobState.QUEUED).select_related("lane__problem", "submission", "thread")
         jobs = list(waiting.annotate(now=Clock()).order_by("priority", "place")[:50])
         why = queries.why(jobs)
         return {
@@ -87,7 +87,7 @@ class LanePages(FoundById):
     @act(
         "Pause",
         permission="judging.pause_lane",
-        text="Machines get nothing more of this queue until it is resumed. They finish what they judge.",
+        text="Runners get nothing more of this queue until it is resumed. They finish what they judge.",
         submit="Pause the queue",
         icon="pause",
         variant=ActionVariant.WARNING,
@@ -100,8 +100,9 @@ class LanePages(FoundById):
     @act(
         "Resume",
         permission="judging.pause_lane",
-        text="Machines get submissions of this queue again, in the same order as before.",
+        text="Runners get jobs of this queue again, in the same order as before.",
         submit="Resume the queue",
+        form=Note,
         icon="play_arrow",
         variant=ActionVariant.PRIMARY,
         fits=_paused,

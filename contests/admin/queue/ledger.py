@@ -1,13 +1,11 @@
-"""Deliveries and the ledger: who held what until when, and every accepted move."""
+"""Leases and the ledger: who held what until when, and every accepted move."""
 
 from typing import Any
 
 from django.contrib import admin
 from django.db.models import QuerySet
 from django.http import HttpRequest
-from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesDropdownFilter
-from unfold.decorators import display
 
 from contests.admin.shared import html
 from contests.admin.shared.actors import actors
@@ -24,7 +22,7 @@ ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
 class OpenOrEnded(admin.SimpleListFilter):
     """Deliveries that go on, or that ended."""
 
-    title = "ending"
+    title = "outcome"
     parameter_name = "ended"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
@@ -48,27 +46,25 @@ class DeliveryPages(FoundById):
     # Ids begin with their time, and this order has an index.
     ordering = ["-job_id", "-fence"]
     search_fields = ("token",)
-    search_help_text = "A lease token or the id of a judging, or how it begins"
+    search_help_text = "A submission such as s12, a lease token or a job's id"
     id_name = "token"
     also_found_by = ("job",)
-    when_empty = "A delivery is made each time a machine is given a submission. Allow a machine to judge, then submit something."
+    submission_path = "job__submission"
+    list_before_template = "operators/queue/leases_intro.html"
+    when_empty = "A lease begins when a runner claims a job. Approve a runner, then submit something."
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Delivery]:
-        return super().get_queryset(request).select_related("job__lane__problem", "runner").annotate(now=Clock())
+        return super().get_queryset(request).select_related("job__lane__problem", "job__submission", "runner").annotate(now=Clock())
 
-    number = column("Delivery", lambda row: html.named(row.job.lane.problem.slug, f"attempt {row.job.attempt}, delivery {row.fence}"))
-    holder = column("Machine", lambda row: html.link(row.runner) if row.runner else html.short(row.runner_id or ""))
+    number = column("Lease", "queue/lease_cell")
+    holder = column("Runner", html.runner_link)
     claimed = column("From", lambda row: html.moment(row.claimed_at))
-    ended = column("Until", lambda row: html.moment(row.ended_at) if row.ended_at else html.countdown(row.job.lease_until, row.now))
-
-    @display(description="Ended by")
-    def how(self, row: Delivery) -> SafeString:
-        """The record that ended it."""
-        return html.badge(row.ending or STILL_HELD, "busy" if not row.ending else "good" if row.ending == "reported" else "warn")
+    ended = column("Until", "queue/until_cell")
+    how = column("Outcome", html.lease_outcome)
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         return {
-            "title": f"Delivery {row.fence} of {row.job.lane.problem.slug}, attempt {row.job.attempt}",
+            "title": f"{html.job_name(row.job)}, lease {row.fence}",
             "delivery": row,
             "attachments": list(row.attachments.select_related("file")),
         }
@@ -84,7 +80,7 @@ class LedgerPages(FoundById):
     list_filter_submit = True
     ordering = ["-id"]
     search_fields = ("thread",)
-    search_help_text = "The id of a thread or a judging, or how it begins"
+    search_help_text = "The id of a thread or a job, or how it begins"
     id_name = "thread"
     also_found_by = ("job",)
     when_empty = "The audit log begins with the first submission."
@@ -92,7 +88,7 @@ class LedgerPages(FoundById):
     what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
     when = column("At", lambda row: html.moment(row.at))
     who = column("By", lambda row: html.code(row.actor))
-    about = column("Judging", lambda row: html.short(row.job))
+    about = column("Job", lambda row: html.short(row.job))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         return {

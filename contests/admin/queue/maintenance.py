@@ -10,7 +10,7 @@ from django.http import HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
 from unfold.enums import ActionVariant
 
-from contests.admin.shared.actions import Reason, Said, act, offered
+from contests.admin.shared.actions import Note, Reason, Said, act, offered
 from contests.admin.shared.base import Watched
 from contests.admin.shared.html import spoken
 from judging import queue
@@ -26,21 +26,20 @@ MAINTAIN = "judging.maintain_installation"
 class Draining(Reason):
     """Why the installation drains or closes, and what still runs."""
 
-    readers = "Machines and programs that are turned away are told this."
+    readers = "Runners and programs that are turned away are told this."
 
     def effects(self) -> Iterable[object]:
         held = queries.counts().running
-        yield f"{many(held, 'submission')} still being judged."
+        yield f"{many(held, 'job')} still being judged."
         yield f"It closes by itself when nothing runs, or after {spoken(settings.LIMITS.drain.total_seconds())}."
 
 
-class Sweeping(Reason):
-    """The reason for a sweep by hand, and the work that waits for it."""
+class Sweeping(Note):
+    """Say how many leases wait for the reaper."""
 
     def effects(self) -> Iterable[object]:
         over = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=Clock()).count()
-        yield f"{many(over, 'submission')} to be taken back now."
-        yield f"If this has not happened for minutes, neither cron nor a server runs `{settings.COMMAND} reap`: this button does it once."
+        yield f"{many(over, 'expired lease')} to end now."
 
 
 def _is(*levels: Maintenance) -> Any:
@@ -57,8 +56,9 @@ class InstallationPages(Watched):
         return Installation.read()
 
     def get_actions_list(self, request: HttpRequest) -> list[Any]:
-        """The switches that would change something."""
-        return offered(super().get_actions_list(request), request, Installation.read())
+        """Return the switches that would change something. The reaper's button is on its own page."""
+        switches = [action for action in super().get_actions_list(request) if action.method.__name__ != "sweep_now"]
+        return offered(switches, request, Installation.read())
 
     def changelist_view(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """The installation's page, in the place of a list of one."""
@@ -83,7 +83,7 @@ class InstallationPages(Watched):
     @act(
         "Finish, then stop",
         permission=MAINTAIN,
-        text="Machines are given no new submissions. They finish and report what they hold; people and new machines are turned away.",
+        text="Runners are given no new jobs. They finish and report what they hold; people and new runners are turned away.",
         submit="Finish, then stop",
         form=Draining,
         icon="water_drop",
@@ -93,12 +93,12 @@ class InstallationPages(Watched):
     )
     def drain(self, request: HttpRequest, row: Installation, said: Said) -> str:
         queue.switch_maintenance(Maintenance.DRAINING, reason=said["reason"])
-        return "Machines finish what they judge; then judging stops."
+        return "Runners finish what they judge; then judging stops."
 
     @act(
         "Close",
         permission=MAINTAIN,
-        text="Teams, public and machines are turned away at once, also machines that judge something. This site stays open.",
+        text="Teams, public and runners are turned away at once, also runners that judge something. This site stays open.",
         submit="Close now",
         form=Draining,
         icon="lock",
@@ -113,8 +113,9 @@ class InstallationPages(Watched):
     @act(
         "Reopen",
         permission=MAINTAIN,
-        text="Machines are given submissions again, and everybody may come in.",
+        text="Runners are given jobs again, and everybody may come in.",
         submit="Reopen",
+        form=Note,
         icon="lock_open",
         variant=ActionVariant.PRIMARY,
         fits=_is(Maintenance.DRAINING, Maintenance.CLOSED),
@@ -125,10 +126,10 @@ class InstallationPages(Watched):
         return "Open."
 
     @act(
-        "Look for lost submissions",
+        "Run the reaper now",
         permission=MAINTAIN,
-        text="Every minute this happens by itself: submissions whose machine stopped answering go to another one.",
-        submit="Look for them now",
+        text="It ends expired leases and returns their jobs to the queue, as it does by itself at least once a minute.",
+        submit="Run it",
         form=Sweeping,
         icon="cleaning_services",
         then="changelist",
@@ -139,8 +140,9 @@ class InstallationPages(Watched):
     @act(
         "Judge elsewhere",
         permission=MAINTAIN,
-        text="Problems that are judged elsewhere are judged: machines send the teams' programs to judges outside this installation.",
+        text="Problems that are judged elsewhere are judged: runners send the teams' programs to judges outside this installation.",
         submit="Switch it on",
+        form=Note,
         icon="public",
         fits=lambda row: not row.external_judging,
         then="changelist",
@@ -154,6 +156,7 @@ class InstallationPages(Watched):
         permission=MAINTAIN,
         text="Problems that are judged elsewhere wait. What is being judged is finished.",
         submit="Switch it off",
+        form=Note,
         icon="public_off",
         fits=lambda row: row.external_judging,
         then="changelist",

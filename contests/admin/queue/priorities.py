@@ -24,9 +24,7 @@ from judging.rules.states import OPEN, Priority
 MOST_MOVED = 1000
 """At one go: each is a transaction of its own, while the operator waits for the page."""
 PRIORITISE = "judging.cancel_job"
-SOONER_OR_LATER = (
-    "Machines get submissions of an earlier class first. Of one team's tries the older still goes first. What is over stays as it is."
-)
+SOONER_OR_LATER = "Runners get jobs of an earlier class first. Of one team's tries the older still goes first. What is over stays as it is."
 
 
 class Class(Reason):
@@ -76,7 +74,7 @@ def move_all(jobs: Sequence[UUID], priority: Priority, *, by: str, reason: str) 
         except (JobStateWrong, NotFound):
             continue
     late = f" {len(jobs) - moved} skipped: over already." if moved < len(jobs) else ""
-    jobs_are = "1 judging is" if moved == 1 else f"{moved} judgings are"
+    jobs_are = "1 job is" if moved == 1 else f"{moved} jobs are"
     return f"{jobs_are} in the class {priority.name.lower()} now.{late}"
 
 
@@ -98,7 +96,7 @@ class Prioritising(FoundById):
     @act(
         "Change priority",
         permission=PRIORITISE,
-        text="The judging moves to another class; within its thread its age still decides.",
+        text="The job moves to another class; within its thread its age still decides.",
         submit="Change it",
         form=Class,
         icon="low_priority",
@@ -106,11 +104,9 @@ class Prioritising(FoundById):
     )
     def prioritise(self, request: HttpRequest, row: Job, said: Said) -> str:
         queue.prioritise(row.id, said["priority"], by=actor(request), reason=said["reason"])
-        return f"The judging is {said['priority'].name.lower()} now."
+        return f"The job is {said['priority'].name.lower()} now."
 
-    @joint_act(
-        "Change priority of the selected judgings", permission=PRIORITISE, text=SOONER_OR_LATER, submit="Change them", form=ClassOfMany
-    )
+    @joint_act("Change priority of the selected jobs", permission=PRIORITISE, text=SOONER_OR_LATER, submit="Change them", form=ClassOfMany)
     def prioritise_many(self, request: HttpRequest, rows: list[Job], said: Said) -> str:
         return move_all([row.id for row in rows], said["priority"], by=actor(request), reason=said["reason"])
 

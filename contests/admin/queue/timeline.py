@@ -77,7 +77,7 @@ def _failures(deliveries: Iterable[Any]) -> list[Failure]:
     return [
         Failure(
             str(each.runner_id),
-            each.runner.name if each.runner else f"machine {str(each.runner_id)[-12:]}",
+            each.runner.name if each.runner else f"runner {str(each.runner_id)[-12:]}",
             each.failure,
             judges_others=each.judges_others,
         )

@@ -1,30 +1,35 @@
-"""Runners: keys that wait for approval first, and what each machine is and holds."""
+"""Runners: keys that wait for approval first, and what each runner is and holds."""
 
 from typing import Any
 from uuid import UUID
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, When
+from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, Value, When
 from django.db.models.functions import Coalesce
-from django.http import FileResponse, Http404, HttpRequest
+from django.http import FileResponse, Http404, HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
 from unfold.contrib.filters.admin import BooleanRadioFilter, ChoicesCheckboxFilter, DropdownFilter
 
 from contests.admin.runners.runner_actions import Keys
 from contests.admin.runners.runner_dialogs import record_of
+from contests.admin.runners.setup import setup_for
 from contests.admin.shared import html
 from contests.admin.shared.actors import actors
 from contests.admin.shared.base import column
 from contests.admin.shared.json_preview import document
+from contests.pools import usage
 from judging.files.file_responses import saved
 from judging.health import blame
 from judging.health.queries import answers, with_contact
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.rules.states import JobState
 from runners.database import Clock
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+from runners.models import Pool, Runner, RunnerState
 
 MOST_DELIVERIES = 30
+MOST_PENDING = 20
+APPROVE = "runners.approve_runner"
 READ_FILES = "judging.view_runnerattachment"
 
 
@@ -60,7 +65,7 @@ class Paused(DropdownFilter):
 class InPool(DropdownFilter):
     """Runners that serve a pool."""
 
-    title = "machine group"
+    title = "pool"
     parameter_name = "pool"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
@@ -70,7 +75,7 @@ class InPool(DropdownFilter):
         pool = self.value()
         if not pool:
             return queryset
-        return queryset.filter(Q(tags__contains=[pool]) | (Q(tags=[]) if pool == DEFAULT_POOL else Q()))
+        return queryset.filter(usage.serves(pool))
 
 
 @admin.register(Runner)
@@ -78,27 +83,45 @@ class RunnerPages(Keys):
     """Every key that ever introduced itself and was not forgotten."""
 
     change_form_template = "operators/runners/detail.html"
-    list_before_template = "operators/runners/add.html"
+    change_list_template = "operators/runners/list.html"
+    list_before_template = "operators/runners/intro.html"
     list_display: Any = ["name_and_key", "standing", "judges", "pools", "seen", "holds", "done"]
     list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, ("external", BooleanRadioFilter)]
     list_filter_submit = True
     search_fields = ("name", "fingerprint")
     search_help_text = "A name or a fingerprint"
-    when_empty = "No machine has introduced itself. Start its program with this server's address; its key then waits here."
+    when_empty = "Choose Add a runner. A new runner's key then waits here for your approval."
 
     def get_custom_urls(self) -> Any:
-        return (("<uuid:runner>/attachment/<uuid:file>/", "runners_runner_attachment", self.download),)
+        return (
+            ("new/", "runners_runner_new", self.how_to_add),
+            ("<uuid:runner>/attachment/<uuid:file>/", "runners_runner_attachment", self.download),
+        )
 
     def get_actions_list(self, request: HttpRequest) -> list[Any]:
-        """Return what this account may do without a runner."""
-        return [action for action in super().get_actions_list(request) if request.user.has_perm(action.method.permission)]
+        """Leave the list's header to *Add a runner*, whose page offers the channel."""
+        return []
+
+    def how_to_add(self, request: HttpRequest, **kwargs: Any) -> HttpResponse:
+        """Show each way to start a runner, and the keys that wait for approval."""
+        may_add = request.user.has_perm(APPROVE) or request.user.has_perm("runners.key_runner")
+        if not (self.has_view_permission(request) and may_add):
+            raise PermissionDenied
+        pending = self.get_queryset(request).filter(state=RunnerState.PENDING)
+        context = {
+            **self.admin_site.each_context(request),
+            "title": "Add a runner",
+            "setup": setup_for(request),
+            "pending": list(pending[:MOST_PENDING]),
+        }
+        return TemplateResponse(request, "operators/runners/add.html", context)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Runner]:
         """Runners, the pending first, with what they hold and what tells whether they answer."""
         held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by().values("runner").annotate(n=Count("*"))
         place = Case(When(state=RunnerState.PENDING, then=0), When(state=RunnerState.APPROVED, then=1), default=2)
         found: QuerySet[Any] = with_contact(super().get_queryset(request))
-        found = found.annotate(held=Coalesce(Subquery(held.values("n")), 0))
+        found = found.annotate(held=Coalesce(Subquery(held.values("n")), 0), may_approve=Value(request.user.has_perm(APPROVE)))
         return found.order_by(place, F("last_seen_at").desc(nulls_last=True), "name")
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
@@ -107,18 +130,18 @@ class RunnerPages(Keys):
         together = "".join(term.split()).lower()
         return queryset.filter(Q(name__icontains=term) | Q(fingerprint__startswith=together)) if term else queryset, False
 
-    name_and_key = column("Machine", "runners/name_cell")
+    name_and_key = column("Runner", "runners/name_cell")
     standing = column("State", "runners/state_cell")
     judges = column("Can judge", lambda row: html.pools(row.problem_types[:4], external=row.external))
-    pools = column("Machine groups", lambda row: html.pools(sorted(row.pools)))
+    pools = column("Pools", lambda row: html.pools(sorted(row.pools)))
     seen = column("Connection", lambda row: html.part("runners/connection_cell", row=row, connected=answers(row)))
-    holds = column("Judging now", lambda row: str(row.held))
-    done = column("Judged in all", lambda row: f"{row.jobs_done:,}")
+    holds = column("Leases", lambda row: str(row.held))
+    done = column("Jobs done", lambda row: f"{row.jobs_done:,}")
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
-        """One machine: its key, what it declares and holds, what it did lately."""
-        held = Job.objects.filter(runner=row, state=JobState.RUNNING).select_related("lane__problem").annotate(now=Clock())
-        lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem").order_by("-claimed_at")
+        """One runner: its key, what it declares and holds, what it did lately."""
+        held = Job.objects.filter(runner=row, state=JobState.RUNNING).select_related("lane__problem", "submission").annotate(now=Clock())
+        lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
         return {
             "title": row.name,
             "runner": row,

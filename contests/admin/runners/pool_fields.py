@@ -1,4 +1,4 @@
-"""The part that contests and their parts share: which machine groups judge them, and what stays once queues were made."""
+"""The part that contests and their parts share: which pools judge them, and what stays once queues were made."""
 
 from collections.abc import Iterable, Sequence
 from typing import Any
@@ -10,7 +10,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 from contests.admin.shared import html
-from contests.admin.shared.actions import Reason
+from contests.admin.shared.actions import Note
 from contests.admin.shared.base import Page
 from contests.admin.shared.pool_choice import PoolChoice, pool_names
 from contests.models import Activity, Round
@@ -30,8 +30,16 @@ class Pooled(forms.ModelForm):
         return pool_names(self.cleaned_data["pools"] or [])
 
 
-class Routed(Reason, PoolChoice):
+class Routed(Note, PoolChoice):
     """Other pools for an activity or a round, what follows them, and who would judge it."""
+
+    @property
+    def named(self) -> str:
+        return str(self.row.title)
+
+    def worn(self) -> list[str]:
+        """Return the pools to tick. A part without any follows its contest, and a contest without any is in `default`."""
+        return list(self.row.pools) if isinstance(self.row, Round) else pools_of(self.row.pools)
 
     def lanes(self) -> QuerySet[Lane]:
         """The lanes that follow."""
@@ -40,7 +48,7 @@ class Routed(Reason, PoolChoice):
     def effects(self) -> Iterable[object]:
         """Yield how many streams of work follow, and what judges them now."""
         lanes = list(self.lanes())
-        yield f"{many(len(lanes), 'problem')} follow at once, waiting submissions included."
+        yield f"This moves {many(len(lanes), 'problem')} at once, waiting jobs included."
         yield format_html("Judged now by {}.", ability(lanes))
 
     def stranded(self, tags: list[str]) -> list[Need]:
@@ -63,7 +71,7 @@ def ability(lanes: Iterable[Lane], fleet: Sequence[Squad] | None = None) -> Safe
     if not able:
         return html.badge("no problem yet", "off")
     weakest = min(able, key=lambda each: (each.connected, each.approved))
-    words = f"{many(weakest.approved, 'machine')}, {weakest.connected} connected"
+    words = f"{many(weakest.approved, 'runner')}, {weakest.connected} connected"
     least = "least served: " if len(set(able)) > 1 else ""
     return html.badge(least + words, "good" if weakest.connected else "bad")
 

@@ -1,34 +1,41 @@
-"""Pools: which machines serve each, what is judged there, and giving one another name."""
+"""Pools: which runners serve each, what is judged there, and giving one another name."""
 
 from collections.abc import Iterable
 from typing import Any
 
 from django import forms
 from django.contrib import admin
-from django.db.models import Q, QuerySet
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
 from django.utils.safestring import SafeString
 from unfold.decorators import display
 from unfold.widgets import UnfoldAdminTextInputWidget
 
+from contests.admin.runners.pool_members import Members
 from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act
+from contests.admin.shared.actions import Note, Said, act
 from contests.admin.shared.base import Page, column
 from contests.admin.shared.pool_choice import pool_name
 from contests.models import Activity, Reservation, Round
 from contests.pools import usage
+from judging import queue
+from judging.health import queries
+from judging.health.why_waiting import URGENT
+from judging.models import Job
+from judging.rules.states import JobState
 from judging.text import many
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState
+from runners.database import database_now
+from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of
 
-MOST_NAMED = 30
+MOST_LISTED = 100
+MOST_WAITING = 20
 HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
 
 
-class NewName(Reason):
+class NewName(Note):
     """Another name, and what carries the old one."""
 
     name = forms.CharField(label="New name", max_length=64, widget=UnfoldAdminTextInputWidget)
-    field_order = ("name", "reason")
 
     def clean_name(self) -> str:
         """Return the name in lower case. One that could not be typed as a tag is refused."""
@@ -36,14 +43,14 @@ class NewName(Reason):
 
     def effects(self) -> Iterable[object]:
         use = usage.use().get(self.row.name, usage.Use())
-        yield f"{use.runners} machines, {use.activities} contests and {use.rounds} parts carry the name now."
-        yield "If the new name is in use already, the two groups become one. That cannot be told apart again."
+        yield f"{many(use.runners, 'runner')}, {many(use.activities, 'contest')} and {many(use.rounds, 'part')} carry the name now."
+        yield "If the new name is in use already, the two pools become one. That cannot be told apart again."
         if (room := Reservation.objects.filter(pool=self.row.name).select_related("activity").first()) is not None:
             yield f"It is the room reserved for {room.activity}, which keeps it under the new name; that must be nobody else's."
 
 
 class PoolForm(forms.ModelForm):
-    """A machine group. Its name is kept as tags are compared."""
+    """A pool. Its name is kept as tags are compared."""
 
     def clean_name(self) -> str:
         """Return the name in lower case. One that could not be typed as a tag is refused."""
@@ -55,62 +62,94 @@ class PoolPages(Page):
     """Every pool that a runner, a round or an activity has named."""
 
     form = PoolForm
-    list_before_template = "operators/runners/reserve.html"
-    list_display: Any = ["pool", "machines", "contests", "description"]
+    list_before_template = "operators/runners/pools_intro.html"
+    list_display: Any = ["pool", "runners", "waiting", "oldest", "contests", "description"]
     search_fields = ("name", "description")
     fieldsets: Any = [
-        (None, {"fields": ["name", "description", "served_by", "judged_here"]}),
+        (None, {"fields": ["name", "description"]}),
         (
             "Hardware for a run on the channel",
             {"fields": HARDWARE, "description": "Clients that run container images give each run this much."},
         ),
     ]
-    when_empty = "A group is made when a machine, a part or a contest first names it."
-    actions_detail = ["rename"]
+    when_empty = "A pool is made when a runner, a part or a contest first names it."
+    actions_detail = ["retag_runners", "rename"]
 
     def complete(self, rows: list[Any]) -> None:
         used = usage.use()
+        backlogs = usage.backlogs()
+        now = database_now()
         for row in rows:
             row.use = used.get(row.name, usage.Use())
+            row.backlog = backlogs.get(row.name, usage.Backlog())
+            row.oldest_wait = html.span(row.backlog.since, now)
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Work and runners carry the name: it changes by its own dialog, everywhere at once."""
-        return ["name", "served_by", "judged_here"] if obj else ["served_by", "judged_here"]
+        return ["name"] if obj else []
 
-    pool = column("Machine group", lambda row: html.pools([row.name]))
+    pool = column("Pool", lambda row: html.named(row.name))
+    waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
+    oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
+    contests = column("Contests", lambda row: f"{many(row.use.activities, 'contest')}, {many(row.use.rounds, 'part')}")
 
-    @display(description="Machines")
-    def machines(self, row: Any) -> SafeString:
-        """Return how many serve it."""
-        lacking = not row.use.runners and bool(row.use.rounds or row.use.activities)
-        return html.badge(row.use.runners, "bad" if lacking else "off")
+    @display(description="Runners")
+    def runners(self, row: Any) -> SafeString:
+        """Return how many serve it, in red if there is work but no runner."""
+        is_needed = row.use.rounds or row.use.activities or row.backlog.jobs
+        return html.badge(row.use.runners, "bad" if is_needed and not row.use.runners else "off")
 
-    contests = column("Judged here", lambda row: f"{many(row.use.activities, 'contest')}, {many(row.use.rounds, 'part')}")
+    def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
+        """Show the pool's runners and work. Its form opens with `?edit`."""
+        response = super().change_view(request, object_id, form_url, extra_context)
+        wants_form = request.method == "POST" or request.GET.keys() & {"edit", "_popup"}
+        if isinstance(response, TemplateResponse) and not wants_form:
+            context: Any = response.context_data
+            context.update(self._shown(context["original"]))
+            response.template_name = "operators/runners/pool.html"
+        return response
 
-    @display(description="Served by")
-    def served_by(self, row: Pool) -> SafeString:
-        """The machines, by name."""
-        named = Q(tags__contains=[row.name])
-        by_default = Q(tags=[]) if row.name == DEFAULT_POOL else Q(pk__in=[])
-        return _links(Runner.objects.exclude(state=RunnerState.REVOKED).filter(named | by_default).order_by("name"))
+    def _shown(self, pool: Any) -> dict[str, Any]:
+        self.complete([pool])
+        members = Runner.objects.filter(usage.serves(pool.name)).exclude(state=RunnerState.REVOKED).order_by("name", "id")
+        runners = [(runner, queries.answers(runner)) for runner in queries.with_contact(members)]
+        waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
+        jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
+        why = queries.why(jobs)
+        return {
+            "title": f"Pool {pool.name}",
+            "pool": pool,
+            "runners": runners,
+            "waiting": [(job, why[job.id][0]) for job in jobs],
+            "urgent": URGENT,
+            "contests": Activity.objects.filter(usage.judged_in(pool.name)).order_by("-created_at")[:MOST_LISTED],
+            "parts": Round.objects.filter(pools__contains=[pool.name]).select_related("activity")[:MOST_LISTED],
+        }
 
-    judged_here = column(
-        "Judged here", lambda row: _links(*(model.objects.filter(pools__contains=[row.name]) for model in (Activity, Round)))
+    @act(
+        "Retag runners",
+        permission="runners.retag_runner",
+        text="The ticked runners serve this pool from their next job on. Each keeps its other pools; one without any serves default.",
+        submit="Retag these runners",
+        form=Members,
+        icon="sell",
     )
+    def retag_runners(self, request: HttpRequest, row: Pool, said: Said) -> str:
+        for runner, tags in said["changes"]:
+            queue.retag(runner.id, tags=tags)
+            self.log_change(request, runner, f"{runner.name} serves {', '.join(pools_of(tags))} now. {said['reason']}".strip())
+        return f"{row.name} has {many(len(said['runners']), 'runner')} now."
 
     @act(
         "Rename or merge",
         permission="runners.change_pool",
-        text="Every machine, contest and part that carries the name carries the new one afterwards. Waiting work follows at once.",
+        text="Every runner, contest and part that carries the name carries the new one afterwards. Waiting work follows at once.",
         submit="Rename it",
         form=NewName,
         icon="drive_file_rename_outline",
+        fits=lambda row: row.name != DEFAULT_POOL,
         then="changelist",
     )
     def rename(self, request: HttpRequest, row: Pool, said: Said) -> str:
         changed = usage.rename(row.name, to=said["name"])
-        return f"{row.name} is {said['name']} now, on {changed.runners} machines."
-
-
-def _links(*groups: QuerySet[Any]) -> SafeString:
-    return html.part("shared/links", groups=[rows[: MOST_NAMED + 1] for rows in groups], most=MOST_NAMED) or html.NOTHING
+        return f"{row.name} is {said['name']} now, on {many(changed.runners, 'runner')}."

@@ -1,4 +1,4 @@
-"""The dialogs that set machines apart for an activity and give them back."""
+"""The dialogs that set runners apart for an activity and give them back."""
 
 from collections.abc import Iterable
 from typing import Any
@@ -9,7 +9,7 @@ from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminT
 
 from contests.access import ended_now
 from contests.admin.runners.runner_dialogs import alone
-from contests.admin.shared.actions import Reason
+from contests.admin.shared.actions import Note
 from contests.admin.shared.pool_choice import pool_name
 from contests.models import Activity, Reservation, ReservedRunner
 from judging.health import queries
@@ -21,7 +21,7 @@ MOST_MACHINES = 500
 
 
 def has_room(row: Activity) -> bool:
-    """Return whether machines are set apart for it."""
+    """Return whether runners are set apart for it."""
     return hasattr(row, "reservation")
 
 
@@ -30,17 +30,15 @@ def has_no_room(row: Activity) -> bool:
     return not has_room(row)
 
 
-class Room(Reason):
-    """Choose machines and a name for their group, and warn of contests that would be left without a machine."""
+class Room(Note):
+    """Choose runners and a name for their pool, and warn of contests that would be left without a runner."""
 
-    pool = forms.CharField(
-        label="Name of their group", max_length=64, widget=UnfoldAdminTextInputWidget, help_text="Of this contest alone."
-    )
-    runners = forms.TypedMultipleChoiceField(label="Machines", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
+    pool = forms.CharField(label="Name of the pool", max_length=64, widget=UnfoldAdminTextInputWidget, help_text="Of this contest alone.")
+    runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     anyway = forms.BooleanField(
-        label="Do it even if waiting submissions are left without a machine", required=False, widget=UnfoldBooleanSwitchWidget
+        label="Do it even if waiting jobs are left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
     )
-    field_order = ("pool", "runners", "reason", "anyway")
+    field_order = ("pool", "runners", "anyway")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -54,8 +52,8 @@ class Room(Reason):
     def effects(self) -> Iterable[object]:
         own = self.row.rounds.exclude(pools=[]).count()
         if own:
-            yield f"Parts with machine groups of their own are not judged by these machines: {own}."
-        yield "A machine that is judging finishes that first."
+            yield f"Parts with pools of their own are not judged by these runners: {own}."
+        yield "A runner that is judging finishes that first."
 
     def clean_pool(self) -> str:
         """Return the name in lower case. One that could not be typed as a tag is refused."""
@@ -67,9 +65,9 @@ class Room(Reason):
         machines = [self.machines[id_] for id_ in said.get("runners", [])]
         if machines and "pool" in said and not said.get("anyway"):
             for need in self._without_runner(machines, said["pool"]):
-                self.add_error("anyway", f"No machine would be left for {need.problem_type} in {', '.join(sorted(need.pools))}.")
+                self.add_error("anyway", f"No runner would be left for {need.problem_type} in {', '.join(sorted(need.pools))}.")
             for title in self._left_without_machine(machines):
-                self.add_error("anyway", f"No machine would be left to judge {title}.")
+                self.add_error("anyway", f"No runner would be left to judge {title}.")
         return said
 
     def _left_without_machine(self, machines: list[Runner]) -> list[str]:
@@ -91,7 +89,7 @@ class Room(Reason):
         return stranded([*own, *(need for need in others if strength(need, fleet).approved)], after)
 
 
-class GivingBack(Reason):
+class GivingBack(Note):
     """List the pools and tags that are put back."""
 
     def effects(self) -> Iterable[object]:

@@ -1,4 +1,4 @@
-"""The acts on a runner's key: allow it, change its pools, give it a channel key, revoke it."""
+"""The acts on a runner's key: approve it, retag it, give it a channel key, revoke it."""
 
 from typing import Any
 from uuid import UUID
@@ -51,10 +51,10 @@ class Keys(Watched):
     actions_detail: Any = ["approve", "resume", "pause", "retag", "channel_key", "revoke", "forget"]
 
     @act(
-        "Allow",
+        "Approve",
         permission="runners.approve_runner",
-        text="From now on this key may be given submissions to judge. Compare its fingerprint with the one the machine shows.",
-        submit="Allow this machine",
+        text="From now on this key can claim jobs, and so read submissions and tests.",
+        submit="Approve this runner",
         form=Approval,
         icon="check",
         variant=ActionVariant.PRIMARY,
@@ -62,25 +62,25 @@ class Keys(Watched):
     )
     def approve(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.approve(row.id)
-        return f"{row.name} may judge now."
+        return f"{row.name} is approved and may judge now."
 
     @bulk_act(
-        "Allow the selected machines",
+        "Approve the selected runners",
         permission="runners.approve_runner",
-        text="From now on these keys may be given submissions to judge. Compare each fingerprint with the one its machine shows.",
-        submit="Allow these machines",
+        text="From now on these keys can claim jobs, and so read submissions and tests.",
+        submit="Approve these runners",
         form=Approval,
         variant=ActionVariant.PRIMARY,
     )
     def approve_many(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.approve(row.id)
-        return "may judge now."
+        return "is approved and may judge now."
 
     @act(
         "Pause",
         permission="runners.pause_runner",
-        text="The machine is given no new submissions until it is resumed. It finishes what it holds.",
-        submit="Pause this machine",
+        text="The runner is given no new jobs until it is resumed. It finishes what it holds.",
+        submit="Pause this runner",
         form=Pausing,
         icon="pause",
         variant=ActionVariant.WARNING,
@@ -93,8 +93,8 @@ class Keys(Watched):
     @act(
         "Resume",
         permission="runners.pause_runner",
-        text="The machine is given submissions again. What it failed at before no longer counts against it.",
-        submit="Resume this machine",
+        text="The runner is given jobs again. What it failed at before no longer counts against it.",
+        submit="Resume this runner",
         form=Resuming,
         icon="play_arrow",
         variant=ActionVariant.PRIMARY,
@@ -102,13 +102,13 @@ class Keys(Watched):
     )
     def resume(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.resume_runner(row.id)
-        return f"{row.name} is given submissions again."
+        return f"{row.name} is given jobs again."
 
     @bulk_act(
-        "Pause the selected machines",
+        "Pause the selected runners",
         permission="runners.pause_runner",
-        text="They are given no new submissions until they are resumed. They finish what they hold.",
-        submit="Pause these machines",
+        text="They are given no new jobs until they are resumed. They finish what they hold.",
+        submit="Pause these runners",
         form=Pausing,
         variant=ActionVariant.WARNING,
     )
@@ -117,21 +117,21 @@ class Keys(Watched):
         return "is paused."
 
     @bulk_act(
-        "Resume the selected machines",
+        "Resume the selected runners",
         permission="runners.pause_runner",
-        text="They are given submissions again.",
-        submit="Resume these machines",
+        text="They are given jobs again.",
+        submit="Resume these runners",
         form=Resuming,
     )
     def resume_many(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.resume_runner(row.id)
-        return "is given submissions again."
+        return "is given jobs again."
 
     @act(
-        "Change machine groups",
+        "Retag",
         permission="runners.retag_runner",
-        text="From now on the machine is given submissions of these groups. It finishes what it judges.",
-        submit="Change its groups",
+        text="From now on the runner is given jobs of these pools. It finishes what it holds. Without any pool it serves default.",
+        submit="Retag this runner",
         form=Retagging,
         icon="sell",
         fits=_live,
@@ -141,10 +141,10 @@ class Keys(Watched):
         return f"{row.name} serves {', '.join(pools_of(kept))} now."
 
     @bulk_act(
-        "Change machine groups of the selected machines",
+        "Retag the selected runners",
         permission="runners.retag_runner",
-        text="From now on all of them are given submissions of exactly these groups. They finish what they judge.",
-        submit="Change their groups",
+        text="From now on all of them are given jobs of exactly these pools. They finish what they judge.",
+        submit="Retag these runners",
         form=Retagging,
     )
     def retag_many(self, request: HttpRequest, row: Runner, said: Said) -> str:
@@ -154,7 +154,7 @@ class Keys(Watched):
     @act(
         "Channel key",
         permission="runners.key_runner",
-        text="A key for the channel, one WebSocket instead of polling. It is shown once; put it into the machine's settings.",
+        text="A key for the channel, one WebSocket instead of polling. It is shown once; put it into the runner's settings.",
         submit="Make a key",
         form=ChannelKeying,
         icon="vpn_key",
@@ -165,7 +165,7 @@ class Keys(Watched):
         return Secret(f"A new channel key was made. {_address(request, row.id)}", key)
 
     @act(
-        "Add a machine for the channel",
+        "Add a runner for the channel",
         permission="runners.key_runner",
         text="For clients that know only the channel and never register. It may judge at once; its key is shown this once.",
         submit="Add it and make its key",
@@ -175,14 +175,14 @@ class Keys(Watched):
     )
     def add_for_channel(self, request: HttpRequest, row: None, said: Said) -> Secret:
         runner, key = queue.add_channel_runner(said["name"], problem_types=said["problem_types"], tags=said["tags"])
-        self.log_addition(request, Runner.objects.get(id=runner), f"Added for the channel. {said['reason']}")
+        self.log_addition(request, Runner.objects.get(id=runner), f"Added for the channel. {said['reason']}".strip())
         return Secret(f"{said['name']} may judge over the channel now. {_address(request, runner)}", key)
 
     @act(
-        "Remove for ever",
+        "Revoke",
         permission="runners.revoke_runner",
-        text="The machine with this key never judges again, unless it registers with a new key. This cannot be undone.",
-        submit="Remove it for ever",
+        text="The runner with this key never judges again, unless it registers with a new key. This cannot be undone.",
+        submit="Revoke this runner",
         form=Revocation,
         icon="key_off",
         variant=ActionVariant.DANGER,
@@ -190,12 +190,12 @@ class Keys(Watched):
     )
     def revoke(self, request: HttpRequest, row: Runner, said: Said) -> str:
         back = queue.revoke(row.id, by=actor(request), reason=said["reason"])
-        return f"{row.name} never judges again; {many(len(back), 'submission')} went back to the queue."
+        return f"{row.name} is revoked; {many(len(back), 'job')} went back to the queue."
 
     @act(
         "Forget",
         permission="runners.delete_runner",
-        text="The revoked key's row is removed. What it judged keeps its id; if the key comes again it starts as pending.",
+        text="The revoked key's row is removed. What it judged keeps its id; if the key comes again it waits for approval.",
         submit="Forget it",
         form=Forgetting,
         icon="delete",

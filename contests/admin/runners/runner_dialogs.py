@@ -9,7 +9,7 @@ from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Reason
+from contests.admin.shared.actions import Dialog, Note
 from contests.admin.shared.confirmation import Sworn
 from contests.admin.shared.pool_choice import PoolChoice
 from judging.files.images import IMAGE_TYPE
@@ -76,7 +76,7 @@ class Fleet(Dialog):
 
     @property
     def named(self) -> str:
-        """Return the name of the one machine that it is about, for the heading."""
+        """Return the name of the one runner that it is about, for the heading."""
         return "" if isinstance(self.row, list) else self.row.name
 
 
@@ -84,7 +84,7 @@ class Approval(Fleet):
     """Ask if the operator compared the fingerprints."""
 
     compared = forms.BooleanField(
-        label="I have compared the fingerprint with the one the machine shows",
+        label="I have compared the fingerprint with the one that the runner shows",
         widget=UnfoldBooleanSwitchWidget,
         error_messages={"required": "Compare the fingerprints first: anybody can register a key under any name."},
     )
@@ -102,27 +102,27 @@ def _left_without(runners: list[Runner]) -> Iterable[object]:
     """Warn of each kind of waiting work that no runner is left for."""
     for lost in newly_stranded([alone(runner) for runner in runners], []):
         yield format_html(
-            '<span class="az-bad">No machine is left for waiting work:</span> {}',
+            '<span class="az-bad">No runner is left for waiting work:</span> {}',
             html.need(lost.problem_type, external=lost.external, names=lost.pools),
         )
 
 
-class Pausing(Reason, Fleet):
-    """Ask why the runners are paused. Show the jobs that they still finish, and the work that no other runner could judge."""
+class Pausing(Note, Fleet):
+    """Show the jobs that they still finish, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
         held = Job.objects.filter(runner__in=[runner.id for runner in self.runners], state=JobState.RUNNING).count()
         if held:
-            yield f"{many(held, 'submission')} being judged now, to be finished first."
+            yield f"{many(held, 'job')} being judged now, to be finished first."
         yield from _left_without(self.runners)
 
 
-class Resuming(Reason, Fleet):
-    """Why runners are given work again, beside why they were paused."""
+class Resuming(Note, Fleet):
+    """Show why the runners were paused."""
 
     def effects(self) -> Iterable[object]:
         for runner in self.runners:
-            if runner.paused_at is not None:
+            if runner.paused_reason:
                 yield format_html("{} was paused: {}", runner.name, runner.paused_reason)
 
 
@@ -130,26 +130,26 @@ class Revocation(Sworn, Fleet):
     """Ask why the key is revoked. Show the jobs that go back, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
-        held = Job.objects.filter(runner=self.row, state=JobState.RUNNING).select_related("lane__problem").order_by("claimed_at")
-        jobs = list(held[: MOST_NAMED + 1])
+        held = Job.objects.filter(runner=self.row, state=JobState.RUNNING).select_related("lane__problem", "submission")
+        jobs = list(held.order_by("claimed_at")[: MOST_NAMED + 1])
         if not jobs:
-            yield "It judges nothing now."
+            yield "It holds no lease now."
         for job in jobs[:MOST_NAMED]:
-            yield format_html("Goes back to the queue: {} attempt {} {}", job.lane.problem.slug, job.attempt, html.short(job.id))
+            yield f"Goes back to the queue: {html.job_name(job)}"
         if len(jobs) > MOST_NAMED:
             yield "… and more."
         yield from _left_without(self.runners)
 
 
-class ChannelKeying(Reason, Fleet):
-    """Why a machine gets a key for the channel, and what becomes of the one it has."""
+class ChannelKeying(Note, Fleet):
+    """Say what becomes of the channel key that the runner has."""
 
     def effects(self) -> Iterable[object]:
         if ChannelKey.objects.filter(runner=self.row).exists():
             yield "The key it has now no longer works: its connection is closed, and what it judges there goes back to the queue."
 
 
-class ChannelNewcomer(PoolChoice, Reason):
+class ChannelNewcomer(PoolChoice, Note):
     """Ask for the name of a runner that only uses the channel, for its problem types and its pools."""
 
     name = forms.CharField(max_length=128, widget=UnfoldAdminTextInputWidget)
@@ -168,31 +168,31 @@ class ChannelNewcomer(PoolChoice, Reason):
         """At least one."""
         types = [word.strip() for word in str(self.cleaned_data["problem_types"]).split(",") if word.strip()]
         if not types:
-            raise forms.ValidationError("A machine judges at least one type of problem.")
+            raise forms.ValidationError("A runner judges at least one type of problem.")
         return types
 
 
-class Forgetting(Reason, Fleet):
-    """Why a key is forgotten."""
+class Forgetting(Note, Fleet):
+    """Confirm that a revoked key is forgotten."""
 
 
-class Retagging(PoolChoice, Reason, Fleet):
+class Retagging(PoolChoice, Note, Fleet):
     """The pools of a runner or of several; with none at all it serves `default`."""
 
     def effects(self) -> Iterable[object]:
-        """Yield how many machines, what they hold, and how much of what waits they may take now."""
+        """Yield how many runners, what they hold, and how much of what waits they may take now."""
         held = Job.objects.filter(runner__in=[runner.id for runner in self.runners], state=JobState.RUNNING).count()
-        yield f"{many(len(self.runners), 'machine')}; {many(held, 'submission')} being judged now, to be finished first."
+        yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
         waiting = queries.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:
-            yield f"With the groups of now they may take {fitting} of the {len(waiting)} kinds of work that wait."
+            yield f"With their present pools they can take {fitting} of the {len(waiting)} kinds of work that wait."
 
     def worn(self) -> list[str]:
-        return [tag for tag in self.all_worn() if all(tag in runner.tags for runner in self.runners)]
+        return [tag for tag in self.all_worn() if all(tag in runner.pools for runner in self.runners)]
 
     def all_worn(self) -> list[str]:
-        return sorted({tag for runner in self.runners for tag in runner.tags})
+        return sorted({tag for runner in self.runners for tag in runner.pools})
 
     def stranded(self, tags: list[str]) -> list[Need]:
         """By the fleet without these runners as they are and with them as they would be."""

@@ -1,4 +1,4 @@
-"""How an operator acts: a dialog asks for the reason, and its POST calls one verb.
+"""How an operator acts: a dialog asks what it needs, and its POST calls one verb.
 
 An Unfold action without a dialog runs on GET, so acts are made by nothing but `act` and, for many rows, those of `ticked`.
 """
@@ -88,6 +88,22 @@ class Reason(Dialog):
             del self.fields["reason"].widget.attrs["placeholder"]
 
 
+class Note(Dialog):
+    """An optional reason, for a change that nobody could dispute. The field keeps its name, since programs post it."""
+
+    reason = forms.CharField(
+        label="Note",
+        required=False,
+        max_length=REASON_LENGTH,
+        widget=UnfoldAdminTextareaWidget({"rows": 1}),
+        help_text="Optional. Kept in the history with your name and the time.",
+    )
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.fields["reason"] = self.fields.pop("reason")  # below what the dialog really asks
+
+
 @dataclass(frozen=True, slots=True)
 class Asking:
     """An act's permission, its words and its form."""
@@ -123,7 +139,7 @@ def act(
     shared: bool = False,
 ) -> Callable[[Act], Callable[..., HttpResponse]]:
     """An act on one row, or on none. `fits` says whether the row is in a state that allows it; `then` where to go.
-    `shared`: it tells of machines or pools, which are not for accounts that see one organization only.
+    `shared`: it tells of runners or pools, which are not for accounts that see one organization only.
 
     The permission is checked, the row looked up as its page would, and a refusal told in the dialog.
     """
@@ -225,12 +241,12 @@ def path_of_page(request: HttpRequest) -> str:
 
 
 def _back(request: HttpRequest, row: Model | None) -> str:
-    """Return the page of a contest that opened the dialog, to go back there; empty for any other, and for one of what was deleted."""
+    """Return the operators' page that opened the dialog, to go back there; empty if its subject was deleted."""
     path = path_of_page(request)
     named = request.resolver_match.kwargs.get("object_id") if request.resolver_match else None
     if row and {named, getattr(row, "slug", None)} & set(path.split("/")) and not type(row)._base_manager.filter(pk=row.pk).exists():
         return ""
-    return path if path.startswith(f"{reverse('admin:index')}contest/") else ""
+    return path if path.startswith(reverse("admin:index")) else ""
 
 
 def _next(page: Any, row: Model | None, then: str) -> str:

@@ -29,10 +29,10 @@ def actors(words: Iterable[str]) -> dict[str, Actor]:
 def _actor(word: str, kind: str, id_: str, runners: dict[Any, Runner], users: dict[Any, Any]) -> Actor:
     if kind == "runner" and is_uuid(id_):
         runner = runners.get(UUID(id_))
-        return Actor(runner.name if runner else f"machine {id_[-12:]} (forgotten)", runner)
+        return Actor(runner.name if runner else f"runner {id_[-12:]} (forgotten)", runner)
     if kind == "user" and id_.isdecimal():
         return Actor(users[int(id_)].get_username() if int(id_) in users else f"user {id_}")
-    return Actor({"reaper": "the server", "system": "the server"}.get(word, word))
+    return Actor({"reaper": "the reaper", "system": "the server"}.get(word, word))
 
 
 def is_uuid(text: str) -> bool:

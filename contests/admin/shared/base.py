@@ -1,5 +1,6 @@
 """The base of the operators' pages. They do not edit fields that a verb owns, and they do not count large tables."""
 
+import re
 from collections.abc import Callable, Sequence
 from functools import reduce
 from operator import or_
@@ -26,6 +27,7 @@ from judging.transactions import sign
 
 HEX = frozenset("0123456789abcdef")
 LONGEST_ID = 32
+SUBMISSION_NUMBER = re.compile(r"[sS]([0-9]{1,15})")
 FEW = 2000
 """As many rows as are looked up one by one, rather than met on a walk through the list's order."""
 
@@ -261,6 +263,8 @@ class FoundById(Watched):
     search_help_text = "An id, or how it begins"
     id_name = "id"
     also_found_by: tuple[str, ...] = ()
+    submission_path = ""
+    """From a row to its submission, in lists where s12 finds the rows of that submission."""
 
     def get_search_results(self, request: HttpRequest, queryset: QuerySet[Any], search_term: str) -> tuple[QuerySet[Any], bool]:
         """By ranges of ids; Django's own search would read every row as text.
@@ -269,6 +273,9 @@ class FoundById(Watched):
         """
         if not search_term.strip():
             return queryset, False
+        named = SUBMISSION_NUMBER.fullmatch(search_term.strip())
+        if named and self.submission_path:
+            return queryset.filter(**{f"{self.submission_path}__number": int(named[1])}), False
         ends = id_range(search_term)
         if ends is None:
             return queryset.none(), False

@@ -12,7 +12,8 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString, mark_safe
 
 from judging.files.source_text import Piece
-from judging.rules.states import JobState
+from judging.models import Delivery, Job
+from judging.rules.states import JobState, RecordType
 from runners.models import RunnerState
 
 NOTHING = mark_safe('<span class="az-faint">&ndash;</span>')
@@ -116,6 +117,36 @@ def link(row: Model | None, text: object = None) -> SafeString:
     if row is None:
         return NOTHING
     return format_html('<a class="az-link" href="{}">{}</a>', page_of(row), row if text is None else text)
+
+
+def job_name(job: Job) -> str:
+    """Return what operators call a job. Select it with `submission` and `lane__problem`."""
+    return f"s{job.submission.number} {job.lane.problem.slug}, attempt {job.attempt}"
+
+
+def job_link(job: Job) -> SafeString:
+    return link(job, job_name(job))
+
+
+def runner_link(held: Job | Delivery) -> SafeString:
+    """Return the runner of a job or a lease. Of a forgotten runner only the id is left."""
+    if held.runner:
+        return link(held.runner, held.runner.name)
+    return short(held.runner_id) if held.runner_id else NOTHING
+
+
+def lease_outcome(lease: Delivery) -> SafeString:
+    """Return how a lease ended, or that it is still held."""
+    if not lease.ending:
+        return badge("held", "busy")
+    if lease.ending == RecordType.REPORTED and not lease.failure:
+        return badge(lease.ending, "good")
+    return badge(lease.ending, "warn")
+
+
+def copyable(text: str, name: str) -> SafeString:
+    """Return a command with a button that copies it. `name` tells a screen reader what is copied."""
+    return part("shared/copyable", text=text, what=name)
 
 
 def ask(text: str, address: str, style: str = "button", label: str = "") -> SafeString:

@@ -25,7 +25,7 @@ def pool_choices(worn: Iterable[str] = ()) -> list[tuple[str, str]]:
 def pool_name(written: str) -> str:
     """Return a machine group's name as it is kept. Raises ValidationError for one that could not be typed as a tag."""
     if "," in written:
-        raise forms.ValidationError("The name of a machine group cannot contain a comma: commas separate names.")
+        raise forms.ValidationError("The name of a pool cannot contain a comma: commas separate names.")
     return pool_names([written])[0]
 
 
@@ -40,15 +40,15 @@ def pool_names(written: Iterable[str]) -> list[str]:
 class PoolChoice(Dialog):
     """Choose pools. A subclass says which are `worn` now, and which work would be `stranded` with others."""
 
-    pools = forms.MultipleChoiceField(label="Machine groups", required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
+    pools = forms.MultipleChoiceField(label="Pools", required=False, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     more = forms.CharField(
-        label="New groups",
+        label="New pools",
         required=False,
         widget=UnfoldAdminTextInputWidget({"placeholder": "lab-1, lab-2"}),
         help_text="Separated by commas.",
     )
     anyway = forms.BooleanField(
-        label="Do it even if waiting work is left without a machine", required=False, widget=UnfoldBooleanSwitchWidget
+        label="Do it even if waiting work is left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
     )
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -74,5 +74,5 @@ class PoolChoice(Dialog):
         tags = pool_names([*said.get("pools", []), *str(said.get("more", "")).split(",")])
         if not said.get("anyway"):
             for need in self.stranded(tags):
-                self.add_error("anyway", f"No machine would be left for waiting {need.problem_type} in {', '.join(sorted(need.pools))}.")
+                self.add_error("anyway", f"No runner would be left for waiting {need.problem_type} in {', '.join(sorted(need.pools))}.")
         return said | {"tags": tags}

@@ -96,7 +96,7 @@ class SubmissionPages(WithJuryPage, Downloads):
     @act(
         "Rejudge without hold",
         permission="judging.rejudge_submission",
-        text="The submission is judged again, and the new verdict counts at once. If a machine judges it now, that is finished first.",
+        text="The submission is judged again, and the new verdict counts at once. If a runner judges it now, that is finished first.",
         submit="Rejudge",
         form=Rejudge,
         icon="replay",
@@ -149,14 +149,14 @@ class SubmissionPages(WithJuryPage, Downloads):
     @act(
         "Take back the jury's verdict",
         permission="judging.exclude_submission",
-        text="The verdict of the judging machines counts again.",
+        text="The verdict of the runners counts again.",
         submit="Take it back",
         icon="undo",
         fits=lambda row: row.deleted_at is None and manual_verdict_of(row) is not None,
     )
     def restore_verdict(self, request: HttpRequest, row: Submission, said: Said) -> str:
         rulings.restore_verdict(row.id, by=actor(request))
-        return "The verdict of the judging machines counts again."
+        return "The verdict of the runners counts again."
 
     @act(
         "Do not count",

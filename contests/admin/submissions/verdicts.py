@@ -9,6 +9,7 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import Problem, format_points
 from contests.visibility import counting_job, counting_result
+from judging.health.wording import reworded
 from judging.json_documents import read_object
 from judging.models import Job, Result
 from judging.queue.tests_done import at_test
@@ -51,7 +52,7 @@ def judged_state_of(sent: ContestSubmission, problem: Problem | None, *, now: da
     """Return how far the runners are with a submission, whatever the jury set by hand."""
     job = counting_job(sent)
     if job is None:
-        return Shown("No judging left", "off", "remove")
+        return Shown("No job left", "off", "remove")
     result: Result | None = getattr(job, "result", None) if job.voided_at is None else None
     if result is not None and result.verdict:
         return verdict(result, problem)
@@ -61,7 +62,7 @@ def judged_state_of(sent: ContestSubmission, problem: Problem | None, *, now: da
         return _judging(job, now)
     if sent.kind == SubmissionKind.DELETED:
         return Shown("Not judged", "off", "remove")
-    return Shown("Judge error", "alarm", "warning", Truncator(job.reason or "").chars(120), needs_person=True)
+    return Shown("Judge error", "alarm", "warning", Truncator(reworded(job.reason)).chars(120), needs_person=True)
 
 
 def verdict(result: Result, problem: Problem | None = None) -> Shown:
@@ -102,7 +103,7 @@ def points_of(points: float, most: float | None) -> str:
 def _judging(job: Job, now: datetime) -> Shown:
     since = length(now - (job.claimed_at or job.created_at))
     if job.runner and is_silent(job.runner, now=now, granted=job.granted):
-        return Shown("Judging", "warn", "sync_problem", f"{since}, machine silent", needs_person=True)
+        return Shown("Judging", "warn", "sync_problem", f"{since}, runner silent", needs_person=True)
     at = at_test(job)
     return Shown("Judging", "busy", "sync", f"test {at[0]} of {at[1]}, {since}" if at else since)
 

@@ -15,6 +15,7 @@ from contests.admin.submissions.verdicts import length
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
+from judging.health.wording import reworded
 from judging.models import Delivery, Installation, Job, Lane, Submission
 from judging.queue.place_in_queue import waiting
 from judging.queue.unfit import unfit_jobs
@@ -63,7 +64,8 @@ def why(job: Job, *, now: datetime) -> Why:
         rejudge = Cure(
             "Rejudge", reverse("admin:judging_submission_rejudge", args=[job.submission_id]), "judging.rejudge_submission", asks=True
         )
-        return Why("Judging ended without a verdict.", f"{job.reason or 'No reason was given.'} Find the cause, then rejudge.", (rejudge,))
+        reason = reworded(job.reason) or "No reason was given."
+        return Why("Judging ended without a verdict.", f"{reason} Find the cause, then rejudge.", (rejudge,))
     assert job.runner is not None
     assert job.claimed_at is not None
     name, machine = job.runner.name, _open(job)
@@ -71,7 +73,7 @@ def why(job: Job, *, now: datetime) -> Why:
         return Why(f"{name} is judging it, since {length(now - job.claimed_at)}.", "You do not have to do anything.", (machine,))
     seen = job.runner.last_seen_at
     since = f"{length(now - seen)} ago " if seen else ""
-    give = Cure("Give it to another machine now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
+    give = Cure("Return it to the queue now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
     others = strength(need_of(job.lane), queries.squads()).connected
     cures = (give, machine) if others else (machine,)
     return Why(f"{name} stopped answering {since}while it judged this submission.", after_silence(job, now=now), cures)
@@ -86,18 +88,18 @@ def after_silence(job: Job, *, now: datetime) -> str | SafeString:
     """Return what happens to a held job if its machine stays silent."""
     assert job.lease_until is not None
     if job.heard and job.deliveries >= job.cap:
-        last = "If it stays silent, judging ends {} without a verdict: {} machines were lost with this submission."
+        last = "If it stays silent, judging ends {} without a verdict: {} runners were lost with this submission."
         return format_html(last, _when(job.lease_until, now), job.deliveries)
     need = need_of(job.lane)
     able = strength(need, queries.squads())
     if able.idle:
-        free = f"{many(able.idle, 'other machine')} {'is' if able.idle == 1 else 'are'} free."
-        again = "If it stays silent, another machine starts again {}. You do not have to do anything. {}"
+        free = f"{many(able.idle, 'other runner')} {'is' if able.idle == 1 else 'are'} free."
+        again = "If it stays silent, another runner starts again {}. You do not have to do anything. {}"
         return format_html(again, _when(job.lease_until, now), free)
     if able.connected:
-        again = "If it stays silent, the next machine that becomes free starts again, {} at the earliest. {}"
-        return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other machine')} can judge it, all busy.")
-    return "No other machine can judge this problem now: start one, or mend this one."
+        again = "If it stays silent, the next runner that becomes free starts again, {} at the earliest. {}"
+        return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other runner')} can judge it, all busy.")
+    return "No other runner can judge this problem now: start one, or mend this one."
 
 
 def _when(at: datetime, now: datetime) -> SafeString:
@@ -120,7 +122,7 @@ def _spoken(place: int) -> str:
 
 def _why_queued(job: Job) -> Why:
     if remedy := unfit_jobs([job.id]).get(job.id):
-        return Why("No machine can judge it now.", remedy, (Cure("Open judging machines", reverse(RUNNERS), "runners.view_runner"),))
+        return Why("No runner can judge it now.", remedy, (Cure("Open runners", reverse(RUNNERS), "runners.view_runner"),))
     fleet, switches = queries.squads(), Installation.read()
     obstacle = obstacle_of(job.lane, fleet, switches, place=queries.place_of(job, switches))
     able = strength(need_of(job.lane), fleet)
@@ -129,37 +131,37 @@ def _why_queued(job: Job) -> Why:
         stands = waiting(job)
         soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""
         before = f"It is {_spoken(stands.place)} in line."
-        return Why(f"All {able.connected} machines that can judge it are busy." if able.connected > 1 else cause, before + soon)
+        return Why(f"All {able.connected} runners that can judge it are busy." if able.connected > 1 else cause, before + soon)
     if obstacle is Obstacle.IN_LINE:
-        return Why("It was just sent.", f"{many(able.idle, 'free machine')} can judge it and will take it at any moment.")
-    new = f" {many(able.pending, 'new machine')} could judge it, once you allow it." if able.pending else ""
+        return Why("It was just sent.", f"{many(able.idle, 'free runner')} can judge it and will take it at any moment.")
+    new = f" {many(able.pending, 'new runner')} could judge it, once you approve it." if able.pending else ""
     return Why(cause, f"Nothing judges it until that changes.{new}" if obstacle in CURES else new.strip(), cures_of(obstacle, job.lane))
 
 
 CAUSES = {
     Obstacle.CLOSED: "Maintenance stops all judging.",
-    Obstacle.DRAINING: "Maintenance begins: machines finish what they judge and start nothing new.",
+    Obstacle.DRAINING: "Maintenance begins: runners finish what they judge and start nothing new.",
     Obstacle.PAUSED: "Judging of problem {letter} is paused.",
     Obstacle.EXTERNAL_OFF: "Problem {letter} is judged elsewhere, and judging elsewhere is switched off.",
     Obstacle.SIBLING_RUNNING: "An earlier submission of this team to the problem is being judged; this one follows.",
     Obstacle.BEHIND_SIBLING: "An earlier submission of this team to the problem is judged first.",
-    Obstacle.NO_TYPE: "No machine can judge problem {letter}.",
-    Obstacle.NO_FLAG: "No machine can judge problem {letter}.",
-    Obstacle.NO_POOL: "No machine of this contest's machine groups can judge problem {letter}.",
-    Obstacle.NONE_CONNECTED: "No machine that can judge problem {letter} answers.",
-    Obstacle.ALL_PAUSED: "{machines} that can judge problem {letter} {are} paused.",
-    Obstacle.ALL_BUSY: "The only machine that can judge it is busy.",
-    Obstacle.IN_LINE: "A free machine takes it at any moment.",
+    Obstacle.NO_TYPE: "No runner can judge problem {letter}.",
+    Obstacle.NO_FLAG: "No runner can judge problem {letter}.",
+    Obstacle.NO_POOL: "No runner of this contest's pools can judge problem {letter}.",
+    Obstacle.NONE_CONNECTED: "No runner that can judge problem {letter} answers.",
+    Obstacle.ALL_PAUSED: "{runners} that can judge problem {letter} {are} paused.",
+    Obstacle.ALL_BUSY: "The only runner that can judge it is busy.",
+    Obstacle.IN_LINE: "A free runner takes it at any moment.",
 }
 CURES = {
     Obstacle.CLOSED: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
     Obstacle.DRAINING: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
     Obstacle.EXTERNAL_OFF: ("Open maintenance", MAINTENANCE, "judging.view_installation"),
-    Obstacle.NO_TYPE: ("Open judging machines", RUNNERS, "runners.view_runner"),
-    Obstacle.NO_FLAG: ("Open judging machines", RUNNERS, "runners.view_runner"),
-    Obstacle.NO_POOL: ("Open judging machines", RUNNERS, "runners.view_runner"),
-    Obstacle.NONE_CONNECTED: ("Open judging machines", RUNNERS, "runners.view_runner"),
-    Obstacle.ALL_PAUSED: ("Open judging machines", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_TYPE: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_FLAG: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_POOL: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.NONE_CONNECTED: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),
 }
 """Where each lasting cause can be removed. A paused problem has a page of its own."""
 
@@ -167,7 +169,7 @@ CURES = {
 def cause_of(obstacle: Obstacle, *letters: str, paused: int) -> str:
     """Return the sentence about one problem or several. `paused` is how many of the machines that can judge them are paused."""
     named = " or ".join(filter(None, [", ".join(letters[:-1]), letters[-1]]))
-    return CAUSES[obstacle].format(letter=named, machines=many(paused, "machine"), are="is" if paused == 1 else "are")
+    return CAUSES[obstacle].format(letter=named, runners=many(paused, "runner"), are="is" if paused == 1 else "are")
 
 
 def cures_of(obstacle: Obstacle, lane: Lane) -> tuple[Cure, ...]:
@@ -188,10 +190,10 @@ def _helpful(obstacle: Obstacle, need: Need) -> Cure | None:
     if obstacle is Obstacle.ALL_PAUSED:
         word, permission, found = "Resume", "runners.pause_runner", able.filter(state=RunnerState.APPROVED).exclude(paused_at=None)
     else:
-        word, permission, found = "Allow", "runners.approve_runner", able.filter(state=RunnerState.PENDING)
+        word, permission, found = "Approve", "runners.approve_runner", able.filter(state=RunnerState.PENDING)
     fitting = [runner for runner in found[:100] if need.pools & runner.pools]
     if obstacle is Obstacle.ALL_PAUSED and len(fitting) > 1:
-        return Cure("Open the paused machines", reverse(RUNNERS) + "?paused=yes", permission)
+        return Cure("Open the paused runners", reverse(RUNNERS) + "?paused=yes", permission)
     return Cure(f"{word} {fitting[0].name}", html.page_of(fitting[0]), permission) if fitting else None
 
 
@@ -210,14 +212,14 @@ def history(submission: Submission, job: Job, team: str, *, now: datetime) -> It
     if job.attempt > 1:
         yield Event("Somebody asked for it to be judged again.", job.created_at)
     for delivery in job.delivery_set.select_related("runner").order_by("fence"):
-        name = delivery.runner.name if delivery.runner else "A machine"
+        name = delivery.runner.name if delivery.runner else "A runner"
         yield Event(f"{name} started to judge it.", delivery.claimed_at)
         if delivery.ended_at:
             yield Event(_ending(delivery, name), delivery.ended_at, "off" if delivery.ending == RecordType.REPORTED else "warn")
     if job.state == JobState.RUNNING and job.runner and is_silent(job.runner, now=now, granted=job.granted) and job.lease_until:
         heard = [at for at in (job.claimed_at, job.runner.last_seen_at) if at]
         yield Event(f"{job.runner.name} answered for the last time.", max(heard, default=None), "warn")
-        yield Event("Next: it is taken from this machine and judged from the start.", job.lease_until)
+        yield Event("Next: it is taken from this runner and judged from the start.", job.lease_until)
 
 
 def _ending(delivery: Delivery, name: str) -> str:

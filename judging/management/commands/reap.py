@@ -9,6 +9,7 @@ from django.db import DatabaseError, InterfaceError
 from judging import queue
 from judging.errors import Refusal
 from judging.files import collect_unattached
+from judging.queue.reap import note_reap_command
 from judging.text import many
 
 # An upload that was left is due a day after it came. Older ones were collected before, or are `prune`'s.
@@ -26,10 +27,11 @@ class Command(BaseCommand):
         """One sweep, one line. Fails when the database cannot be asked, and when rows could not be swept."""
         try:
             swept = queue.sweep()
+            note_reap_command()
             collected = collect_unattached(looking_back=COLLECTED_WITHIN)
         except (Refusal, DatabaseError, InterfaceError) as error:
-            raise CommandError(f"The queue could not be swept: {error}") from error
+            raise CommandError(f"The reaper could not run: {error}") from error
         removed = f"{many(collected, 'unused upload')} removed" if collected else ""
         self.stdout.write(", ".join(filter(None, [str(swept), removed])) or "Nothing to do")
         if swept.bad:
-            raise CommandError(f"{swept.bad} rows could not be swept; the log says why.")
+            raise CommandError(f"The reaper failed at {many(swept.bad, 'row')}; the log says why.")

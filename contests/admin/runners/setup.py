@@ -1,0 +1,40 @@
+"""The commands that start a runner for this site."""
+
+import shlex
+from dataclasses import dataclass
+from urllib.parse import urlsplit
+
+from django.conf import settings
+from django.http import HttpRequest
+from django.urls import reverse
+
+
+@dataclass(frozen=True, slots=True)
+class RunnerSetup:
+    """The commands of each way, and what is wrong with the address in them."""
+
+    service: str
+    install: str
+    run: str
+    build_image: str
+    run_image: str
+    is_local: bool
+    is_plain_http: bool
+
+
+def setup_for(request: HttpRequest) -> RunnerSetup:
+    """Return the commands with the site's public address, or else with the one that the operator uses."""
+    address = settings.PUBLIC_URL or request.build_absolute_uri("/").rstrip("/")
+    server = shlex.quote(address)
+    installer = shlex.quote(address + reverse("runner_installer"))
+    source = shlex.quote(f"{address}/runner/source.tar.gz")
+    container = "--name runner --restart on-failure:5 --stop-timeout 30 --privileged --cgroupns=private -v assize-runner:/state"
+    return RunnerSetup(
+        service=f"wget -nv -O- {installer} | sh -s {server}",
+        install=f"python3 -m venv ~/runner-venv && . ~/runner-venv/bin/activate && pip install {source}",
+        run=f"assize-runner run --server {server} --state ~/runner",
+        build_image="docker build -t assize-runner -f config/deploy/Dockerfile --target runner .",
+        run_image=f"docker run -d {container} assize-runner run --server {server} --state /state --name runner-1 --cgroup /",
+        is_local=urlsplit(address).hostname in {"localhost", "127.0.0.1", "::1"},
+        is_plain_http=address.startswith("http:"),
+    )

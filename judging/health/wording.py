@@ -1,0 +1,20 @@
+"""PURE: stored reasons in the words of the operators' pages."""
+
+import re
+
+from judging.rules.states import Cause
+from judging.text import many
+
+_GIVEN_UP = re.compile(r"Given up after (\d+) deliveries: (.*)", re.DOTALL)
+_CAUSES: dict[str, str] = {Cause.UNDONE: "lease undone", Cause.EXHAUSTED: "leases used up"}
+
+
+def reworded(reason: str | None) -> str:
+    """Return the reason of a job or of a failed lease as operators read it.
+
+    The ledger holds a digest of each stored reason, so those keep the word "delivery". What a person or a runner wrote stays as it is.
+    """
+    if given_up := _GIVEN_UP.fullmatch(reason or ""):
+        count, cause = given_up.groups()
+        return f"Given up after {many(int(count), 'lease')}: {_CAUSES.get(cause, cause)}"
+    return _CAUSES.get(reason or "", reason or "")
