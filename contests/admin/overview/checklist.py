@@ -194,9 +194,9 @@ def after_end(viewer: Viewer) -> list[Check]:
     """Return everything that is left to do once the contest is over, in this order."""
     contest = viewer.contest
     ready = readiness(contest)
-    submissions, everything, package = (
-        reverse(name, args=[contest.slug]) for name in ("jury_submissions", "jury_everything", "jury_export")
-    )
+    submissions = reverse("jury_submissions", args=[contest.slug])
+    everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
+    package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
     questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
     on_hold = held_rejudgings(contest).count()
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])

@@ -5,12 +5,14 @@ from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
-from django.http import FileResponse, Http404, HttpRequest, StreamingHttpResponse
+from django.http import FileResponse, Http404, HttpRequest
 
 from contests.admin.shared.actors import is_uuid
 from contests.admin.shared.base import FoundById
 from contests.admin.shared.bulk_actions import listed
-from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, zipped
+from contests.admin.shared.page import Answer
+from contests.admin.submissions.background_export import STEP, Export, answer
+from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, listed_sources
 from judging.files.file_responses import saved
 from judging.models import Attachment, SubmissionFile
 
@@ -42,21 +44,34 @@ class Downloads(FoundById):
             raise Http404
         return saved(item.file, name=item.name)
 
-    def download_listed(self, request: HttpRequest, **kwargs: Any) -> StreamingHttpResponse:
+    def download_listed(self, request: HttpRequest, **kwargs: Any) -> Answer:
         """The sources of what the list shows under the filters of this address, newest first, older than `after` if it is named.
 
         An archive that does not hold all of them says so, and where the others are.
         """
         self._must_read_sources(request)
-        asked = request.GET.copy()
+        given = request.GET
+        asked = given.copy()
         after = asked.pop(AFTER, [""])[-1]
+        step = asked.pop(STEP, [""])[-1]
+        # The list takes every parameter for a filter.
         request.GET = cast("Any", asked)
         found = listed(self, request).order_by("-created_at", "-id")
-        ids = list(older_than(found, after).values_list("id", flat=True)[: MOST_SUBMISSIONS + 1])
-        if len(ids) <= MOST_SUBMISSIONS:
-            return zipped(ids)
-        asked[AFTER] = str(ids[MOST_SUBMISSIONS - 1])
-        return zipped(ids[:MOST_SUBMISSIONS], rest=request.build_absolute_uri(f"{request.path}?{asked.urlencode()}"))
+        request.GET = given
+        ids = [str(one) for one in older_than(found, after).values_list("id", flat=True)[: MOST_SUBMISSIONS + 1]]
+        rest = ""
+        if len(ids) > MOST_SUBMISSIONS:
+            del ids[MOST_SUBMISSIONS:]
+            asked[AFTER] = ids[-1]
+            rest = request.build_absolute_uri(f"{request.path}?{asked.urlencode()}")
+        export = Export(
+            title="Sources of the listed submissions",
+            name="submissions",
+            members=listed_sources,
+            arguments={"submissions": ids, "rest": rest},
+            submissions=len(ids),
+        )
+        return answer(request, export, step=step)
 
     def _must_read_sources(self, request: HttpRequest) -> None:
         if not (self.has_view_permission(request) and request.user.has_perm(READ_SOURCE)):
