@@ -158,3 +158,43 @@ def test_changing_a_team_has_the_same_rule_for_names(client, contest):
     assert "control character" in words(refused)
     assert Participant.objects.get().name == "Owls"
     assert elements(client.get(address), "[name=label][value=B2]")
+
+
+@pytest.mark.parametrize("table", ["Joukkue;Koulu\nPöllöt;Satama", "Our teams\nOwls\nBats"])
+def test_a_line_that_may_be_headings_becomes_no_team_unasked(client, contest, table):
+    shown = confirm(client, choose(client, contest, {"list.csv": table}))
+
+    assert "Line 1 may be headings" in words(shown)
+    assert not Participant.objects.exists()
+
+
+def test_a_doubtful_line_can_be_a_team(client, contest):
+    shown = choose(client, contest, {"list.csv": "Owls;Port\nBats;Hill"})
+
+    confirm(client, confirm(client, shown, {"The first line": "team", "Column 1: Owls": "name", "Column 2: Port": "affiliation"}))
+
+    assert list(contest.participants.order_by("number").values_list("name", "affiliation")) == [("Owls", "Port"), ("Bats", "Hill")]
+
+
+def test_a_title_above_unknown_headings_and_a_column_without_a_choice_are_named(client, contest):
+    shown = choose(client, contest, {"list.csv": "Syksy;;\nEtunimi;Sukunimi;Luokka\nAda;Lovelace;9"})
+    shown = confirm(client, shown, {"Line 2": "headings", "Column 1: Etunimi": "first_name", "Column 2: Sukunimi": "last_name"})
+    confirm(client, shown)
+
+    assert "Line 1 is above the headings and left out: Syksy" in words(shown)
+    assert "Left out: Column 3: Luokka." in words(shown)
+    assert Participant.objects.get().name == "Ada Lovelace"
+
+
+def test_a_program_that_saves_at_once_is_not_asked(client, contest):
+    client.post(f"/admin/contests/activity/{contest.id}/take-in/", {"reason": "registered", "table": "Ada;Owls\nAlan;Bats", "sure": "on"})
+
+    assert dict(contest.participants.values_list("user__username", "name")) == {"Ada": "Owls", "Alan": "Bats"}
+
+
+def test_two_pupils_can_share_a_first_name(client, contest):
+    shown = choose(client, contest, {"class.csv": "First name,Last name,Email\nAnn,Oak,oak@example.org\nAnn,Elm,elm@example.org"})
+    confirm(client, shown)
+
+    assert "Left out: Column 3: Email." in words(shown)
+    assert dict(contest.participants.values_list("user__username", "name")) == {"team1": "Ann Oak", "team2": "Ann Elm"}

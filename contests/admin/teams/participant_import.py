@@ -13,11 +13,11 @@ from contests.access import has_started
 from contests.admin.shared.actions import Reason
 from contests.errors import PackageRefused
 from contests.importing import participant_import
-from contests.importing.teams.columns import TITLES
+from contests.importing.teams.columns import NAMING, TITLES
 from contests.importing.teams.encodings import CODE_PAGES
 from contests.importing.teams.files import read_files
 from contests.importing.teams.lines import Line, lines_of
-from contests.importing.teams.table import Table, parse
+from contests.importing.teams.table import Row, Table, parse
 from judging.text import many
 from runners.database import database_now
 
@@ -133,25 +133,50 @@ class Roster(Reason):
 
     def _with_choices(self, table: Table) -> Table:
         """Ask which column is which, unless the headings say it."""
+        known = dict(enumerate(table.columns))
+        is_clear = table.has_headings and all(map(known.get, table.used)) and NAMING & set(table.columns)
+        if table.used and not is_clear:
+            self._ask_about(table)
         self.notes += [f"Line {row.number} is above the headings and left out: {row.filled[0][:100]}" for row in table.titles]
-        guessed, used = dict(enumerate(table.columns)), table.used
-        if not used or (table.has_headings and all(map(guessed.get, used)) and {"name", "login"} & set(table.columns)):
-            return table
-        first = dict(enumerate(table.rows[0].cells))
-        # Answers about one table must not be applied to the next.
-        mark = hashlib.sha256(repr(first).encode()).hexdigest()[:8]
-        kinds = {"headings": "Headings", "team": "A team"}
-        table.has_headings = self._ask(f"first_{mark}", "The first line", kinds, "headings" if table.has_headings else "team") != "team"
-        if len(used) == 1 and table.columns == ["name"]:
-            return table
-        labels = {place: f"Column {place + 1}: {first.get(place, '')[:40]}".removesuffix(": ") for place in used}
-        choices = {"": "Choose…", **TITLES, "-": "Leave it out"}
-        defaults = {place: guessed.get(place) or ("-" if table.has_headings and first.get(place) else "") for place in used}
-        chosen = {place: self._ask(f"column_{place}_{mark}", labels[place], choices, defaults[place]) for place in used}
-        table.columns = [chosen.get(place, "") for place in range(used[-1] + 1)]
-        left_out = "; ".join(labels[place] for place in used if chosen[place] == "-")
-        self.notes.append("Check below which column is which." + (f" Left out: {left_out}." if left_out else ""))
         return table
+
+    def _ask_about(self, table: Table) -> None:
+        """Add the questions about the first line and the columns, and apply their answers so far. Raises PackageRefused."""
+        # A program that saves at once means the documented order: login, name, password.
+        saves_at_once = self.data.get("sure") and SEEN not in self.data
+        doubtful = None if saves_at_once else table.doubtful_row()
+        first = doubtful or table.rows[0]
+        # Answers about one table must not be applied to the next.
+        mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
+
+        label = "The first line" if first is table.rows[0] else f"Line {first.number}"
+        kinds = {"headings": "Headings", "team": "A team"}
+        if doubtful:
+            answer = self._ask(f"first_{mark}", label, {"": "Choose…", **kinds}, "")
+        else:
+            answer = self._ask(f"first_{mark}", label, kinds, "headings" if table.has_headings else "team")
+        if table.columns != ["name"] or len(table.used) > 1:
+            self._ask_columns(table, first, mark, guessed=[] if doubtful else table.columns, has_headings=answer == "headings")
+
+        if not answer:
+            raise PackageRefused(f"Line {first.number} may be headings: {', '.join(first.filled)[:100]}. Choose below what it is.")
+        table.has_headings = False
+        if answer == "headings":
+            table.take_as_headings(first)
+
+    def _ask_columns(self, table: Table, first: Row, mark: str, *, guessed: list[str], has_headings: bool) -> None:
+        cells, guesses, used = dict(enumerate(first.cells)), dict(enumerate(guessed)), table.used
+        choices = {"": "Choose…", **TITLES, "-": "Leave it out"}
+        table.columns = [""] * (used[-1] + 1)
+        left_out = []
+        for place in used:
+            label = f"Column {place + 1}: {cells.get(place, '')[:40]}".removesuffix(": ")
+            has_heading = has_headings and cells.get(place)
+            default = guesses.get(place) or ("-" if has_heading else "")
+            chosen = table.columns[place] = self._ask(f"column_{place}_{mark}", label, choices, default)
+            if chosen == "-" or (has_heading and not chosen):
+                left_out.append(label)
+        self.notes.append("Check below which column is which." + (f" Left out: {'; '.join(left_out)}." if left_out else ""))
 
     def _ask(self, name: str, label: str, choices: dict[str, str], default: str) -> str:
         """Add a question to the dialog, and return its answer so far."""
