@@ -7,7 +7,7 @@ import tempfile
 from dataclasses import dataclass
 from pathlib import Path
 
-from contests.importing.formats import boca, cms, dmoj, domjudge, fps, hydro, plain, polygon, sinol, tps, uoj
+from contests.importing.formats import boca, cms, dmoj, domjudge, fps, hydro, plain, polygon, rime, sinol, themis, tps, uoj
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.recognition import Format, foreign_settings, format_of
 from contests.importing.formats.source import Source
@@ -27,6 +27,8 @@ IMPORTERS = {
     Format.BOCA: boca.read,
     Format.UOJ: uoj.read,
     Format.FPS: fps.read,
+    Format.RIME: rime.read,
+    Format.THEMIS: themis.read,
     Format.PLAIN: plain.read,
 }
 

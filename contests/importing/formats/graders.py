@@ -43,10 +43,23 @@ class Streams:
     are_pipes: bool = False
     """True if they lead to a manager. The standard streams then lead nowhere."""
 
+    any_case: bool = False
+    """True if the files can also be opened with the name or the extension in small or in capital letters."""
+
     @property
     def links(self) -> dict[str, int]:
         """The descriptor that each file stands for."""
-        return {name: descriptor for descriptor, name in enumerate((self.input, self.output)) if name}
+        links = {}
+        for descriptor, name in enumerate((self.input, self.output)):
+            if name:
+                links |= dict.fromkeys(_spellings(name) if self.any_case else [name], descriptor)
+        return links
+
+
+def _spellings(name: str) -> list[str]:
+    stem, dot, extension = name.partition(".")
+    extensions = (extension, extension.lower(), extension.upper())
+    return [spelled + dot + ending for spelled in (stem, stem.lower(), stem.upper()) for ending in extensions]
 
 
 STANDARD_STREAMS = Streams()
@@ -89,7 +102,8 @@ def _check_files(streams: Streams, source: Source) -> None:
     for name in streams.links:
         if not re.fullmatch(r"\w[\w.-]{0,99}", name, re.ASCII) or streams.input == streams.output:
             raise Unconvertible(f"Programs cannot use {name!r:.100} as their input or output file.")
-    source.notes.append(f"Programs can use {' and '.join(streams.links)} or the standard streams. All that they print counts as output.")
+    names = " and ".join(filter(None, (streams.input, streams.output)))
+    source.notes.append(f"Programs can use {names} or the standard streams. All that they print counts as output.")
 
 
 def _stream_links(family: str, streams: Streams) -> Files:
@@ -98,7 +112,13 @@ def _stream_links(family: str, streams: Streams) -> Files:
         return {}
     macros = {"INPUT_FILE": f'"{streams.input}"', "OUTPUT_FILE": f'"{streams.output}"', "ONLY_FILES": int(streams.are_pipes)}
     defined = "".join(f"#define {name} {value}\n" for name, value in macros.items())
-    return {f"assize_streams.{family}": defined + shipped("streams.c")}
+    files: Files = {f"assize_streams.{family}": defined + shipped("streams.c")}
+    # That source makes one name for each stream, so every other spelling gets a copy of it.
+    for name, descriptor in streams.links.items():
+        if name not in (streams.input, streams.output):
+            other = Streams(output=name) if descriptor else Streams(input=name)
+            (files[f"assize_streams_{len(files)}.{family}"],) = _stream_links(family, other).values()
+    return files
 
 
 def _java_starter(graders: Mapping[str, Path], streams: Streams, source: Source) -> Files:

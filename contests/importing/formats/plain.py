@@ -1,17 +1,33 @@
 """Read a folder of inputs and answers, in which only the names say what the files are."""
 
+import os
 import re
+from collections.abc import Iterable
 from pathlib import Path
 
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, is_visible, listed, natural
-from contests.importing.formats.statements import KINDS, named_statements, statement
+from contests.importing.formats.statements import KINDS, USUAL_NAMES, named_statements, statement
 
 ROLE = re.compile(r"(?<![a-z])(?:(?P<input>inputs?|in|inp)|outputs?|out|answers?|ans|expected)(?![a-z])|(?<=\.)(?:a|ok|sol)$")
 """The word in a file's path that makes it an input or an answer."""
 
-TEST_FOLDER = re.compile(r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?", re.IGNORECASE)
+TEST_FOLDER = re.compile(
+    r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
+    r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)",
+    re.IGNORECASE,
+)
+MAVEN_FOLDERS = ("src/test", "src/main/resources")
+GROUP_FOLDER = re.compile(r"(?:sub[-_ ]?(?:task)?|st|group|batch)[-_ ]?[0-9]+|public|private|hidden|pretests", re.IGNORECASE)
+"""A folder with some of a problem's tests."""
+
+CASE_FOLDER = re.compile(r"(?:test|case|test[-_ ]?case|tc|sample|example)[-_ ]?[0-9]+", re.IGNORECASE)
+"""A folder with one test."""
+
+STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|old[-_ ].*|test-classes", re.IGNORECASE)
+"""A folder with earlier tests, or with a tool's copy of them."""
+
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
 SECRET_TEXT = re.compile(r"\bsol\b|solu|editorial|tutorial|analys|answer|l(?:ö|o\u0308|oe?)sung|разбор|решени", re.IGNORECASE)
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
@@ -20,24 +36,85 @@ JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.
 
 def is_problem(folder: Path) -> bool:
     """Return True if tests lie in the folder, in subfolders named for them, or in the only subfolder beside a statement."""
-    entries = [path for path in folder.glob("*") if is_visible(Path(path.name))]
-    folders = [path for path in entries if path.is_dir()]
-    has_statement = any(path.suffix.lower() in KINDS and path.stem.lower() != "readme" for path in entries)
+    files, folders = entries_of(folder)
+    if pairs_among(files, folder):
+        return True
+    has_statement = any(map(is_document, files))
     for below in folders:
         if TEST_FOLDER.fullmatch(below.name):
-            entries += below.rglob("*")
+            files += files_below(below)
         elif has_statement and len(folders) == 1:
-            entries += below.iterdir()
-    inputs, answers = _by_test([path for path in entries if path.is_file() and is_visible(path.relative_to(folder))], folder)
-    return bool(inputs.keys() & answers.keys())
+            files += entries_of(below)[0]
+        elif below.is_symlink():
+            continue
+        elif holds_one_test(below) or (GROUP_FOLDER.fullmatch(below.name) and is_problem(below)):
+            return True
+    for name in MAVEN_FOLDERS:
+        files += files_below(folder / name)
+    return bool(pairs_among(files, folder))
+
+
+def holds_one_test(folder: Path) -> bool:
+    """Return True for the folder of a single test, such as `test01/`, or `1/` with nothing but `input.txt` and `output.txt`."""
+    is_number = folder.name.isdecimal()
+    if not is_number and not CASE_FOLDER.fullmatch(folder.name):
+        return False
+    files, folders = entries_of(folder)
+    if folders or len(pairs_among(files, folder)) != 1:
+        return False
+    if is_number:
+        return len(files) == 2 and not re.search("[0-9]", files[0].name)
+    return not any(family_of(path) or is_document(path) for path in files)
+
+
+def is_document(path: Path) -> bool:
+    """Return True for a file that could be a statement."""
+    stem, kind = path.stem.lower(), path.suffix.lower()
+    return stem in USUAL_NAMES if kind == ".txt" else kind in KINDS and stem != "readme"
+
+
+def entries_of(folder: Path) -> tuple[list[Path], list[Path]]:
+    """Return the visible files and subfolders of a folder."""
+    paths = [path for path in folder.glob("*") if is_visible(Path(path.name))]
+    return [path for path in paths if path.is_file()], [path for path in paths if path.is_dir()]
+
+
+def files_below(folder: Path) -> list[Path]:
+    """Return the visible files at any depth. Links to folders are not followed."""
+    files = []
+    for above, folders, names in os.walk(folder):
+        folders[:] = sorted(name for name in folders if is_visible(Path(name)))
+        files += [Path(above, name) for name in sorted(names) if is_visible(Path(name))]
+    return [path for path in files if path.is_file()]
+
+
+def pairs_among(files: Iterable[Path], root: Path) -> list[tuple[Path, Path]]:
+    """Return the inputs that have an answer, each with that answer. Only the names are looked at."""
+    inputs, answers = _by_test(files, root)
+    return [(given[0], answers[key][0]) for key, given in inputs.items() if key in answers]
+
+
+def current_files(files: list[Path], root: Path) -> list[Path]:
+    """Return the files that a problem's tests are taken from: no attachments, and no folders like `old/` beside the real tests."""
+    files = [path for path in files if path.relative_to(root).parts[0] != "attachments"]
+    current = [path for path in files if not any(map(STALE_FOLDER.fullmatch, path.relative_to(root).parts[:-1]))]
+    if len(current) == len(files):
+        return files
+    has_real_tests = any(not SAMPLE.search(str(given.relative_to(root))) for given, _ in pairs_among(current, root))
+    return current if has_real_tests else files
 
 
 def read(source: Source) -> Problem:
     attachments = source.tree("attachments")
-    files = [path for path in source.files(".", "**/*") if not path.is_relative_to(source.root / "attachments")]
+    everything = source.files(".", "**/*")
+    files = current_files(everything, source.root)
+    left_out = set(everything) - set(files) - set(attachments.values())
+    if stale := {source.name(given.parent) for given, _ in pairs_among(left_out, source.root)}:
+        source.notes.append(f"warning: The tests in {listed(sorted(stale))} were left out, because the name suggests an old copy.")
     tests = {source.name(given): Test(given, answer) for given, answer in find_pairs(files, source)}
     samples = [name for name in tests if SAMPLE.search(name)]
     if len(samples) == len(tests):
+        source.notes.append("warning: All tests are named as samples. Check that the real tests are not missing.")
         samples = []
     source.notes.append(
         f"Shown to teams as samples, because of their names: {listed(samples)}."
@@ -50,7 +127,7 @@ def read(source: Source) -> Problem:
         samples=[tests[name] for name in samples],
         checking=_checking(files, source),
         text_tests=True,
-        statements=guessed_statements(files, source),
+        statements=guessed_statements(files, source) or _text_statement(files, list(tests.values()), source),
         attachments=attachments,
         solutions=named_solutions(files, source),
     )
@@ -69,19 +146,23 @@ def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     return [(inputs[key][0], answers[key][0]) for key in keys]
 
 
-def _by_test(files: list[Path], root: Path) -> tuple[dict[str, list[Path]], dict[str, list[Path]]]:
+def _by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], dict[str, list[Path]]]:
     """Return the inputs and the answers, by what is left of their paths without the words for their role."""
     inputs: dict[str, list[Path]] = {}
     answers: dict[str, list[Path]] = {}
     texts: dict[str, list[Path]] = {}
+    diffs: dict[str, list[Path]] = {}
     for path in files:
         name = str(path.relative_to(root)).lower().removesuffix(".txt")
         roles = list(ROLE.finditer(name))
-        if (roles or Path(name).name.isdigit()) and not family_of(path) and path.suffix.lower() not in {*KINDS, ".png", ".jpg", ".zip"}:
+        if name.endswith(".diff"):
+            diffs[ROLE.sub("", name.removesuffix(".diff"))] = [path]  # Rime's 1.diff is the answer if 1.in has no other
+        elif (roles or Path(name).name.isdigit()) and not family_of(path) and path.suffix.lower() not in {*KINDS, ".png", ".jpg", ".zip"}:
             side = answers if roles and not roles[-1]["input"] else inputs
             side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
         elif path.suffix.lower() == ".txt":
             texts[name] = [path]  # case1.txt is the input if case1.out has no other
+    answers = {name: diffs[name] for name in diffs.keys() & inputs.keys()} | answers
     return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
 
 
@@ -111,6 +192,18 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
         return {}
     source.notes.append(f"{source.name(documents[0])} is taken as the statement.")
     return statement(documents[0], None, source)
+
+
+def _text_statement(files: list[Path], tests: list[Test], source: Source) -> Files:
+    """Return a plain text that is named as a statement. Without one, say which names work."""
+    inputs = {test.input for test in tests}
+    texts = [path for path in files if path.parent == source.root and path.suffix.lower() == ".txt" and path not in inputs]
+    for path in texts:
+        if path.stem.lower() in {*USUAL_NAMES, source.root.name.lower()}:
+            source.notes.append(f"{path.name} is taken as the statement.")
+            return statement(path, None, source)
+    source.notes.append("No statement was found. Call it statement.pdf, statement.md, statement.html, statement.tex or statement.txt.")
+    return {}
 
 
 def named_solutions(files: list[Path], source: Source) -> list[Solution]:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from enum import StrEnum
 from pathlib import Path
 
-from contests.importing.formats import domjudge, plain
+from contests.importing.formats import domjudge, plain, rime, themis
 from contests.importing.formats.fps_files import ITEM_FILE
 from contests.importing.formats.hydro import config_of
 from contests.importing.formats.sinol import is_sinol
@@ -31,6 +31,8 @@ class Format(StrEnum):
     BOCA = "BOCA package"
     UOJ = "UOJ problem"
     FPS = "FPS problem"
+    RIME = "Rime problem"
+    THEMIS = "Themis problem"
     PLAIN = "Folder of tests"
 
 
@@ -64,6 +66,8 @@ def format_of(folder: Path) -> Format | None:
         return Format.DOMJUDGE
     if marked or any(_marked_format(below) for below in folder.glob("[!.]*/")):
         return marked
+    if themis.is_problem(folder):
+        return Format.THEMIS
     return Format.PLAIN if plain.is_problem(folder) and not _holds_packages(folder) else None
 
 
@@ -85,7 +89,8 @@ def _marked_format(folder: Path) -> Format | None:
             return Format.SINOL
         if _is_hydro(folder):
             return Format.HYDRO
-    return next((MARKERS[name] for name in markers if not _is_foreign(folder, name)), None)
+    marked = next((MARKERS[name] for name in markers if not _is_foreign(folder, name)), None)
+    return Format.RIME if marked is None and rime.is_problem(folder) else marked
 
 
 def _markers_in(folder: Path) -> Iterator[str]:

@@ -1,32 +1,44 @@
-"""Find the problems in a folder or ZIP: one or many, under any wrappers, as folders or as ZIPs of their own."""
+"""Find the problems in a folder or ZIP: one or many, under any wrappers, as folders or as ZIPs of their own.
 
-import re
-from collections import Counter
+A problem is certain if a list names it, if its own settings describe it, or if its folder has one reading. Any other is a guess,
+and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
+
+1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
+2. `joining` adds the built tests and the statements that lie elsewhere.
+3. `copies` unticks the copies.
+4. `naming` gives names and titles.
+"""
+
+import os
+import shutil
+from collections import Counter, defaultdict
 from collections.abc import Generator, Iterator
-from contextlib import ExitStack, contextmanager
-from dataclasses import dataclass, field, replace
+from contextlib import ExitStack, contextmanager, nullcontext
+from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
 from contests.errors import PackageRefused
-from contests.importing.formats import Format, format_of
+from contests.importing.formats import Format
+from contests.importing.formats.fps_files import is_fps, split
+from contests.importing.problems.copies import mark_copies
 from contests.importing.problems.found import Found, Readings
-from contests.importing.problems.listing import Entry, entries_in
-from contests.importing.problems.unpacking import Source, Usage, is_ignored, target_within, unpacked
-from contests.problems.packages import identity
+from contests.importing.problems.joining import Documents, join_built_tests, join_statements
+from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
+from contests.importing.problems.places import Place, Workspace
+from contests.importing.problems.unpacking import Source, Usage, unpacked
+from contests.importing.problems.walking import MAX_PROBLEMS, Walk, is_history, natural_order
+from contests.problems import packages
+from runners.agent.errors import Invalid
 
-MAX_PROBLEMS = 200
+__all__ = ["MAX_PROBLEMS", "NOTHING", "Found", "Search", "is_history", "natural_order"]
+
 MAX_NESTED_ZIPS = 4
-CONTEST_FILES = re.compile(r"(?:contest|teams2?|accounts)\.(?:ya?ml|json|[tc]sv|xlsx?)")
-SUPPORT_FOLDER = re.compile(
-    r"docs?|documentation|tests?|test[-_]?suites?|templates?|tools|(?:sample|example)(?:s|[-_]?files)", re.IGNORECASE
-)
-TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
-"""Many olympiads keep these scripts beside their problems. They come with example packages."""
-
+FPS_SUFFIXES = frozenset({".xml", ".fps"})
 NOTHING = (
-    "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS or DMOJ, "
-    "or a folder of inputs and answers such as 1.in and 1.out."
+    "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS, DMOJ, Hydro, Sinol, BOCA, UOJ, FPS, "
+    "Rime or Themis, or a folder of inputs and answers such as 1.in and 1.out."
 )
+TOO_MANY = f"It has more than the limit of {MAX_PROBLEMS} problems. Divide them among several ZIP files, and drop those."
 
 
 @dataclass
@@ -37,6 +49,7 @@ class Search:
     contest_files: set[str] = field(default_factory=set)
     usage: Usage = field(default_factory=Usage)
     count: int = 0
+    _documents: Documents = field(default_factory=list, init=False)
 
     def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
@@ -48,128 +61,150 @@ class Search:
     def readings_of(self, source: Source, *, name: str = "") -> Iterator[Readings]:
         """Provide all candidates. Every ZIP is unpacked once, and the folders exist until the block ends."""
         name = name or (source.name if isinstance(source, Path) else "problem.zip")
-        seen: Counter[str] = Counter()
-        candidates = []
-        with ExitStack() as folders:
-            for found in self._in(source, name, folders, depth=0):
-                seen[key := identity(found.name)] += 1
-                own_name = found.name if seen[key] == 1 else f"{found.name}-{seen[key]}"
-                candidates.append(replace(found, name=own_name, key=own_name, usage=self.usage))
-            yield Readings(candidates)
+        with ExitStack() as cleanup:
+            try:
+                places = self._read(source, name, Workspace(cleanup, self.usage))
+            except PackageRefused as refusal:
+                places = [Place(name, PurePosixPath(), fault=refusal.detail)]
+            except OSError as error:
+                places = [Place(name, PurePosixPath(), fault=f"The server could not read or write its files: {error.strerror}.")]
+            yield Readings(_candidates(places, self.usage))
 
-    def _in(self, source: Source, name: str, folders: ExitStack, *, depth: int) -> Iterator[Found]:
-        stem = PurePosixPath(name).stem
-        try:
-            if isinstance(source, Path) and source.is_dir():
-                yield from self._in_folder(source.resolve(), folders, depth)
-                return
-            if depth >= MAX_NESTED_ZIPS:
-                raise PackageRefused(f"It has more than the limit of {MAX_NESTED_ZIPS} ZIP files inside each other.")
-            root = folders.enter_context(unpacked(source, name=name, usage=self.usage))
-            if folder := _only_problem(root):
-                yield Found(stem, folder, root, archive=source)
-            else:
-                yield from self._in_folder(root, folders, depth + 1)
-        except PackageRefused as refusal:
-            yield Found(name, fault=refusal.detail)
+    def _read(self, source: Source, name: str, workspace: Workspace) -> list[Place]:
+        self._documents = []
+        places = self._open(source, name, PurePosixPath(), workspace, depth=0)
+        for place in places:
+            # Each reading of a folder comes after that folder.
+            if place.rival_of and not _is_open(place.rival_of):
+                place.ticked = False
+        places = join_built_tests(places, workspace)
+        join_statements(places, self._documents, workspace)
+        exports = set(mark_copies([place for place in places if place.ticked and not place.fault]))
+        self.skipped += [place.key for place in places if place in exports]
+        self.skipped[:] = sorted(set(self.skipped), key=natural_order)
+        make_unique(places)
+        places = [place for place in places if place not in exports]
+        is_folder = isinstance(source, Path) and source.is_dir()
+        give_titles(places, top=name if is_folder else PurePosixPath(name).stem.strip(". ")[:60] or "problem")
+        return places
 
-    def _in_folder(self, root: Path, folders: ExitStack, depth: int) -> Iterator[Found]:
-        places = self._listed_first(self._places(root, root), root)
-        self.count += len(places)
+    def _open(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace, *, depth: int) -> list[Place]:
+        """Return the places in a folder, a ZIP or an FPS file that lies at `path` in the drop. Raises PackageRefused."""
+        if isinstance(source, Path) and source.is_dir():
+            root, archive = source.resolve(), None
+        elif PurePosixPath(name).suffix.lower() in FPS_SUFFIXES:
+            return self._open_fps(source, name, path, workspace)
+        elif depth >= MAX_NESTED_ZIPS:
+            raise PackageRefused(f"It has more than the limit of {MAX_NESTED_ZIPS} ZIP files inside each other.")
+        else:
+            root, archive = workspace.cleanup.enter_context(unpacked(source, name=name, usage=self.usage)), source
+            depth += 1
+        walk = Walk(root, path, workspace, self.skipped, self.contest_files)
+        only_problem = walk.only_problem() if archive else None
+        places = walk.places()
+        self._documents += walk.documents
         if not places:
             raise PackageRefused(NOTHING)
-        if self.count > MAX_PROBLEMS:
-            raise PackageRefused(f"It has more than the limit of {MAX_PROBLEMS} problems.")
-        names = Counter(identity(place.name) for place in places)
+        if only_problem and places[0].path == path / only_problem.relative_to(root):
+            _stand_for_zip(places[0], PurePosixPath(name).stem, path, archive if places[0].root == root else None)
+        name_by_parents(places)
+        return self._with_contents(places, workspace, depth=depth)
+
+    def _with_contents(self, places: list[Place], workspace: Workspace, *, depth: int) -> list[Place]:
+        """Return the places with their rivals after them, and with each file replaced by the places in it."""
+        self._count(len(places))
+        opened = []
         for place in places:
-            name = place.name if names[identity(place.name)] == 1 or place.fault else f"{place.folder.parent.name}-{place.name}"
-            if place.folder.is_file():
-                for inner in self._in(place.folder, f"{name}.zip", folders, depth=depth):
-                    yield inner if inner.entry.file else replace(inner, entry=place.entry)
-            else:
-                yield replace(place, name=name)
+            if place.format or place.fault:
+                opened += [place, *self._with_contents(place.rivals, workspace, depth=depth)]
+                continue
+            self._count(-1)
+            name = place.name + place.folder.suffix.lower()
+            try:
+                inside = self._open(place.folder, name, place.path, workspace, depth=depth)
+            except PackageRefused as refusal:
+                if refusal.detail == TOO_MANY:
+                    raise
+                inside = [Place(name, place.path, fault=refusal.detail)]
+            for inner in inside:
+                _inherit(inner, place)
+            opened += inside
+        return opened
 
-    def _listed_first(self, places: list[Found], root: Path) -> list[Found]:
-        """Let listed problems take their letters first. Beside them, unlisted folders of inputs and answers do not count."""
-        has_list = any(place.entry.file and not place.fault for place in places)
-        plain = [place for place in places if not place.entry.file and format_of(place.folder) is Format.PLAIN]
-        others = [place.folder for place in places if place not in plain]
-        strays = [place for place in plain if has_list or (others and _is_support(place.folder, others))]
-        self.skipped += [str(place.folder.relative_to(root)) for place in strays]
-        return sorted((place for place in places if place not in strays), key=lambda place: not place.entry.file)
+    def _open_fps(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace) -> list[Place]:
+        scratch = workspace.new_folder()
+        file = scratch / PurePosixPath(name).name[-100:]
+        with source.open("rb") if isinstance(source, Path) else nullcontext(source) as content, file.open("wb") as copy:
+            size = content.seek(0, os.SEEK_END)
+            packages.check_size(size)
+            content.seek(0)
+            shutil.copyfileobj(content, copy)
+        if not is_fps(file):
+            raise PackageRefused("It is neither a ZIP file nor an FPS file.")
+        self.usage.add([size])
+        try:
+            folders = split(file, scratch / "problems", most=MAX_PROBLEMS)
+        except Invalid as error:
+            raise packages.refusal(error.faults) from error
+        self._count(len(folders))
+        return [Place(folder.name, path / folder.name, folder, scratch, Format.FPS) for folder in folders]
 
-    def _places(self, folder: Path, root: Path) -> list[Found]:
-        """Return the folders of problems and the ZIPs at or below a folder."""
-        if format_of(folder):
-            return [Found(folder.name, folder, root)]
-        places: list[Found] = []
-        others = []
-        for path in _children(folder):
-            if path.is_dir() and TOOLS.fullmatch(path.name):
-                self.skipped.append(str(path.relative_to(root)))
-            elif path.is_dir():
-                below = [] if path.is_symlink() or is_history(path) else self._places(path, root)
-                places += below
-                others += [] if below else [path]
-            elif CONTEST_FILES.fullmatch(path.name):
-                self.contest_files.add(path.name)
-            elif path.suffix.lower() == ".zip":
-                # A jury's tools leave a ZIP beside the folder that it was made of.
-                if any(place.folder == path.with_suffix("") for place in places) or not target_within(path, root):
-                    others.append(path)
-                else:
-                    places.append(Found(path.stem, path, root))
-        if len(places) == 1 and places[0].folder.is_file() and _is_listed(folder, root):
-            return [replace(places[0], name=folder.name)]
-        if any(place.folder.parent == folder for place in places):
-            self.skipped += [str(path.relative_to(root)) for path in others]
-        return _as_listed(places, entries_in(folder)) if places and not any(place.entry.file for place in places) else places
+    def _count(self, more: int) -> None:
+        self.count += more
+        if self.count > MAX_PROBLEMS:
+            raise PackageRefused(TOO_MANY)
 
 
-def _is_listed(folder: Path, root: Path) -> bool:
-    """Return True for problems/ID of a contest package. The ZIP in it can have any name."""
-    is_inside = folder.parent.name == "problems" and folder.parent.parent.is_relative_to(root)
-    return is_inside and any(folder.name in entry.names for entry in entries_in(folder.parent.parent))
+def _stand_for_zip(place: Place, name: str, path: PurePosixPath, archive: Source | None) -> None:
+    """Let the only problem of a ZIP have that ZIP's name, and in a ZIP inside the drop also its path."""
+    place.name, place.archive = name, archive
+    if path.parts:
+        place.path = path
 
 
-def is_history(folder: Path) -> bool:
-    """Return True for a contest package's folder of submissions or of teams' backups, whose ZIPs are not problems."""
-    lists = (folder.with_name(name) for name in (f"{folder.name}.json", "event-feed.ndjson", "event-feed.json"))
-    return folder.name in {"submissions", "teams"} and any(map(Path.is_file, lists)) and not (folder / "problem.yaml").exists()
+def _inherit(inner: Place, file: Place) -> None:
+    """Pass on what is known about a ZIP to a place in it."""
+    if inner.rival_of:
+        return
+    inner.rival_of = file.rival_of
+    inner.add_doubt(file.doubt)
+    if not inner.entry.file:
+        inner.entry = file.entry
 
 
-def natural_order(name: str) -> list[str]:
-    """Return a key that sorts task2 before task10."""
-    return [part.zfill(12) if part.isdecimal() else part for part in re.split(r"([0-9]+)", name.casefold())]
+def _is_open(place: Place) -> bool:
+    """Return True if the best reading takes a place's rivals, and not the place or a folder around it."""
+    return not place.ticked and (place.rival_of is None or _is_open(place.rival_of))
 
 
-def _is_support(folder: Path, packages: list[Path]) -> bool:
-    """Return True for a part of a repository's documentation or tools, where none of its packages lies."""
-    named = (above for above in (folder, *folder.parents) if SUPPORT_FOLDER.fullmatch(above.name))
-    return any(not any(package.is_relative_to(above) for package in packages) for above in named)
-
-
-def _children(folder: Path) -> list[Path]:
-    return sorted((path for path in folder.iterdir() if not is_ignored(path.name)), key=lambda path: natural_order(path.name))
-
-
-def _only_problem(folder: Path) -> Path | None:
-    """Return the problem that has nothing but wrappers around it."""
-    while not format_of(folder):
-        inside = _children(folder)
-        if len(inside) != 1 or not inside[0].is_dir() or inside[0].is_symlink() or folder.name == "problems":
-            return None
-        folder = inside[0]
-    return folder
-
-
-def _as_listed(places: list[Found], entries: list[Entry]) -> list[Found]:
-    """Put the listed problems first, in the list's order."""
-    listed, left = [], list(places)
-    for entry in entries[: MAX_PROBLEMS + 1]:
-        place = next((place for name in entry.names for place in left if identity(place.name) == identity(name)), None)
-        if place:
-            left.remove(place)
-        missing = Found(entry.names[0][:200], fault=f"{entry.file} lists it, but no folder or ZIP of this name has a problem.")
-        listed.append(replace(place or missing, entry=entry))
-    return listed + left
+def _candidates(places: list[Place], usage: Usage) -> list[Found]:
+    keys: dict[Place, str] = {}
+    seen: Counter[str] = Counter()
+    for place in places:
+        seen[place.key] += 1
+        keys[place] = place.key if seen[place.key] == 1 else f"{place.key} ({seen[place.key]})"
+    excluded: defaultdict[Place, set[str]] = defaultdict(set)
+    for place in places:
+        above = place.rival_of
+        while above in keys:
+            excluded[place].add(keys[above])
+            excluded[above].add(keys[place])
+            above = above.rival_of
+    return [
+        Found(
+            place.name,
+            place.folder,
+            place.root,
+            place.entry,
+            place.archive,
+            place.fault,
+            usage,
+            key=keys[place],
+            doubt=place.doubt,
+            ticked=place.ticked,
+            excludes=frozenset(excluded[place]),
+            passed_over=tuple(place.passed_over),
+            title=place.title,
+        )
+        for place in places
+    ]

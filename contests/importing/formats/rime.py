@@ -1,0 +1,195 @@
+"""Read a problem of Rime whose tests are built. Its settings are Python, which is parsed and never run."""
+
+import ast
+import re
+import shutil
+import warnings
+from dataclasses import dataclass
+from fnmatch import fnmatch
+from pathlib import Path
+from typing import Any
+
+from contests.importing.formats import plain
+from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
+from contests.importing.formats.programs import LINES_IGNORED, family_of, headers_beside
+from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
+from contests.importing.formats.writer import safe_name
+
+BUILT = "rime-out"
+"""Rime builds the tests of the folder `tests` in `rime-out/tests`."""
+
+MAX_SETTINGS_BYTES = 1 << 16
+PROBLEM_CALL = re.compile(r"(?m)^\s*problem\s*\(")
+PROBLEM_ID = re.compile(r"""(?m)^[^#\n]{0,200}?\b(?:id|pid)\s*=\s*["']([^"'\n]{1,50})""")
+JUDGE = re.compile(r"(?!scoring_)\w+_judge|testlib_checker")
+MACRO = re.compile(r"-D[\w=.-]+")
+UNSUPPORTED = {
+    "reactive": "It is a reactive problem, whose judge starts the team's program itself. That cannot be converted.",
+    "scoring_judge": "Its judge gives points (scoring_judge). That cannot be converted.",
+    "merged_testset": "Its tests are merged into one input (merged_testset). That cannot be converted.",
+    "merged_test": "Its tests are merged into one input (merged_test). That cannot be converted.",
+}
+NOT_BUILT = (
+    f"Its tests are not built. Run `rime build`, and make the ZIP from your own folder with each problem's {BUILT}/. "
+    "A ZIP from GitHub usually lacks that folder."
+)
+
+
+@dataclass(frozen=True, slots=True)
+class Call:
+    """A call in a file of settings, such as `cxx_judge(src='judge.cc')`."""
+
+    function: str
+    arguments: dict[str | int, ast.expr]
+    """By keyword or by position."""
+
+    variables: dict[str, ast.expr]
+
+    def value(self, keyword: str, position: int = -1) -> Any:
+        """Return an argument, or None if it is not given or is computed."""
+        node = self.arguments.get(keyword) or self.arguments.get(position)
+        if isinstance(node, ast.Name):
+            node = self.variables.get(node.id)
+        try:
+            return ast.literal_eval(node) if node else None
+        except (ValueError, TypeError, RecursionError):
+            return None
+
+
+def is_problem(folder: Path) -> bool:
+    return bool(PROBLEM_CALL.search(beginning(folder / "PROBLEM")))
+
+
+def names_of(folder: Path) -> set[str]:
+    """Return the names, in lower case, under which a repository can keep the problem's built tests or its statement."""
+    ids = PROBLEM_ID.findall(beginning(folder / "PROBLEM"))
+    return {name.casefold() for name in (folder.name, *ids[:1])}
+
+
+def testset_of(folder: Path) -> Path:
+    """Return the folder with the generators, the judge and the tests that were written by hand."""
+    return min((path.parent for path in folder.glob("*/TESTSET")), default=folder / "tests")
+
+
+def read(source: Source) -> Problem:
+    described = next((call for call in _calls(source.file("PROBLEM"), source) if call.function == "problem"), None)
+    if described is None:
+        raise Unconvertible("PROBLEM does not call problem().")
+    testset = testset_of(source.root)
+    settings = source.find(testset / "TESTSET")
+    calls = _calls(settings, source) if settings else []
+    for call in calls:
+        if reason := UNSUPPORTED.get(call.function) or UNSUPPORTED.get(call.function.rpartition("_")[2]):
+            raise Unconvertible(reason)
+    tests = _tests(testset, source, is_generated=any(call.function.endswith("_generator") for call in calls))
+    samples = [test for test in tests if test.input and plain.SAMPLE.search(test.input.name)]
+    if len(samples) == len(tests):
+        samples = []
+    seconds = described.value("time_limit", 0)
+    return Problem(
+        name=str(described.value("title", 2) or source.root.name),
+        groups=_groups(tests, calls, source),
+        samples=samples,
+        seconds=None if seconds is None else number(seconds, "time_limit in PROBLEM"),
+        checking=_checking(calls, testset, source),
+        text_tests=True,
+        statements=plain.guessed_statements(source.files(".") + source.files("statement"), source),
+        solutions=_solutions(source),
+    )
+
+
+def _calls(path: Path, source: Source) -> list[Call]:
+    name = source.name(path)
+    if path.stat().st_size > MAX_SETTINGS_BYTES:
+        raise Unconvertible(f"{name} is larger than {MAX_SETTINGS_BYTES >> 10} KB.")
+    try:
+        with warnings.catch_warnings(action="ignore"):
+            tree = ast.parse(source.text(path, "cp932"))
+    except (SyntaxError, ValueError, RecursionError, MemoryError) as error:
+        raise Unconvertible(f"{name} is not readable Python: {error}") from error
+    variables = {}
+    for statement in tree.body:
+        if isinstance(statement, ast.Assign) and isinstance(statement.targets[0], ast.Name):
+            variables[statement.targets[0].id] = statement.value
+    calls = []
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Call) and isinstance(node.func, ast.Name):
+            arguments: dict[str | int, ast.expr] = dict(enumerate(node.args))
+            arguments.update({keyword.arg or "": keyword.value for keyword in node.keywords})
+            calls.append(Call(node.func.id, arguments, variables))
+    return calls
+
+
+def _tests(testset: Path, source: Source, *, is_generated: bool) -> list[Test]:
+    """Return the built tests. The tests that were written by hand do only if nothing is generated and each has its answer."""
+    by_hand = source.files(testset, "*.in")
+    files = source.files(Path(BUILT, testset.name), "**/*") or source.files(testset)
+    count = len(plain.pairs_among(files, source.root))
+    least = len(by_hand) + 1 if is_generated else len(by_hand)
+    if count < max(least, 1):
+        raise Unconvertible(NOT_BUILT)
+    return [Test(given, answer) for given, answer in plain.find_pairs(files, source)]
+
+
+def _groups(tests: list[Test], calls: list[Call], source: Source) -> list[Group]:
+    groups = []
+    for call in calls:
+        if call.function != "subtask_testset":
+            continue
+        if any(call.value(str(key), key if isinstance(key, int) else -1) is None for key in call.arguments):
+            raise Unconvertible("TESTSET computes a subtask's name, score or tests. Write them out.")
+        patterns = [str(pattern) for pattern in sequence(call.value("input_patterns", 2))] or ["*"]
+        chosen = [test for test in tests if _matches(test, patterns)]
+        source.count_tests(len(tests))
+        score = call.value("score", 1)
+        points = 100 if score is None else number(score, "A subtask's score in TESTSET")
+        groups.append(Group(str(call.value("name", 0)), chosen, points))
+    return groups or [Group("", tests)]
+
+
+def _matches(test: Test, patterns: list[str]) -> bool:
+    name = test.input.name if test.input else ""
+    return any(fnmatch(name, pattern) for pattern in patterns)
+
+
+def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | None:
+    judges = [call for call in calls if JUDGE.fullmatch(call.function)]
+    if not judges:
+        source.notes.append(LINES_IGNORED)
+        return None
+    if len(judges) > 1:
+        raise Unconvertible("TESTSET has several judges. A problem can have one.")
+    judge = judges[0]
+    name = judge.value("src", 0)
+    if name is None:
+        raise Unconvertible("TESTSET computes the name of the judge's file. Write it out.")
+    program = source.file(f"{source.name(testset)}/{name}")
+    variant = judge.arguments.get("variant")
+    is_testlib = judge.function == "testlib_checker" or (isinstance(variant, ast.Name) and variant.id == "testlib_judge_runner")
+    macros = [str(flag) for flag in sequence(judge.value("flags")) if MACRO.fullmatch(str(flag))]
+    return Checking("testlib" if is_testlib else "rime", program, resources=headers_beside(program, source), flags=tuple(macros))
+
+
+def _solutions(source: Source) -> list[Solution]:
+    """Return the solutions under their folders' names, since most are called `main.cc`."""
+    solutions = []
+    for settings in source.files(".", "*/SOLUTION"):
+        calls = _calls(settings, source)
+        declared = [call for call in calls if call.function.endswith("_solution")]
+        programs = [path for path in source.files(settings.parent) if family_of(path)]
+        if declared:
+            programs = [path for path in programs if path.name == declared[0].value("src", 0)]
+        if len(programs) != 1:
+            continue  # Its files are named among those that were not used.
+        copy = source.scratch / f"{safe_name(settings.parent.name)}{programs[0].suffix}"
+        shutil.copyfile(programs[0], copy)
+        source.used.add(programs[0])
+        solutions.append(Solution(copy, _expected(calls)))
+    return solutions
+
+
+def _expected(calls: list[Call]) -> str:
+    """Return a solution's folder below `submissions/`. In Rime, one with `challenge_cases` must fail, also if that list is empty."""
+    if any(call.function in {"expected_verdicts", "expected_score"} for call in calls):
+        return "other"
+    return "rejected" if any(call.value("challenge_cases") is not None for call in calls) else "accepted"

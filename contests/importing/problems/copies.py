@@ -1,0 +1,192 @@
+"""Tell a copy of a problem from its original. A test is read only where another candidate has one of the same size."""
+
+import hashlib
+import re
+from collections import Counter, defaultdict
+from dataclasses import dataclass, field
+from pathlib import Path, PurePosixPath
+
+from contests.importing.formats.source import listed
+from contests.importing.problems.places import Pair, Place
+from contests.problems.packages import identity, title_in
+from runners.agent.errors import Invalid
+from runners.agent.packages.settings_files import check_settings
+
+PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
+"""What lies below such a folder is usually what teams get."""
+
+VERSION = re.compile(r"(?<![a-z])(?:final|draft|old)(?![a-z])", re.IGNORECASE)
+"""A word by which the names of two finished ZIPs of one problem differ."""
+
+
+def is_public(place: Place) -> bool:
+    return any(PUBLIC_FOLDER.fullmatch(name) for name in place.path.parts)
+
+
+def mark_copies(places: list[Place]) -> list[Place]:
+    """Untick the copies, and give them and their originals a doubt. Return the copies that are certain and need no question."""
+    # Nothing speaks for one of several packages that a list names, or that have their own names and settings.
+    namesakes = Counter(map(_name_of, places))
+    suspects = [place for place in places if _is_guess(place) or (namesakes[_name_of(place)] > 1 and not place.entry.file)]
+    if not suspects:
+        return []
+    originals = Originals()
+    if not any(map(_is_guess, suspects)):
+        places = [place for place in places if namesakes[_name_of(place)] > 1]
+    certain = []
+    copies: defaultdict[Place, list[Place]] = defaultdict(list)
+    has_private = not all(map(is_public, places))
+    for place in sorted(places, key=_rank):
+        original, reason = (None, "") if place.entry.file else originals.find(place)
+        if original and _is_export(place, original, originals):
+            original.passed_over.append(place.key)
+            certain.append(place)
+        elif original:
+            place.add_doubt(reason)
+            place.ticked = _may_be_more(place, original)
+            copies[original].append(place)
+        elif is_public(place) and not place.is_package and not place.entry.file:
+            place.add_doubt(f"{place.key} lies in a folder that usually has only the samples.")
+            place.ticked = not has_private
+        else:
+            originals.add(place)
+    for original, found in copies.items():
+        original.passed_over += [copy.key for copy in found if not copy.ticked]
+        original.add_doubt(f"It seems to be the original of {listed([copy.key for copy in found], 5)}.")
+    return certain
+
+
+@dataclass
+class Originals:
+    """The places that are no copies, indexed so that each further place is compared with few of them."""
+
+    _by_name: dict[tuple[str, PurePosixPath], Place] = field(default_factory=dict)
+    """The best place of each name below each folder."""
+
+    _unread: defaultdict[tuple[tuple[int, int], ...], list[Place]] = field(default_factory=lambda: defaultdict(list))
+    """By the sizes of their tests, until another place has the same sizes."""
+
+    _by_content: dict[frozenset[tuple[str, str]], Place] = field(default_factory=dict)
+    _sizes: dict[Place, dict[tuple[int, int], list[Pair]]] = field(default_factory=dict)
+    _digests: dict[Path, str] = field(default_factory=dict)
+
+    def add(self, place: Place) -> None:
+        for above in place.path.parents:
+            self._by_name.setdefault((_name_of(place), above), place)
+        self._unread[tuple(sorted(self._by_size(place)))].append(place)
+
+    def find(self, place: Place) -> tuple[Place | None, str]:
+        """Return the original that a place seems to be a copy of, and the reason."""
+        nearest = (self._by_name.get((_name_of(place), above)) for above in place.path.parents)
+        namesake = next(filter(None, nearest), None)
+        if namesake and (reason := self._why_copy_of_namesake(place, namesake)):
+            return namesake, reason
+        twin = self._twin(place) if _is_guess(place) else None
+        if twin:
+            return twin, f"It has the same tests as {twin.key}."
+        return None, ""
+
+    def have_equal_tests(self, place: Place, other: Place) -> bool:
+        return self._by_size(place).keys() == self._by_size(other).keys() and self._content(place) == self._content(other)
+
+    def _why_copy_of_namesake(self, place: Place, other: Place) -> str:
+        """Return why a place seems to be a copy of another of its name. Return nothing if they are two problems, as on two days."""
+        if is_public(place) and not is_public(other):
+            return f"It seems to be the public copy of {other.key}, with only the samples."
+        if _is_finished_zip(place) and place.rival_of is other.rival_of:
+            return f"It seems to be an earlier version of {other.key}."
+        shares_tests = self._share_most_tests(place, other)
+        if place.is_package and other.is_package:
+            is_related = shares_tests and _title_of(place) == _title_of(other)
+            return f"It has the name, the title and tests of {other.key}." if is_related else ""
+        if shares_tests:
+            return f"It has the name and tests of {other.key}."
+        if other.is_package and not other.tests:
+            return f"It has the name of {other.key} ({other.format}), and could be a copy with only some of its tests."
+        is_one_zipped = bool(place.archive) != bool(other.archive)
+        return f"It has the name of {other.key}, but other tests. One of the two is probably older." if is_one_zipped else ""
+
+    def _share_most_tests(self, place: Place, other: Place) -> bool:
+        """Return True if more than half of the smaller one's tests are tests of the other too."""
+        own, others = self._by_size(place), self._by_size(other)
+        sizes = [size for size in own if size in others]
+        needed = min(len(place.tests), len(other.tests)) // 2 + 1
+        if sum(len(own[size]) for size in sizes) < needed:
+            return False
+        shared = 0
+        for size in sizes:
+            known = set(map(self._digest_of_test, others[size]))
+            shared += sum(self._digest_of_test(test) in known for test in own[size])
+        return shared >= needed
+
+    def _twin(self, place: Place) -> Place | None:
+        """Return the original with exactly the same tests, whatever their names."""
+        sizes = tuple(sorted(self._by_size(place)))
+        if not sizes or sizes not in self._unread:
+            return None
+        for original in self._unread[sizes]:
+            self._by_content.setdefault(self._content(original), original)
+        self._unread[sizes].clear()
+        twin = self._by_content.get(self._content(place))
+        # Two folders side by side are two problems, such as an easy and a hard one, even if they share their tests.
+        if twin and twin.path.parent == place.path.parent and not place.archive:
+            return None
+        return twin
+
+    def _content(self, place: Place) -> frozenset[tuple[str, str]]:
+        return frozenset(map(self._digest_of_test, place.tests))
+
+    def _by_size(self, place: Place) -> dict[tuple[int, int], list[Pair]]:
+        if place not in self._sizes:
+            self._sizes[place] = {}
+            for given, answer in place.tests:
+                self._sizes[place].setdefault((given.stat().st_size, answer.stat().st_size), []).append((given, answer))
+        return self._sizes[place]
+
+    def _digest_of_test(self, test: Pair) -> tuple[str, str]:
+        for path in test:
+            if path not in self._digests:
+                with path.open("rb") as file:
+                    self._digests[path] = hashlib.file_digest(file, "sha256").hexdigest()
+        return self._digests[test[0]], self._digests[test[1]]
+
+
+def _name_of(place: Place) -> str:
+    name = identity(place.path.name)
+    return re.sub(r"[-_ ]", "", VERSION.sub("", name)) if _is_finished_zip(place) else name
+
+
+def _is_finished_zip(place: Place) -> bool:
+    return bool(place.rival_of and place.archive)
+
+
+def _title_of(place: Place) -> str:
+    """Return a package's title. Damaged settings give none here, and are reported when the package is imported."""
+    try:
+        check_settings(place.folder)
+        return title_in(place.folder)
+    except Invalid:
+        return ""
+
+
+def _is_guess(place: Place) -> bool:
+    """Return True if neither a list nor its own settings make it a problem, or if it is one of a working folder's ZIPs."""
+    return not place.entry.file and (not place.is_package or _is_finished_zip(place))
+
+
+def _is_export(place: Place, original: Place, originals: Originals) -> bool:
+    """Return True for a ZIP with the name and the very tests of a package's folder. Tools write these, so it needs no question."""
+    is_zip_of_package = place.archive and original.is_package and not original.archive and not place.rival_of
+    return bool(is_zip_of_package) and _name_of(place) == _name_of(original) and originals.have_equal_tests(place, original)
+
+
+def _may_be_more(place: Place, original: Place) -> bool:
+    """Return True if a supposed copy has more tests than its original, which may then hold only the samples."""
+    return not is_public(place) and not _is_finished_zip(place) and 0 < len(original.tests) < len(place.tests)
+
+
+def _rank(place: Place) -> tuple[int, ...]:
+    """Sort the likeliest original first. The last criterion is the number of other files: solutions, generators and statements."""
+    others = len(place.files) - 2 * len(place.tests)
+    is_final = _is_finished_zip(place) and "final" in place.path.name.casefold()
+    return not place.entry.file, is_public(place), not place.is_package, not is_final, -len(place.tests), bool(place.archive), -others

@@ -1,0 +1,95 @@
+"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, and statements."""
+
+from collections import Counter, defaultdict
+from pathlib import Path, PurePosixPath
+
+from contests.importing.formats import Format, plain, rime
+from contests.importing.formats.source import beginning
+from contests.importing.formats.statements import PICTURES, REFERENCE
+from contests.importing.problems.copies import is_public
+from contests.importing.problems.places import Place, Workspace, by_name
+from contests.importing.problems.unpacking import target_within
+
+Documents = list[tuple[PurePosixPath, Path]]
+"""Files that could be statements, with their paths in the drop."""
+
+MAX_COMPARED = 20
+"""Of the folders with a problem's name. A repository with many contests has one for each."""
+
+
+def join_built_tests(places: list[Place], workspace: Workspace) -> list[Place]:
+    """Give each Rime problem without built tests the folder of tests that has its name. Return the places that are left."""
+    folders: defaultdict[str, list[Place]] = defaultdict(list)
+    for place in places:
+        if place.format is Format.PLAIN and place.ticked and not is_public(place):
+            folders[place.path.name.casefold().removesuffix(".zip")].append(place)
+    taken: set[Place] = set()
+    for problem in places:
+        if problem.format is not Format.RIME or (problem.folder / rime.BUILT).exists():
+            continue
+        namesakes = [one for name in sorted(rime.names_of(problem.folder)) for one in folders[name][:MAX_COMPARED]]
+        tests = _built_tests(problem, [one for one in namesakes if one not in taken])
+        if tests:
+            taken.add(tests)
+            _join(problem, tests, workspace)
+    return [place for place in places if place not in taken]
+
+
+def _built_tests(problem: Place, namesakes: list[Place]) -> Place | None:
+    """Return the folder that has most of the problem's handwritten inputs, by their sizes. If it has none, it is another problem's."""
+    inputs = [path for path in rime.testset_of(problem.folder).glob("*.in") if path.is_file()]
+    sizes = {path.stat().st_size for path in inputs}
+    fits = {}
+    for place in namesakes:
+        shared = sizes & {given.stat().st_size for given, _ in place.tests}
+        if shared or not sizes:
+            fits[place] = (len(shared), len(set(place.path.parents) & set(problem.path.parents)), len(place.tests))
+    return max(fits, key=fits.__getitem__, default=None)
+
+
+def _join(problem: Place, tests: Place, workspace: Workspace) -> None:
+    built = f"{rime.BUILT}/{rime.testset_of(problem.folder).name}"
+    files = by_name(problem.files, problem.folder)
+    pairs = [path for pair in tests.tests for path in pair]
+    files |= {f"{built}/{name}": path for name, path in by_name(pairs, tests.folder).items()}
+    problem.move_to(workspace.assemble(problem.folder.name, files))
+    problem.add_doubt(f"Its tests are not built in its own folder, so those in {tests.key} are taken.")
+    # Releases up to 0.3.0 imported the folder of tests alone. Under its name, the whole problem replaces that one.
+    problem.name = tests.name
+    problem.rival_of = tests.rival_of
+
+
+def join_statements(places: list[Place], documents: Documents, workspace: Workspace) -> None:
+    """Give a problem of Rime or Themis, which have no place for a statement, the only document that has its name."""
+    named: defaultdict[str, Documents] = defaultdict(list)
+    for path, file in documents:
+        if not any(map(plain.SECRET_TEXT.search, path.parts)):
+            named[path.stem.casefold()].append((path, file))
+    lacking = list(filter(_lacks_statement, places))
+    names = {place: rime.names_of(place.folder) for place in lacking}
+    claims = Counter(name for own in names.values() for name in own)
+    for place in lacking:
+        found = [document for name in names[place] if claims[name] == 1 for document in named[name]]
+        if len(found) == 1:
+            path, file = found[0]
+            files = by_name(place.files, place.folder) | _pictures(file) | {f"statement{file.suffix.lower()}": file}
+            place.move_to(workspace.assemble(place.folder.name, files))
+            place.add_doubt(f"{path} is taken as its statement.")
+
+
+def _lacks_statement(place: Place) -> bool:
+    """Return False also for a problem without tests, which is refused anyway and needs no question."""
+    return place.format in (Format.RIME, Format.THEMIS) and bool(place.tests) and not any(map(plain.is_document, place.files))
+
+
+def _pictures(statement: Path) -> dict[str, Path]:
+    """Return the pictures that a statement shows, if they lie in or below its folder."""
+    pictures = {}
+    for reference in REFERENCE.finditer(beginning(statement)):
+        name = PurePosixPath(reference["name"])
+        if name.suffix.lower() not in PICTURES or name.is_absolute() or ".." in name.parts or "\0" in str(name):
+            continue
+        path = target_within(statement.parent / name, statement.parent)
+        if path and path.is_file():
+            pictures[str(name)] = path
+    return pictures

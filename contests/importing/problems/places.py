@@ -1,0 +1,104 @@
+"""A candidate for a problem while a drop is searched, and the folders that are put together for candidates."""
+
+import shutil
+from collections.abc import Mapping
+from contextlib import ExitStack
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path, PurePosixPath
+
+from contests.importing.formats import Format, plain
+from contests.importing.formats.recognition import MARKERS
+from contests.importing.problems.listing import Entry
+from contests.importing.problems.unpacking import Source, Usage, target_within
+from contests.problems.packages import scratch
+
+Pair = tuple[Path, Path]
+"""An input and its answer."""
+
+
+@dataclass(eq=False)
+class Place:
+    """A problem's folder, or a ZIP or an FPS file that is not opened yet. The rules change it, and in the end it becomes a `Found`."""
+
+    name: str
+    path: PurePosixPath
+    """Where it lies in the drop. A ZIP counts as a folder."""
+
+    folder: Path = Path()
+    root: Path = Path()
+    format: Format | None = None
+    """None for a file that is not opened yet, and with a fault."""
+
+    entry: Entry = field(default_factory=Entry)
+    archive: Source | None = None
+    fault: str = ""
+    title: str = ""
+    doubt: str = ""
+    ticked: bool = True
+    rivals: list["Place"] = field(default_factory=list)
+    """The other reading of its folder: the problems in it, or its finished ZIPs."""
+
+    rival_of: "Place | None" = None
+    passed_over: list[str] = field(default_factory=list)
+
+    @property
+    def key(self) -> str:
+        return str(self.path)
+
+    @cached_property
+    def files(self) -> list[Path]:
+        files = plain.files_below(self.folder) if self.format else []
+        return [path for path in files if not path.is_symlink() or target_within(path, self.root)]
+
+    @cached_property
+    def tests(self) -> list[Pair]:
+        """The files that are named like tests. A package can have others, which only its importer finds."""
+        return plain.pairs_among(plain.current_files(self.files, self.folder), self.folder)
+
+    @property
+    def is_package(self) -> bool:
+        """True if its own settings say that it is one problem. A folder with nothing but `data/secret` is not."""
+        if self.format is Format.NATIVE:
+            return any((self.folder / name).is_file() for name in MARKERS)
+        return self.format not in (None, Format.PLAIN)
+
+    def add_doubt(self, sentence: str) -> None:
+        self.doubt = f"{self.doubt} {sentence}".strip()
+
+    def move_to(self, folder: Path) -> None:
+        """Read the problem from a folder that was put together for it."""
+        self.folder = self.root = folder
+        self.archive = None
+        for cached in ("files", "tests"):
+            self.__dict__.pop(cached, None)
+
+
+@dataclass(frozen=True, slots=True)
+class Workspace:
+    """The temporary folders of one search. They last until `cleanup` closes."""
+
+    cleanup: ExitStack
+    usage: Usage
+
+    def new_folder(self) -> Path:
+        return self.cleanup.enter_context(scratch()).resolve()
+
+    def assemble(self, name: str, files: Mapping[str, Path]) -> Path:
+        """Return a new folder with these files, by hard links where possible. The dropped folder itself is never changed."""
+        # Any number of problems can link to the same files.
+        self.usage.add([path.stat().st_size for path in files.values() if path.is_symlink()])
+        folder = self.new_folder() / name
+        for inside, path in files.items():
+            target = folder / inside
+            target.parent.mkdir(parents=True, exist_ok=True)
+            try:
+                target.hardlink_to(path.resolve())
+            except OSError:
+                shutil.copy(path, target)
+        return folder
+
+
+def by_name(files: list[Path], folder: Path) -> dict[str, Path]:
+    """Return files by their names below a folder."""
+    return {str(path.relative_to(folder)): path for path in files}

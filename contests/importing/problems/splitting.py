@@ -1,0 +1,181 @@
+"""Tell one problem with groups of tests from several problems in one folder. Only the names of files and folders are looked at."""
+
+import re
+from collections import defaultdict
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from contests.importing.formats import plain
+from contests.importing.formats.programs import family_of
+from contests.importing.formats.statements import USUAL_NAMES
+from contests.importing.problems.places import Pair, Place
+
+KIND_OF_TEST = re.compile(
+    r"(?:small|large|big|tiny|huge|random|rand|rnd|manual|hand|handmade|generated|gen|edge|corner|special|stress|extra|hack|main"
+    r"|system|final|full|judge|jury|public|private|hidden|secret|pre|sample|example|test|case|data|sub|subtask|group|batch|input|in|expected)"
+    r"s?[-_ ]?(?:tests?|cases?|data)?[-_ ]?[0-9]*",
+    re.IGNORECASE,
+)
+"""Names that say what kind of test it is, and that nobody gives to a problem."""
+
+LIKELY_GROUP = re.compile(r"[0-9]{1,2}|easy|medium|hard|(?:set|test|part)[-_ ]?[0-9]+", re.IGNORECASE)
+"""Names that are more often those of groups than of problems."""
+
+LIKELY_PROBLEM = re.compile(r"[a-z]|(?:prob|problem|task|bai|cau)[-_ ]?(?:[0-9]+|[a-z])", re.IGNORECASE)
+WRAPPERS = frozenset({"src", "resources"})
+FIRST_WORD = re.compile(r"[^-_. ]*")
+FIRST_LETTERS = re.compile(r"[^\W\d_]*")
+
+
+@dataclass
+class Part:
+    """Tests that could be a problem of their own."""
+
+    name: str
+    path: Path
+    """Its folder, or where a folder of its name would lie."""
+
+    is_folder: bool
+    """False if its files lie among others, or in several folders."""
+
+    files: list[Path] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class Split:
+    """The parts of a folder of tests. Without any, the folder is certainly one problem."""
+
+    parts: list[Part]
+    has_own_tests: bool = False
+    """True if some tests are in no part."""
+
+    looks_like_several: bool = False
+
+
+def split(place: Place) -> Split:
+    """Find the tests that differ from the others by the name of a folder, or else by the beginning of their own names."""
+    by_folder = _by_folder(place)
+    if by_folder.parts:
+        return by_folder
+    return _by_label(place, _first_word) or _by_label(place, _first_letters) or Split([], has_own_tests=True)
+
+
+def _by_folder(place: Place) -> Split:
+    parts: dict[str, Part] = {}
+    owners: dict[Path, Path | None] = {}
+    has_own_tests = False
+    for pair in place.tests:
+        for path in pair:
+            if path.parent not in owners:
+                owners[path.parent] = _named_folder(path.parent, place.folder)
+        owner, answers_owner = (owners[path.parent] for path in pair)
+        if owner is None:
+            has_own_tests = True
+            continue
+        # The key lacks the words for a role, so that input/A and output/A are one part.
+        key = plain.ROLE.sub("", str(owner.relative_to(place.folder)).lower())
+        part = parts.setdefault(key, Part(owner.name, owner, is_folder=True))
+        part.is_folder = part.is_folder and owner == answers_owner == part.path
+        part.files += pair
+    are_groups = all(LIKELY_GROUP.fullmatch(part.name) for part in parts.values())
+    have_own_programs = sum(_has_more_than_tests(part) for part in parts.values()) > 1
+    several = have_own_programs or not (are_groups or _describes_one_problem(place))
+    return Split(list(parts.values()), has_own_tests, several)
+
+
+def _named_folder(folder: Path, top: Path) -> Path | None:
+    """Return the first folder on the way down to a test whose name could be a problem's."""
+    above = top
+    for name in folder.relative_to(top).parts:
+        path = above / name
+        is_structure = plain.TEST_FOLDER.fullmatch(name) or plain.GROUP_FOLDER.fullmatch(name) or name in WRAPPERS
+        # Without a folder such as tests/ above them, 1/ and 2/ can be problems with one test each.
+        is_one_test = path == folder and above != top and _is_folder_of_one_test(path)
+        is_kind = KIND_OF_TEST.fullmatch(name) and not plain.CASE_FOLDER.fullmatch(name)
+        if not (is_structure or is_one_test or is_kind or _is_numbered_test(path)):
+            return path
+        above = path
+    return None
+
+
+def _is_numbered_test(folder: Path) -> bool:
+    """Return True for test01/ with one test, and for samples/ that is numbered."""
+    if not plain.CASE_FOLDER.fullmatch(folder.name):
+        return False
+    return bool(plain.SAMPLE.search(folder.name)) or plain.holds_one_test(folder) or _is_folder_of_one_test(folder)
+
+
+def _is_folder_of_one_test(folder: Path) -> bool:
+    """Return True if a folder has at most two files, and it is numbered or their names are nothing but their roles."""
+    files, folders = plain.entries_of(folder)
+    if folders or len(files) > 2:
+        return False
+    is_numbered = folder.name.isdecimal() or plain.CASE_FOLDER.fullmatch(folder.name)
+    return bool(is_numbered) or all(plain.ROLE.fullmatch(path.name.lower().removesuffix(".txt")) for path in files)
+
+
+def _has_more_than_tests(part: Part) -> bool:
+    files = plain.entries_of(part.path)[0]
+    return any(family_of(path) or plain.is_document(path) for path in files)
+
+
+def _describes_one_problem(place: Place) -> bool:
+    """Return True if the folder itself holds a file that only a single problem has: its statement, solution or checker."""
+    for path in plain.entries_of(place.folder)[0]:
+        if plain.is_document(path) and path.stem.lower() in USUAL_NAMES - {"index"}:
+            return True
+        if family_of(path) and (plain.MODEL_SOLUTION.fullmatch(path.stem) or plain.JURY_PROGRAM.fullmatch(path.stem)):
+            return True
+    return False
+
+
+def _first_word(name: str) -> str:
+    return _start(FIRST_WORD, name)
+
+
+def _first_letters(name: str) -> str:
+    return _start(FIRST_LETTERS, name)
+
+
+def _start(pattern: re.Pattern[str], name: str) -> str:
+    """Return the start of a test's name, after a word for its role as in `input_A_1.txt`."""
+    role = plain.ROLE.match(name.lower())
+    found = pattern.match(name[role.end() :].lstrip("-_. ") if role else name)
+    return found[0] if found else ""
+
+
+def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
+    """Split tests like `sum1.in` and `max1.in`. Return None unless something suggests that their labels are problems."""
+    labelled: defaultdict[str, list[Pair]] = defaultdict(list)
+    for pair in place.tests:
+        labelled[label_of(pair[0].name).casefold()].append(pair)
+    labels = {label for label in labelled if label and not KIND_OF_TEST.fullmatch(label)}
+    if len(labels) < 2:
+        return None
+    namesakes = _namesakes(place, labels)
+    is_one = _describes_one_problem(place)
+    # Any label that is a number or a kind of test shows that the names describe tests.
+    are_all_names = len(labels) == len(labelled) and not any(label[0].isdecimal() for label in labels)
+    have_several_tests = 2 * sum(len(labelled[label]) > 1 for label in labels) > len(labels)
+    are_numbered_tests = len({_first_letters(label) for label in labels}) < len(labels) and not have_several_tests
+    if len(namesakes) < 2 and (is_one or not are_all_names or are_numbered_tests):
+        return None
+    parts = []
+    for label in labels:
+        name = label_of(labelled[label][0][0].name)
+        files = [path for pair in labelled[label] for path in pair]
+        parts.append(Part(name, place.folder / name, is_folder=False, files=files + namesakes.get(label, [])))
+    are_problems = have_several_tests and any(map(LIKELY_PROBLEM.fullmatch, labels))
+    several = not is_one and (len(namesakes) > 1 or are_problems)
+    return Split(parts, len(labels) < len(labelled), several)
+
+
+def _namesakes(place: Place, labels: set[str]) -> dict[str, list[Path]]:
+    """Return the statements and programs that are named after labels. A program called 1.py more likely makes the test 1."""
+    found = defaultdict(list)
+    for path in place.files:
+        label = path.stem.casefold()
+        if label in labels and (plain.is_document(path) or (family_of(path) and not label.isdecimal())):
+            found[label].append(path)
+    return dict(found)

@@ -1,0 +1,335 @@
+"""Walk one unpacked ZIP or one folder, and find the places of its problems. Each folder is asked for its format once."""
+
+import re
+from collections import defaultdict, deque
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import cached_property
+from pathlib import Path, PurePosixPath
+
+from contests.importing.formats import Format, format_of, plain, themis
+from contests.importing.formats.fps_files import is_fps
+from contests.importing.formats.programs import family_of
+from contests.importing.formats.source import listed
+from contests.importing.problems.listing import Entry, entries_in
+from contests.importing.problems.places import Place, Workspace, by_name
+from contests.importing.problems.splitting import Part, split
+from contests.importing.problems.unpacking import is_ignored, target_within
+from contests.problems.packages import identity
+from runners.agent.packages.zip_reader import BadArchive, open_archive
+
+MAX_PROBLEMS = 500
+"""Of one drop. An online judge's export has hundreds, and a page can still list so many."""
+
+CONTEST_FILES = re.compile(r"(?:contest|teams2?|accounts)\.(?:ya?ml|json|[tc]sv|xlsx?)")
+SUPPORT_FOLDER = re.compile(
+    r"docs?|documentation|tests?|test[-_]?suites?|templates?|tools|(?:sample|example)(?:s|[-_]?files)", re.IGNORECASE
+)
+TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
+"""Many olympiads keep these scripts beside their problems. They come with example packages."""
+
+ARCHIVES = frozenset({".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".xz"})
+PACKAGE_SETTINGS = frozenset({"problem.yaml", "domjudge-problem.ini", "problem.xml"})
+RELEASE_FOLDERS = ("dist", "build", "export", "package", "packages", "zips")
+"""Where a working folder keeps its finished ZIPs, if not at its top."""
+
+
+@dataclass
+class Walk:
+    """The walk below `root`, which lies at `prefix` in the drop."""
+
+    root: Path
+    prefix: PurePosixPath
+    workspace: Workspace
+    skipped: list[str]
+    contest_files: set[str]
+    documents: list[tuple[PurePosixPath, Path]] = field(default_factory=list)
+    """The possible statements outside all problems, with their paths in the drop."""
+
+    _formats: dict[Path, Format | None] = field(default_factory=dict)
+    _lists: dict[Path, list[Entry]] = field(default_factory=dict)
+
+    def only_problem(self) -> Path | None:
+        """Return the problem that has nothing but wrappers around it."""
+        folder = self.root
+        while not self._format(folder):
+            inside = _children(folder)
+            if len(inside) != 1 or not inside[0].is_dir() or inside[0].is_symlink() or folder.name == "problems":
+                return None
+            folder = inside[0]
+        return folder
+
+    def places(self) -> list[Place]:
+        """Return the places. Listed problems come first and so take their letters first. Raises PackageRefused."""
+        places = self._below(self.root)
+        strays = self._strays(places)
+        self.skipped += [place.key for place in places if place in strays]
+        kept = [place for place in places if place not in strays]
+        return sorted(kept, key=lambda place: not place.entry.file)
+
+    def _strays(self, places: list[Place]) -> set[Place]:
+        """Return the unlisted folders of tests beside a list of problems, and those in the documentation beside packages."""
+        unlisted = {place for place in places if place.format is Format.PLAIN and not place.entry.file}
+        if any(place.entry.file and not place.fault for place in places):
+            return unlisted
+        # Rime and Themis have no place for statements or built tests, so a folder like tests/ is no documentation there.
+        packages = [place for place in places if place not in unlisted and place.format not in (Format.RIME, Format.THEMIS)]
+        with_packages = {above for place in packages for above in (place.path, *place.path.parents)}
+        if not with_packages:
+            return set()
+        return {place for place in unlisted if _is_support(place.path, with_packages)}
+
+    def _below(self, folder: Path) -> list[Place]:
+        """Return the folders of problems and the files of problems at or below a folder."""
+        if self._format(folder):
+            return self._problem(folder)
+        places: list[Place] = []
+        others: list[Path] = []
+        for path in _children(folder):
+            if path.is_dir() and TOOLS.fullmatch(path.name):
+                self._skip(path)
+            elif path.is_dir():
+                below = [] if path.is_symlink() or is_history(path) else self._below(path)
+                places += below
+                others += [] if below else [path]
+            else:
+                places += self._file(path)
+        if len(places) == 1 and places[0].folder.is_file() and self._is_listed(folder):
+            places[0].name = folder.name
+            return places
+        if any(place.path.parent == self._path(folder) for place in places):
+            self._skip(*others)
+        elif places:
+            self._skip(*filter(_has_inputs, others))
+        return self._as_listed(places, folder)
+
+    def _file(self, path: Path) -> list[Place]:
+        """Return the place of a ZIP or an FPS file. Remember any other file that matters."""
+        suffix = path.suffix.lower()
+        is_readable = bool(target_within(path, self.root))
+        if CONTEST_FILES.fullmatch(path.name):
+            self.contest_files.add(path.name)
+        elif suffix == ".zip" and self._format(path.with_suffix("")):
+            pass  # It is looked at with the folder that it was made of.
+        elif is_readable and (suffix == ".zip" or is_fps(path)):
+            return [self._place(path)]
+        elif suffix in ARCHIVES:
+            self._skip(path)
+        elif is_readable and plain.is_document(path):
+            self.documents.append((self._path(path), path))
+        return []
+
+    def _problem(self, folder: Path) -> list[Place]:
+        """Return the place of a problem with its rivals, or the problems in it if they are certain."""
+        place = self._place(folder)
+        if place.format is Format.PLAIN and (certain := self._one_or_several(place)):
+            return certain
+        if place.is_package and self._is_alone(folder):
+            self._package_or_collection(place)
+        if not place.rivals:
+            self._folder_or_zips(place)
+        for rival in place.rivals:
+            rival.rival_of = place
+        return [place]
+
+    def _one_or_several(self, place: Place) -> list[Place]:
+        """Give a folder of tests its parts as rivals. Return the parts instead if they are certainly the problems."""
+        found = split(place)
+        if len(found.parts) > MAX_PROBLEMS:
+            place.add_doubt(f"Its tests have more than {MAX_PROBLEMS} different names or folders. It is taken as one problem.")
+            return []
+        parts = sorted(found.parts, key=lambda part: natural_order(part.name))
+        inner = [one for part in parts for one in self._places_of(part, place)]
+        inner = self._as_listed(inner + self._packages_without_tests(place), place.folder)
+        if len(inner) == 1 and not found.has_own_tests:
+            self._take_themis(place, inner[0])
+            return []
+        are_packages = all(one.is_package for one in inner)
+        if any(one.entry.file for one in inner) or (are_packages and not found.has_own_tests):
+            if found.has_own_tests:
+                self._skip(*sorted({given.parent for given, _ in place.tests} - {path.parent for part in parts for path in part.files}))
+            return inner
+        if inner:
+            names = listed([one.name for one in inner], 5)
+            question = f"The tests in {_shown(place)} could be one problem, or {names} could be problems of their own."
+            if found.has_own_tests:
+                question += " Some tests belong to none of those, and would then be left out."
+            several = len(inner) > 1 and (found.looks_like_several or len(inner) > len(parts))
+            has_whole_package = any(one.is_package and one.tests for one in inner)
+            _ask(place, inner, question, prefers_rivals=several or has_whole_package)
+        return []
+
+    def _places_of(self, part: Part, whole: Place) -> list[Place]:
+        if part.is_folder and (below := self._below(part.path)):
+            return below
+        folder = self.workspace.assemble(part.name, _as_one_problem(part, whole.folder))
+        return [Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)]
+
+    def _packages_without_tests(self, place: Place) -> list[Place]:
+        """Return the packages below a folder of tests that have no tests to make them a part, such as Polygon's standard ones."""
+        with_tests = {path.relative_to(place.folder).parts[0] for pair in place.tests for path in pair}
+        folders = [path for path in plain.entries_of(place.folder)[1] if path.name not in with_tests]
+        return self._packages_in(folders)
+
+    def _packages_in(self, folders: list[Path]) -> list[Place]:
+        """Return the packages that are these folders or lie directly in them."""
+        found = []
+        for folder in sorted(folders):
+            if folder.is_symlink() or plain.STALE_FOLDER.fullmatch(folder.name) or folder.name == "attachments":
+                continue
+            candidates = [folder] if self._format(folder) else _children(folder)
+            found += [self._place(path) for path in candidates if self._format(path)]
+        return [place for place in found if place.is_package]
+
+    def _take_themis(self, place: Place, inner: Place) -> None:
+        """Read a folder by the settings of the only Themis problem in it, and keep the statement and the programs beside that."""
+        if inner.format is Format.THEMIS and themis.has_settings(inner.folder):
+            beside = [path for path in place.files if path.parent == place.folder]
+            files = by_name(beside, place.folder) | by_name(inner.files, inner.folder)
+            place.move_to(self.workspace.assemble(inner.name, files))
+            place.format = Format.THEMIS
+
+    def _package_or_collection(self, place: Place) -> None:
+        """Ask if settings at the top of a repository would hide the packages below them."""
+        inner = self._packages_in(plain.entries_of(place.folder)[1])
+        if len(inner) > 1:
+            question = f"{_shown(place)} has the settings of one problem, but also holds {len(inner)} packages."
+            _ask(place, inner, question, prefers_rivals=True)
+
+    def _folder_or_zips(self, place: Place) -> None:
+        """Offer the finished ZIPs of a working folder. A package's only ZIP is its own export, and is just named."""
+        folder = self.root / place.path.relative_to(self.prefix)
+        # A jury's tools leave a ZIP beside the folder that it was made of.
+        beside = [] if folder == self.root else [path for path in [folder.with_name(f"{folder.name}.zip")] if path.is_file()]
+        inside = [path for name in (".", *RELEASE_FOLDERS) for path in sorted(folder.glob(f"{name}/*.zip"))]
+        counts = {path: self._finished_tests(path, place) for path in inside + beside}
+        finished = {path: count for path, count in counts.items() if count}
+        self._skip(*(path for path in beside if path not in finished))
+        if place.is_package:
+            divide_it = len(finished) > 1 and max(finished.values()) < len(place.tests)
+            if not divide_it:
+                self._skip(*finished)
+                return
+        if finished:
+            names = listed([path.name for path in finished], 5)
+            question = f"{_shown(place)} looks like a working folder. What was used in the contest is more likely in {names}."
+            _ask(place, [self._place(path) for path in finished], question, prefers_rivals=True)
+
+    def _finished_tests(self, path: Path, place: Place) -> int:
+        """Return the number of tests in a ZIP that is a package, or has more tests than its folder. For any other, return 0."""
+        names = _names_in(path) if target_within(path, self.root) and path.is_file() else []
+        count = len(plain.pairs_among(names, Path()))
+        is_package = any(name.name in PACKAGE_SETTINGS and len(name.parts) <= 2 for name in names)
+        return count if is_package or (count and not place.is_package and count > len(place.tests)) else 0
+
+    def _as_listed(self, places: list[Place], folder: Path) -> list[Place]:
+        """Put the problems that a file in the folder lists first, in the list's order. A listed problem is certain."""
+        if not places or any(place.entry.file for place in places):
+            return places
+        named: defaultdict[str, deque[Place]] = defaultdict(deque)
+        for place in places:
+            named[identity(place.name)].append(place)
+        first = []
+        for entry in self._entries(folder)[: MAX_PROBLEMS + 1]:
+            namesakes = next(filter(None, (named.get(identity(name)) for name in entry.names)), None)
+            if namesakes:
+                place = namesakes.popleft()
+                self.skipped += [rival.key for rival in place.rivals if not rival.format or rival.is_package]
+                place.rivals, place.doubt, place.ticked = [], "", True
+            else:
+                name = entry.names[0][:200]
+                fault = f"{entry.file} lists it, but no folder or ZIP of this name has a problem."
+                place = Place(name, self._path(folder) / entry.file / name.strip("/"), fault=fault)
+            place.entry = entry
+            first.append(place)
+        return first + [place for place in places if not place.entry.file]
+
+    def _is_listed(self, folder: Path) -> bool:
+        """Return True for problems/ID of a contest package. The ZIP in it can have any name."""
+        is_inside = folder.parent.name == "problems" and folder.parent.parent.is_relative_to(self.root)
+        return is_inside and any(folder.name in entry.names for entry in self._entries(folder.parent.parent))
+
+    def _is_alone(self, folder: Path) -> bool:
+        """Return True for the top of the ZIP, or for the folder that GitHub wraps around a repository."""
+        return folder == self.root or (folder.parent == self.root and self._only_child == folder)
+
+    @cached_property
+    def _only_child(self) -> Path | None:
+        inside = _children(self.root)
+        return inside[0] if len(inside) == 1 else None
+
+    def _place(self, path: Path) -> Place:
+        if path.is_dir():
+            return Place(path.name, self._path(path), path, self.root, self._format(path))
+        return Place(path.stem, self._path(path), path, self.root)
+
+    def _format(self, folder: Path) -> Format | None:
+        if folder not in self._formats:
+            self._formats[folder] = format_of(folder) if folder.is_dir() and not folder.is_symlink() else None
+        return self._formats[folder]
+
+    def _entries(self, folder: Path) -> list[Entry]:
+        if folder not in self._lists:
+            self._lists[folder] = entries_in(folder)
+        return self._lists[folder]
+
+    def _path(self, path: Path) -> PurePosixPath:
+        return self.prefix / path.relative_to(self.root)
+
+    def _skip(self, *paths: Path) -> None:
+        self.skipped += [str(self._path(path)) for path in paths]
+
+
+def _ask(place: Place, rivals: list[Place], question: str, *, prefers_rivals: bool) -> None:
+    """Leave the choice between a place and its rivals to the director, and tick the likelier reading."""
+    place.rivals = rivals
+    place.ticked = not prefers_rivals
+    for one in (place, *rivals):
+        one.add_doubt(question)
+
+
+def _shown(place: Place) -> str:
+    return place.path.name or place.name
+
+
+def _as_one_problem(part: Part, top: Path) -> dict[str, Path]:
+    """Return a part's files by their names in a folder of its own, where a statement with its name becomes the statement."""
+    files = {}
+    for name, path in by_name(part.files, top).items():
+        if plain.is_document(path) and not plain.SECRET_TEXT.search(name):
+            files[f"statement{path.suffix.lower()}"] = path
+        else:
+            files[name if family_of(path) else f"tests/{name}"] = path
+    return files
+
+
+def _names_in(archive: Path) -> list[Path]:
+    """Return the names of a ZIP's files. One that cannot be read has none."""
+    with suppress(BadArchive), open_archive(archive) as opened:
+        names = [Path(entry.filename.replace("\\", "/").lstrip("/")) for entry in opened.entries if not entry.is_dir()]
+        return [name for name in names if not any(map(is_ignored, name.parts))]
+    return []
+
+
+def _has_inputs(folder: Path) -> bool:
+    return not is_history(folder) and any(path.suffix.lower() in {".in", ".inp", ".ans"} for path in plain.files_below(folder))
+
+
+def is_history(folder: Path) -> bool:
+    """Return True for a contest package's folder of submissions or of teams' backups, whose ZIPs are not problems."""
+    lists = (folder.with_name(name) for name in (f"{folder.name}.json", "event-feed.ndjson", "event-feed.json"))
+    return folder.name in {"submissions", "teams"} and any(map(Path.is_file, lists)) and not (folder / "problem.yaml").exists()
+
+
+def natural_order(name: str) -> list[str]:
+    """Return a key that sorts task2 before task10."""
+    return [part.zfill(12) if part.isdecimal() else part for part in re.split(r"([0-9]+)", name.casefold())]
+
+
+def _is_support(path: PurePosixPath, with_packages: set[PurePosixPath]) -> bool:
+    """Return True for a part of a repository's documentation or tools, where none of its packages lies."""
+    return any(SUPPORT_FOLDER.fullmatch(above.name) and above not in with_packages for above in (path, *path.parents))
+
+
+def _children(folder: Path) -> list[Path]:
+    return sorted((path for path in folder.iterdir() if not is_ignored(path.name)), key=lambda path: natural_order(path.name))
