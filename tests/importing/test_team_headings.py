@@ -164,3 +164,13 @@ def test_a_list_in_yaml_keeps_its_names():
     lines, _ = teams_in("teams.yaml", "- {id: 010, name: 007}\n- {id: 2, name: No}\n- {id: 3, name: Null}")
 
     assert [(line.number_of_team, line.name) for line in lines] == [(10, "007"), (2, "No"), (3, "Null")]
+
+
+def test_the_fence_around_a_copied_table_is_no_team():
+    assert [line.name for line in read("```csv\nTeam,School\nOwls,Port\n```\n")] == ["Owls"]
+
+
+def test_a_number_in_full_width_digits_is_a_number():
+    lines, _ = teams_in("teams.tsv", f"teams\t1\n７{TEAM[1:]}")
+
+    assert lines[0].number_of_team == 7

@@ -1,6 +1,7 @@
 """Join the ICPC's files on teams, accounts, groups and organizations, in TSV, JSON or YAML, into one table."""
 
 import re
+import unicodedata
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 
@@ -153,11 +154,12 @@ def _group_ids(team: Record) -> list[str]:
 def _cells(team: Record, main_group: str) -> dict[str, str]:
     account, organization, location = team["account"] or team, team["organization"], team.get("location")
     label = text_of(team, "label", "id").strip()
+    is_number = NUMBER.fullmatch(unicodedata.normalize("NFKC", label))
     is_guest = (main_group and main_group not in _group_ids(team)) or any(is_set(group, "hidden") for group in team["groups"].values())
     cells = {
         "name": text_of(team, "display_name", "name") or text_of(account, "username"),
-        "number": label if NUMBER.fullmatch(label) else "",
-        "label": "" if NUMBER.fullmatch(label) else label,
+        "number": label if is_number else "",
+        "label": "" if is_number else label,
         "affiliation": text_of(organization, "formal_name", "name") or text_of(team, "affiliation", "institution", "organization_id"),
         "login": text_of(account, "username"),
         "seat": text_of(location, "description") if isinstance(location, Mapping) else text_of(team, "location", "room", "seat"),

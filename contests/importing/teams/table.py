@@ -21,6 +21,8 @@ TOO_WIDE = f"At most {MAX_COLUMNS} columns: delete those that are not needed."
 UNNAMED = ["login", "name", "password"]
 SEPARATORS = "\t;,|\N{FULLWIDTH COMMA}\N{FULLWIDTH SEMICOLON}\N{ARABIC COMMA}\N{ARABIC SEMICOLON}"
 """Only the first three separate the columns of a table without headings."""
+CODE_FENCE = re.compile(r"```\w*\s*")
+"""A table that was copied from a chat or from Markdown stands between two of these."""
 ONE_COLUMN = "\x1f"
 """As a separator: no text has it, so each line is one cell."""
 
@@ -81,6 +83,8 @@ def parse(text: str) -> Table:
     lines = re.split(r"\r*\n|\r", re.sub("\r{3,}", "\r", text).lstrip("\ufeff").rstrip("\r\n\x1a"), maxsplit=MAX_ROWS)
     if len(lines) > MAX_ROWS:
         raise PackageRefused(TOO_LONG)
+    if CODE_FENCE.fullmatch(lines[0]) and lines[-1].strip() == "```":
+        lines[0] = lines[-1] = ""
     if stated := re.fullmatch(r'"?sep=([^\w" ])"?[,;\s]*', lines[0], re.IGNORECASE):
         lines[0] = ""
     separator = stated[1] if stated else _separator([line for line in lines if line.strip()])
