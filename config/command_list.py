@@ -1,4 +1,4 @@
-"""What `assize --help` says: Assize's own commands by task, each with one line."""
+"""List Assize's own commands by task, each with one line, for `assize --help`."""
 
 from collections.abc import Mapping
 
