@@ -21,9 +21,10 @@ from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
 from contests.pools.routing import assign, configure, pin
 from contests.problems.sharing import free_slug, unshare
-from contests.problems.statements import cache, oversized
+from contests.problems.statements import oversized
 from contests.problems.statements.contents import extract
 from contests.problems.titles import title_from_name, title_in
+from contests.tasks import scratch_folders
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
@@ -92,7 +93,7 @@ def check_size(size: int) -> None:
 def scratch() -> Iterator[Path]:
     """Provide a temporary folder on the disk. Raises PackageRefused when the disk fails or is full."""
     try:
-        with cache.scratch() as folder:
+        with scratch_folders.scratch() as folder:
             yield folder
     except OSError as error:
         raise PackageRefused(f"The server could not read or write its files: {error.strerror}.") from error

@@ -74,6 +74,16 @@ def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
     assert hour["wrong answers"]["ratio"] == hour["verdicts that the last scoreboard lacks"]["ratio"] == 0
 
 
+@pytest.mark.timeout(600)
+def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
+    done = bench("imports", "--small", "--json", str(tmp_path / "figures.json"))
+    assert done.returncode == 0, done.stderr[-2000:]
+
+    figures = json.loads((tmp_path / "figures.json").read_text())["figures"]
+
+    assert [figure["most"] for figure in figures] == [2, 2, 1, 12, 1.5]
+
+
 def test_a_benchmark_that_fails_leaves_nothing_either():
     failing = (
         "import django; django.setup()\n"

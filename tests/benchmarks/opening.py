@@ -164,6 +164,11 @@ def team_sessions(activity: Activity, count: int) -> list[str]:
     Participant.objects.bulk_create(
         Participant(activity=activity, user=user, name=f"Team {user.pk}", affiliation="Bench") for user in users
     )
+    return sessions_of(users)
+
+
+def sessions_of(users: list[User]) -> list[str]:
+    """Log the users in. Return the key of each session."""
     rows, until = [], database_now() + timedelta(hours=12)
     for user in users:
         said = {SESSION_KEY: str(user.pk), HASH_SESSION_KEY: user.get_session_auth_hash()}

@@ -11,6 +11,7 @@ from tests.benchmarks.channels import channels
 from tests.benchmarks.claims import claims
 from tests.benchmarks.feeds import feeds
 from tests.benchmarks.hall import hall
+from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
@@ -47,6 +48,7 @@ SCENARIOS = {
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
+    "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),
     "threads": Scenario("the verbs in a queue of ten open jobs a thread, against an empty one beside it", threads),
     "past": Scenario("the verbs behind all that was judged before, against a new installation beside it", past),
     "audit": Scenario("the whole of `manage.py audit`, over short threads and long ones", audits),

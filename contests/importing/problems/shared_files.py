@@ -5,10 +5,11 @@ import os
 import re
 import shutil
 from dataclasses import dataclass, field
-from functools import lru_cache
+from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import format_of
+from contests.importing.formats.plain import TEST_FOLDER
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.statements.converter.expansion import without_comments
 from contests.problems.statements.converter.source import PICTURE_ENDINGS, Source
@@ -82,13 +83,24 @@ class _SharedFiles:
         """Return the one file whose path ends with the name. Another problem's file of that name is not meant."""
         tail = "/".join(part for part in PurePosixPath(name).parts if part not in {"..", "/"})
         for ending in ("", *endings):
-            namesakes = _files_by_name(self.root).get(PurePosixPath(tail + ending).name, [])
+            namesakes = self._files_by_name.get(PurePosixPath(tail + ending).name, [])
             fitting = [path for path in namesakes if str(path).endswith(f"/{tail}{ending}")]
             usable = [path for path in fitting if self._is_usable(path) and not self._is_in_problem(path)]
             if usable:
                 are_equal = all(filecmp.cmp(usable[0], other, shallow=False) for other in usable[1:])
                 return usable[0] if are_equal else None
         return None
+
+    @cached_property
+    def _files_by_name(self) -> dict[str, list[Path]]:
+        """List the repository's LaTeX files and pictures. Folders of tests hold nearly all other files, and are not entered."""
+        files: dict[str, list[Path]] = {}
+        for folder, subfolders, names in os.walk(self.root):
+            subfolders[:] = sorted(name for name in subfolders if not (is_ignored(name) or TEST_FOLDER.fullmatch(name)))
+            for name in names:
+                if name.lower().endswith((*TEXT_ENDINGS, *PICTURE_ENDINGS)):
+                    files.setdefault(name, []).append(Path(folder, name))
+        return files
 
     def _is_usable(self, path: Path) -> bool:
         if "\0" in str(path) or not path.is_relative_to(self.root) or path.is_relative_to(self.folder):
@@ -117,15 +129,3 @@ def _references(path: Path) -> list[tuple[str, tuple[str, ...]]]:
         endings = TEXT_ENDINGS if found["command"] in {"input", "include"} else PICTURE_ENDINGS
         references.append((found["name"].strip().strip('"'), endings))
     return list(dict.fromkeys(references))[:MAX_SHARED_FILES]
-
-
-@lru_cache(maxsize=1)
-def _files_by_name(root: Path) -> dict[str, list[Path]]:
-    """List a repository's LaTeX files and pictures, once for all its problems."""
-    files: dict[str, list[Path]] = {}
-    for folder, subfolders, names in os.walk(root):
-        subfolders[:] = sorted(name for name in subfolders if not is_ignored(name))
-        for name in names:
-            if name.lower().endswith((*TEXT_ENDINGS, *PICTURE_ENDINGS)):
-                files.setdefault(name, []).append(Path(folder, name))
-    return files

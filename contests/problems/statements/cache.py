@@ -8,8 +8,7 @@ import io
 import os
 import shutil
 import tempfile
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
@@ -46,14 +45,6 @@ def _revision() -> str:
     """Return a digest of the code that reads packages, so that a release which reads them differently shows no stale limit."""
     code = [path for file in (__file__, packages.__file__) for path in sorted(Path(file).parent.rglob("*"))]
     return hashlib.sha256(b"".join(path.read_bytes() for path in code if path.suffix in (".py", ".tex"))).hexdigest()[:8]
-
-
-@contextmanager
-def scratch() -> Iterator[Path]:
-    """Provide a temporary folder on the disk: the system's own is often in memory."""
-    Path(settings.FILE_UPLOAD_TEMP_DIR).mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(prefix="statement-", dir=settings.FILE_UPLOAD_TEMP_DIR) as folder:
-        yield Path(folder).resolve()
 
 
 def keep(folder: str, file: Path, name: str = "") -> Download:

@@ -18,6 +18,7 @@ from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import Sample, has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import Text, fill_in_constants, texts_in, usable_files
 from contests.standings.points import PASS_FAIL
+from contests.tasks import scratch
 from judging.files import blob_name
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
@@ -134,8 +135,8 @@ def extracted(sha256: str, problem_type: str) -> Statement:
     with _locks.setdefault(folder, threading.Lock()):
         if known := cache.read_index(folder, Statement):
             return known
-        with cache.scratch() as scratch, default_storage.open(blob_name(sha256)) as stream:
-            root = scratch / "package"
+        with scratch() as work, default_storage.open(blob_name(sha256)) as stream:
+            root = work / "package"
             root.mkdir()
             try:
                 notes = unpacked(stream, root, skim=True)
