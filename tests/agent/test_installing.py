@@ -14,7 +14,7 @@ from runners.agent.cli import parser
 
 ROOT = Path(__file__).resolve().parents[2]
 UNIT = (ROOT / "runners" / "agent" / "assize-runner.service").read_text()
-MANUAL = (ROOT / "docs/operate/runners.md").read_text() + (ROOT / "docs/contest/problems.md").read_text()
+MANUAL = (ROOT / "docs/operate/runners.md").read_text() + (ROOT / "docs/contest/problems/testing.md").read_text()
 ALONE = """
 import importlib, json, pkgutil, sys
 allowed = set(json.loads(sys.argv[1])) | set(sys.stdlib_module_names) | {"runners"}
