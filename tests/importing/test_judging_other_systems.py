@@ -76,7 +76,7 @@ def test_a_sinol_interactor_talks_over_the_descriptors_that_it_is_given(runner, 
         "from sys import argv\na, b = map(int, input().split())\nwith open(int(argv[3]), 'w') as said: print(a, b, file=said)\n"
         "print('OK' if open(int(argv[2])).readline() == f'{a + b}\\n' else 'WRONG')"
     )
-    reads_to_the_end = "print(sum(map(int, open(0).read().split())) % 100)"
+    reads_to_the_end = "import sys\nassert sys.argv[1:] == ['0']\nprint(sum(map(int, open(0).read().split())) % 100)"
 
     assert results(runner, tmp_path, sinol() | {"prog/addsoc.py": program}, reads_to_the_end) == ["Partial, 30 of 100"]
 

@@ -62,6 +62,8 @@ def read(source: Source) -> Problem:
         statements=_statements(task, source),
         attachments=source.tree("dlazaw") | source.tree("attachments"),
     )
+    if checking and checking.interactor:
+        problem.arguments = ("0",)  # Each process of a submission is told its number.
     general = _general_limits(config, tex, source)
     limits = {test: _limits_of(test, config, general) for test in tests}
     # The samples have no points, so their limits must not loosen those of the other tests.
