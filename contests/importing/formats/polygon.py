@@ -1,4 +1,4 @@
-"""Read a full package of Polygon, the system behind Codeforces."""
+"""Read a full or standard package of Polygon, the system behind Codeforces."""
 
 import math
 import re
@@ -9,14 +9,15 @@ from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from contests.importing.formats.graders import Streams, include
+from contests.importing.formats.polygon_generating import LANGUAGES, PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner, placeholder
 from contests.importing.formats.polygon_statements import read_statements
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, limit, number
 from contests.importing.formats.statements import language_code
 from contests.importing.formats.writer import MIB, SLOW_OR_ACCEPTED
+from runners.agent.packages.features import TESTS_TO_GENERATE
 
-NOT_GENERATED = "A standard package lacks the generated tests and the answers. Download the full package (Linux) from Polygon."
 EXPECTED = {
     "main": "accepted",
     "accepted": "accepted",
@@ -28,20 +29,15 @@ EXPECTED = {
     "memory-limit-exceeded": "run_time_error",
     "rejected": "rejected",
 }
-LANGUAGES = {"pypy3": "pypy3", "++11": "cpp11", "++14": "cpp14", "++17": "cpp17", "++20": "cpp20", "++23": "cpp23"}
-"""By a part of a source's `type`."""
-
 CALLS_QUITP = rb"(?m)^(?![ \t]*/?\*)(?:(?!//).){0,500}?\bquitp\s*\("
 """Except in a comment."""
-
-PYTHON_2 = frozenset({"python.2", "python.pypy2"})
 
 
 def read(source: Source) -> Problem:
     root = _parse(source)
     judging, testset = _testset(root, source)
     checking = _checking(root, judging, source)
-    tests = dict(_tests(testset, source))
+    tests, incomplete = _tests(testset, source)
     names = {code: one.get("value", "") for one in root.iterfind("names/name") if (code := language_code(one.get("language", "")))}
     problem = Problem(
         name=names or root.get("short-name") or source.root.name,
@@ -58,7 +54,11 @@ def read(source: Source) -> Problem:
     graders = [one for one in root.iterfind("files/resources/file") if one.find("assets/asset[@name='solution']") is not None]
     given, written = judging.get("input-file", ""), judging.get("output-file", "")
     streams = Streams("" if given == "stdin" else given, "" if written == "stdout" else written)
-    include(problem, source, _files(graders, source), streams=streams)
+    grader_files = _files(graders, source)
+    include(problem, source, grader_files, streams=streams)
+    if incomplete:
+        problem.features.add(TESTS_TO_GENERATE)
+        problem.generators = Planner(root, source, incomplete, streams, list(grader_files.values())).files
     if checking:
         _check_partial_points(problem, checking, source)
     return problem
@@ -89,18 +89,33 @@ def _files(elements: list[Element], source: Source) -> dict[str, Path]:
     return {path.name: path for path in (source.file(element.get("path")) for element in elements)}
 
 
-def _tests(testset: Element, source: Source) -> Iterator[tuple[Element, Test]]:
-    count = int(number(testset.findtext("test-count", "0"), "test-count"))
+def _tests(testset: Element, source: Source) -> tuple[dict[Element, Test], list[IncompleteTest]]:
+    """Return all tests, and those of them that a runner must complete."""
     elements = testset.findall("tests/test")
-    source.count_tests(max(count, len(elements)))
+    count = max(int(number(testset.findtext("test-count", "0"), "test-count")), len(elements))
+    source.count_tests(count)
+    elements += [Element("test") for _ in range(count - len(elements))]
     examples = _examples(source)
-    for at in range(1, max(count, len(elements)) + 1):
-        element = elements[at - 1] if at <= len(elements) else Element("test")
-        given = source.file(_test_path(testset, "input-path-pattern", at), NOT_GENERATED)
-        answer = source.file(_test_path(testset, "answer-path-pattern", at), NOT_GENERATED)
-        points = number(element.get("points", 0), f"points of test {at}")
-        shown = next(examples, None) if element.get("sample") == "true" else None
-        yield element, Test(given, answer, points, str(at).zfill(len(str(max(count, len(elements))))), shown)
+    tests, incomplete = {}, []
+    for at, element in enumerate(elements, start=1):
+        input_name = _test_path(testset, "input-path-pattern", at)
+        given = source.find(input_name)
+        if not given and not element.get("cmd"):
+            raise Unconvertible(f"{input_name:.200} is missing. It has no generator. {USE_FULL_PACKAGE}")
+        answer_name = _test_path(testset, "answer-path-pattern", at)
+        # A generator may give another input here than in Polygon, and the old answer would not fit that.
+        answer = source.find(answer_name) if given else None
+        test = Test(
+            input=given or placeholder(source, f"{at}.in", element),
+            answer=answer or placeholder(source, f"{at}.ans", element),
+            points=number(element.get("points", 0), f"points of test {at}"),
+            name=str(at).zfill(len(str(count))),
+            shown=next(examples, None) if element.get("sample") == "true" else None,
+        )
+        tests[element] = test
+        if not given or not answer:
+            incomplete.append(IncompleteTest(at, element, test, lacks_input=not given, lacks_answer=not answer))
+    return tests, incomplete
 
 
 def _test_path(testset: Element, key: str, position: int) -> str:
