@@ -21,7 +21,10 @@ NOT_NEWEST = "The contest is pinned to an old version that has no tests. Pin ano
 
 @dataclass(frozen=True, slots=True)
 class Generating:
-    """`label` is for a badge, and `text` says more. `output` is the message of a failure, which can have many lines."""
+    """`label` is for a badge, and `text` says more. `output` is the message of a failure, which can have many lines.
+
+    A job that waits is left out, so that the list can name all problems that wait for the same reason in one line.
+    """
 
     label: str
     text: str
@@ -47,7 +50,7 @@ def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
     for version in lacking:
         run = runs.get(version)
         if run is None and version in wanted:
-            found[version] = Generating(WAITING, "Its tests must be generated. The job is sent in a few seconds.")
+            found[version] = Generating(WAITING, "The tests must be generated. The job is sent in a few seconds.")
         elif run is None or version not in wanted:
             found[version] = Generating(FAILED, NOT_NEWEST)
         else:
@@ -60,7 +63,7 @@ def _of_run(run: GeneratorRun, job: Job | None, reasons: list[queries.Why]) -> G
         text = "The tests could not be generated. Try again, or replace the ZIP with a corrected or a full package."
         return Generating(FAILED, text, run.failure, job, can_try_again=True)
     if reasons:
-        return Generating(WAITING, _why_waiting(reasons[0]), job=job)
+        return Generating(WAITING, _why_waiting(reasons[0]))
     if job and job.state == JobState.RUNNING:
         progress = at_test(job)
         text = f"A runner generates test {progress[0]} of {progress[1]}." if progress else "A runner generates the tests."
@@ -74,5 +77,5 @@ def _why_waiting(reason: queries.Why) -> str:
     if reason.obstacle is Obstacle.NO_TYPE:
         return NO_CAPABLE_RUNNER
     if reason.obstacle in URGENT:
-        return f"The job that generates its tests waits. {reason.words}"
-    return "The job that generates its tests waits for a free runner."
+        return f"The job that generates the tests waits. {reason.words}"
+    return "The job that generates the tests waits for a free runner."
