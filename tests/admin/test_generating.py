@@ -5,6 +5,8 @@ import zipfile
 from datetime import timedelta
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.management import call_command
 from django.urls import reverse
 from django.utils import timezone
 
@@ -23,7 +25,8 @@ from judging.queue import Report
 from runners.agent.packages.icpc.generating_plan import GENERATED as VERDICT
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from tests import factories
-from tests.support.dropping import archive, drop
+from tests.support.dialogs import filled
+from tests.support.dropping import archive, drop, under
 from tests.support.ledger import equal
 from tests.support.queue import holder, report, token_of
 from tests.support.reading import elements, words
@@ -246,3 +249,19 @@ def test_the_job_follows_a_retag_and_serves_a_copy_of_the_pinned_problem(contest
 
     assert [last_answer(one) for one in Assignment.objects.all()] == ["900\n"] * 2
     assert Job.objects.count() == 1
+
+
+@pytest.mark.slow
+def test_a_contest_package_brings_a_standard_package_and_pruning_spares_its_result(client, contest):
+    address = reverse("admin:contests_activity_import_package", args=[contest.id])
+    files = {"contest.yaml": "name: Cup\nduration: 5:00:00\n", "problems.yaml": "- {id: sum, label: A}\n"} | under("sum", standard())
+    preview = client.post(address, {"file": SimpleUploadedFile("cup.zip", archive(files))})
+    client.post(address, filled(preview))
+    run_tasks()
+    queue.sweep()
+
+    finish(factories.claimed(capable()))
+    call_command("prune")
+    run_tasks()
+
+    assert last_answer(Assignment.objects.get()) == "900\n"

@@ -93,8 +93,11 @@ def _set_job(run: GeneratorRun, job: UUID) -> None:
 
 def _follow(run: GeneratorRun) -> bool:
     """Act on what became of a locked run's job."""
-    if run.state in {GeneratorState.BUILDING, GeneratorState.DONE}:
+    if run.state == GeneratorState.DONE:
         return False
+    if run.state == GeneratorState.BUILDING:
+        # Nothing else would end this state if the task were lost.
+        return _have_built(run)
     if run.state == GeneratorState.CANCELLED:
         _set_job(run, _submit(run.lane, by=SYSTEM))
         return True
@@ -105,11 +108,24 @@ def _follow(run: GeneratorRun) -> bool:
         return True
     if run.state == GeneratorState.FAILED or (job and job.state in OPEN):
         return False
+    return _after_job(run, job)
+
+
+def _after_job(run: GeneratorRun, job: Job | None) -> bool:
+    """Have the version built if the job brought tests, and note its failure otherwise."""
     result = Result.objects.filter(job=run.job).first()
     if result is None or result.verdict != GENERATED:
         return end_run(run, GeneratorState.FAILED, failure=_failure(job, result))
     GeneratorRun.objects.filter(pk=run.pk).update(state=GeneratorState.BUILDING)
-    build_version.defer(version=str(run.version_id), job=str(run.job))
+    return _have_built(run)
+
+
+def _have_built(run: GeneratorRun) -> bool:
+    """Defer the task that makes the version. Return False if it waits or runs already."""
+    arguments = {"version": str(run.version_id), "job": str(run.job)}
+    if build_version.is_pending(**arguments):
+        return False
+    build_version.defer(**arguments)
     return True
 
 

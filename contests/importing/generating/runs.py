@@ -1,4 +1,4 @@
-"""Which versions need their tests, and how a run of generators ends."""
+"""Find the versions that need their tests, and end a run of generators."""
 
 from uuid import UUID
 
