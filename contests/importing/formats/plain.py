@@ -60,8 +60,11 @@ def holds_one_test(folder: Path) -> bool:
     if not is_number and not CASE_FOLDER.fullmatch(folder.name):
         return False
     files, folders = entries_of(folder)
-    if folders or len(pairs_among(files, folder)) != 1:
+    pairs = pairs_among(files, folder)
+    if folders or len(pairs) != 1:
         return False
+    if pairs[0][0].stem.casefold() == folder.parent.name.casefold() != folder.name.casefold():
+        return True  # SUM/test01/SUM.in
     if is_number:
         return len(files) == 2 and not re.search("[0-9]", files[0].name)
     return not any(family_of(path) or is_document(path) for path in files)

@@ -6,11 +6,15 @@ from collections import Counter, defaultdict
 from dataclasses import dataclass, field
 from pathlib import Path, PurePosixPath
 
+from contests.importing.formats import plain
 from contests.importing.formats.source import listed
-from contests.importing.problems.places import Pair, Place
+from contests.importing.problems.places import Place
 from contests.problems.packages import identity, title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages.settings_files import check_settings
+
+Sizes = frozenset[tuple[int, int]]
+"""Of the input and the answer of each test."""
 
 PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
 """What lies below such a folder is usually what teams get."""
@@ -63,17 +67,17 @@ class Originals:
     _by_name: dict[tuple[str, PurePosixPath], Place] = field(default_factory=dict)
     """The best place of each name below each folder."""
 
-    _unread: defaultdict[tuple[tuple[int, int], ...], list[Place]] = field(default_factory=lambda: defaultdict(list))
+    _unread: defaultdict[Sizes, list[Place]] = field(default_factory=lambda: defaultdict(list))
     """By the sizes of their tests, until another place has the same sizes."""
 
     _by_content: dict[frozenset[tuple[str, str]], Place] = field(default_factory=dict)
-    _sizes: dict[Place, dict[tuple[int, int], list[Pair]]] = field(default_factory=dict)
+    _inputs: dict[Place, dict[int, list[Path]]] = field(default_factory=dict)
     _digests: dict[Path, str] = field(default_factory=dict)
 
     def add(self, place: Place) -> None:
         for above in place.path.parents:
             self._by_name.setdefault((_name_of(place), above), place)
-        self._unread[tuple(sorted(self._by_size(place)))].append(place)
+        self._unread[_sizes_of(place)].append(place)
 
     def find(self, place: Place) -> tuple[Place | None, str]:
         """Return the original that a place seems to be a copy of, and the reason."""
@@ -87,7 +91,7 @@ class Originals:
         return None, ""
 
     def have_equal_tests(self, place: Place, other: Place) -> bool:
-        return self._by_size(place).keys() == self._by_size(other).keys() and self._content(place) == self._content(other)
+        return _sizes_of(place) == _sizes_of(other) and self._content(place) == self._content(other)
 
     def _why_copy_of_namesake(self, place: Place, other: Place) -> str:
         """Return why a place seems to be a copy of another of its name. Return nothing if they are two problems, as on two days."""
@@ -95,7 +99,7 @@ class Originals:
             return f"It seems to be the public copy of {other.key}, with only the samples."
         if _is_finished_zip(place) and place.rival_of is other.rival_of:
             return f"It seems to be an earlier version of {other.key}."
-        shares_tests = self._share_most_tests(place, other)
+        shares_tests = self._share_most_inputs(place, other)
         if place.is_package and other.is_package:
             is_related = shares_tests and _title_of(place) == _title_of(other)
             return f"It has the name, the title and tests of {other.key}." if is_related else ""
@@ -106,8 +110,8 @@ class Originals:
         is_one_zipped = bool(place.archive) != bool(other.archive)
         return f"It has the name of {other.key}, but other tests. One of the two is probably older." if is_one_zipped else ""
 
-    def _share_most_tests(self, place: Place, other: Place) -> bool:
-        """Return True if more than half of the smaller one's tests are tests of the other too."""
+    def _share_most_inputs(self, place: Place, other: Place) -> bool:
+        """Return True if more than half of the smaller one's inputs are the other's too. A copy's answers can be out of date."""
         own, others = self._by_size(place), self._by_size(other)
         sizes = [size for size in own if size in others]
         needed = min(len(place.tests), len(other.tests)) // 2 + 1
@@ -115,13 +119,13 @@ class Originals:
             return False
         shared = 0
         for size in sizes:
-            known = set(map(self._digest_of_test, others[size]))
-            shared += sum(self._digest_of_test(test) in known for test in own[size])
+            known = set(map(self._digest, others[size]))
+            shared += sum(self._digest(given) in known for given in own[size])
         return shared >= needed
 
     def _twin(self, place: Place) -> Place | None:
         """Return the original with exactly the same tests, whatever their names."""
-        sizes = tuple(sorted(self._by_size(place)))
+        sizes = _sizes_of(place)
         if not sizes or sizes not in self._unread:
             return None
         for original in self._unread[sizes]:
@@ -134,21 +138,25 @@ class Originals:
         return twin
 
     def _content(self, place: Place) -> frozenset[tuple[str, str]]:
-        return frozenset(map(self._digest_of_test, place.tests))
+        return frozenset((self._digest(given), self._digest(answer)) for given, answer in place.tests)
 
-    def _by_size(self, place: Place) -> dict[tuple[int, int], list[Pair]]:
-        if place not in self._sizes:
-            self._sizes[place] = {}
-            for given, answer in place.tests:
-                self._sizes[place].setdefault((given.stat().st_size, answer.stat().st_size), []).append((given, answer))
-        return self._sizes[place]
+    def _by_size(self, place: Place) -> dict[int, list[Path]]:
+        """Return a place's inputs by their sizes."""
+        if place not in self._inputs:
+            self._inputs[place] = {}
+            for given, _ in place.tests:
+                self._inputs[place].setdefault(given.stat().st_size, []).append(given)
+        return self._inputs[place]
 
-    def _digest_of_test(self, test: Pair) -> tuple[str, str]:
-        for path in test:
-            if path not in self._digests:
-                with path.open("rb") as file:
-                    self._digests[path] = hashlib.file_digest(file, "sha256").hexdigest()
-        return self._digests[test[0]], self._digests[test[1]]
+    def _digest(self, path: Path) -> str:
+        if path not in self._digests:
+            with path.open("rb") as file:
+                self._digests[path] = hashlib.file_digest(file, "sha256").hexdigest()
+        return self._digests[path]
+
+
+def _sizes_of(place: Place) -> Sizes:
+    return frozenset((given.stat().st_size, answer.stat().st_size) for given, answer in place.tests)
 
 
 def _name_of(place: Place) -> str:
@@ -186,7 +194,17 @@ def _may_be_more(place: Place, original: Place) -> bool:
 
 
 def _rank(place: Place) -> tuple[int, ...]:
-    """Sort the likeliest original first. The last criterion is the number of other files: solutions, generators and statements."""
-    others = len(place.files) - 2 * len(place.tests)
+    """Sort the likeliest original first."""
     is_final = _is_finished_zip(place) and "final" in place.path.name.casefold()
-    return not place.entry.file, is_public(place), not place.is_package, not is_final, -len(place.tests), bool(place.archive), -others
+    is_described = any(plain.is_document(path) or plain.MODEL_SOLUTION.fullmatch(path.stem) for path in place.files)
+    return (
+        not place.entry.file,
+        is_public(place),
+        not place.is_package,
+        not is_final,
+        -len(place.tests),
+        not is_described,
+        bool(place.archive),
+        len(place.path.parts),
+        -len(place.files),
+    )
