@@ -65,6 +65,13 @@ def test_each_checker_type_of_hydro_is_called_in_its_own_way(runner, tmp_path, k
     assert results(runner, tmp_path, files, ADD, ONE_LESS) == [FULL, near]
 
 
+def test_a_test_that_two_subtasks_share_is_run_under_the_limits_of_each(runner, tmp_path):
+    case = "cases: [{input: 1.in, output: 1.out}]"
+    files = hydro(f"subtasks: [{{score: 30, memory: 256m, {case}}}, {{score: 70, memory: 32m, {case}}}]")
+
+    assert results(runner, tmp_path, files, "kept = b'x' * (64 << 20)\n" + ADD) == ["Partial, 30 of 100"]
+
+
 def test_a_sinol_checker_gives_a_percentage_that_is_rounded_up(runner, tmp_path):
     program = checker("argv[2]", "argv[3]", "print({0: 'OK', 1: 'OK\\nNear\\n100/3'}.get(miss, 'WRONG'))")
 

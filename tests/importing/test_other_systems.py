@@ -7,6 +7,8 @@ import pytest
 from contests.importing.formats import Format, format_of
 from contests.importing.formats.fps_files import is_fps, split
 from runners.agent.errors import Invalid
+from runners.agent.judging.language_table import language_of
+from runners.agent.packages.features import LIMIT_FACTORS
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, converted, pairs, write_files
 from tests.support.other_systems import boca, boca_limits, fps, fps_file, fps_item, hydro, hydro_subtasks, sinol, uoj
 
@@ -107,25 +109,42 @@ def test_a_problem_without_points_is_passed_or_failed(tmp_path, files):
     assert "pass-fail" in (package.root / "problem.yaml").read_text()
 
 
+def times(package, name, config):
+    """Return each test's time limit for a source of this name."""
+    allowance = package.configured(config)
+    return [package.declared.limit_factors.limits_of(allowance, language_of(name), case.name).time_ms for case in package.cases]
+
+
 @pytest.mark.parametrize(
-    ("files", "milliseconds", "warning"),
+    ("files", "in_c", "in_python"),
     [
-        (hydro(""), 1000, None),
-        (hydro_subtasks(second="time: 2500,"), 2500, "time limits from 1 to 2.5 s"),
-        (hydro("time: 2s\ntime_limit_rate: {py.py3: 2}"), 2000, '{"python": {"timeMs": 4000}}'),
-        (sinol("time_limits: {0: 9000}"), 1500, None),
-        (sinol("time_limits: {2: 3000, 2a: 4000}"), 4000, "time limits from 1.5 to 4 s"),
-        (sinol("override_limits: {py: {time_limit: 5000}}"), 1500, '{"python": {"timeMs": 5000}}'),
-        (uoj("use_builtin_checker wcmp\ntime_limit_2 3"), 3000, "time limits from 1.5 to 3 s"),
-        (boca() | {"compare/cpp": None, "limits/java": boca_limits(6)}, 1500, '{"java": {"timeMs": 3000}}'),
-        (boca() | {"compare/cpp": None, "limits/cpp": "T=1\necho $T\n"}, None, "are not run: limits/cpp"),
+        (hydro(""), [1000] * 3, [1000] * 3),
+        (hydro_subtasks(second="time: 2500,", more="time_limit_rate: {py.py3: 2}\n"), [1000, 1000, 2500], [2000, 2000, 5000]),
+        (sinol("time_limits: {0: 9000, 2: 3000, 2a: 4000}"), [9000, 1500, 4000], [9000, 1500, 4000]),
+        (sinol("override_limits: {py: {time_limits: {2: 5000}}}"), [1500] * 3, [1500, 1500, 5000]),
+        (uoj("use_builtin_checker wcmp\npoint_score 50\ntime_limit_2 3"), [1500, 3000, 1500], [1500, 3000, 1500]),
+        (boca() | {"limits/py2": boca_limits(20), "limits/py3": boca_limits(6)}, [1500] * 3, [3000] * 3),
     ],
 )
-def test_limits_that_differ_by_test_or_language_get_a_warning(tmp_path, files, milliseconds, warning):
-    package, notes = converted(tmp_path, files)
+def test_tests_and_languages_keep_their_own_limits(tmp_path, files, in_c, in_python):
+    package, _ = converted(tmp_path, files)
 
-    assert package.limits.time_ms == milliseconds
-    assert [warning in one for one in warnings(notes)] == ([True] if warning else [])
+    assert (times(package, "a.c", {}), times(package, "a.py", {})) == (in_c, in_python)
+    assert (LIMIT_FACTORS in package.declared.features) == (len({*in_c, *in_python}) > 1)
+
+
+def test_own_limits_follow_the_configured_limit_and_yield_to_that_of_a_language(tmp_path):
+    package, _ = converted(tmp_path, hydro_subtasks(second="time: 2s,", more="time_limit_rate: {py: 2}\n"))
+    config = {"limits": {"timeMs": 4000}, "overrideLimits": {"python": {"timeMs": 700}}}
+
+    assert (times(package, "a.c", config), times(package, "a.py", config)) == ([2000, 2000, 4000], [700] * 3)
+
+
+def test_a_boca_script_that_computes_its_limits_is_not_run(tmp_path):
+    package, notes = converted(tmp_path, boca() | {"limits/cpp": "T=1\necho $T\n"})
+
+    assert package.limits.time_ms is None
+    assert "warning: These scripts do not just print their limits, and are not run: limits/cpp" in notes
 
 
 @pytest.mark.parametrize(

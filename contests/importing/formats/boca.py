@@ -3,9 +3,9 @@
 import re
 from pathlib import Path
 
-from contests.importing.formats.limits import Limits, note_languages
+from contests.importing.formats.limits import by_family, family_called, use_largest
 from contests.importing.formats.plain import named_solutions
-from contests.importing.formats.problem import Checking, Group, Problem, Test
+from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test, TestLimits
 from contests.importing.formats.programs import mentions
 from contests.importing.formats.source import Source, Unconvertible, listed
 from contests.importing.formats.statements import KINDS, statement
@@ -30,20 +30,20 @@ def read(source: Source) -> Problem:
         raise Unconvertible(f"{source.name(interactive[0])} starts an interactor. BOCA's scripts for running programs are not supported.")
     problem = Problem(
         name=info.get("fullname") or info.get("basename") or source.root.name,
-        groups=[Group("", _tests(source))],
+        groups=[Group("", _tests(_limits(source), source))],
         checking=_checking(source),
         text_tests=True,
         solutions=named_solutions([*source.files("."), *source.files("solutions")], source),
     )
-    _add_limits(problem, source)
+    use_largest(problem, source)
     _add_description(problem, info.get("descfile", ""), source)
     source.notes.append("BOCA keeps the samples in the statement, so no test is shown to teams.")
     return problem
 
 
-def _tests(source: Source) -> list[Test]:
+def _tests(limits: TestLimits, source: Source) -> list[Test]:
     """An input and its answer have the same name."""
-    tests = [Test(path, source.file(f"output/{path.name}")) for path in source.files("input")]
+    tests = [Test(path, source.file(f"output/{path.name}"), limits=limits) for path in source.files("input")]
     if not tests:
         raise Unconvertible("There are no tests in input/.")
     return tests
@@ -53,7 +53,9 @@ def _scripts(folder: str, source: Source) -> list[Path]:
     """Return a folder's scripts, one for each language, with the leading one first."""
     paths = source.files(folder)
     leading = [path for name in LEADING_LANGUAGES for path in paths if path.name == name]
-    return list(dict.fromkeys([*leading, *paths]))
+    # Python 2 comes last, so that the limits of Python 3 count for both.
+    others = sorted(paths, key=lambda path: path.name == "py2")
+    return list(dict.fromkeys([*leading, *others]))
 
 
 def _commands(script: Path, source: Source) -> list[str]:
@@ -62,8 +64,8 @@ def _commands(script: Path, source: Source) -> list[str]:
     return [command for command in commands if command]
 
 
-def _add_limits(problem: Problem, source: Source) -> None:
-    by_language = {}
+def _limits(source: Source) -> TestLimits:
+    by_language: dict[str, Limits] = {}
     unread = []
     for script in _scripts("limits", source):
         printed = _printed_numbers(script, source)
@@ -75,13 +77,10 @@ def _add_limits(problem: Problem, source: Source) -> None:
             source.notes.append(
                 f"BOCA allows {seconds:g} s for {repetitions:g} runs of a test. Here it runs once, in that part of the time."
             )
-        by_language[script.name] = Limits(round(seconds / repetitions, 3), megabytes)
+        by_language.setdefault(family_called(script.name), Limits(round(seconds / repetitions, 3), megabytes))
     if unread:
         source.notes.append(f"warning: These scripts do not just print their limits, and are not run: {listed(unread)}.")
-    if by_language:
-        general = next(iter(by_language.values()))
-        problem.seconds, problem.memory_mib = general.seconds, general.memory_mib
-        note_languages(problem, by_language, source)
+    return by_family(next(iter(by_language.values())), by_language) if by_language else ()
 
 
 def _printed_numbers(script: Path, source: Source) -> list[float]:

@@ -7,11 +7,11 @@ from pathlib import Path
 from contests.importing.formats.graders import STANDARD_STREAMS, Streams, include
 from contests.importing.formats.hydro_statements import add_statements
 from contests.importing.formats.hydro_tests import Settings, read_groups
-from contests.importing.formats.limits import Limits, note_languages, use_largest
+from contests.importing.formats.limits import use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
 from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside, mentions
-from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, number, sequence
+from contests.importing.formats.source import Source, Unconvertible, beginning, listed, number, sequence
 from contests.importing.formats.testlib import compare_lines_exactly, use_standard_checker, with_header
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 
@@ -63,10 +63,9 @@ def read(source: Source) -> Problem:
     _check_type(config)
     source.note_ignored(config_name, config.keys() - KEYS)
     files = _test_data(Path(config_name).parent, source)
-    groups, limits = read_groups(config, files, source)
+    groups = read_groups(config, files, source)
     problem = Problem(name=str(record.get("title") or source.root.name), groups=groups, text_tests=True)
-    use_largest(problem, limits, source)
-    note_languages(problem, _limits_by_language(problem, config), source)
+    use_largest(problem, source)
     _add_checking(problem, config, files, source)
     streams = Streams(f"{config['filename']}.in", f"{config['filename']}.out") if config.get("filename") else STANDARD_STREAMS
     include(problem, source, _graders(config, files, source), streams=streams)
@@ -103,17 +102,6 @@ def _test_data(folder: Path, source: Source) -> dict[str, Path]:
             if files.setdefault(path.name, path) != path:
                 raise Unconvertible(f"{source.name(files[path.name])} and {source.name(path)} would be one file in Hydro. Rename one.")
     return files
-
-
-def _limits_by_language(problem: Problem, config: Settings) -> dict[str, Limits]:
-    times = mapping(config.get("time_limit_rate") or {}, "time_limit_rate")
-    memories = mapping(config.get("memory_limit_rate") or {}, "memory_limit_rate")
-    limits = {}
-    for language in sorted(times.keys() | memories.keys()):
-        seconds = (problem.seconds or 0) * number(times.get(language) or 1, "time_limit_rate")
-        memory_mib = (problem.memory_mib or 0) * number(memories.get(language) or 1, "memory_limit_rate")
-        limits[language] = Limits(seconds, memory_mib)
-    return limits
 
 
 def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], source: Source) -> None:

@@ -6,8 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.limits import Limits
-from contests.importing.formats.problem import Group, Test, in_order_of_needs, whole_shares
+from contests.importing.formats.limits import by_family, family_called
+from contests.importing.formats.problem import Group, Limits, Test, TestLimits, in_order_of_needs, whole_shares
 from contests.importing.formats.source import Source, Unconvertible, listed, mapping, natural, number, sequence
 
 Settings = dict[str, Any]
@@ -28,21 +28,44 @@ LAST_NUMBERS = re.compile(r"(?:(?<![0-9])(?P<subtask>[0-9]+)[-_])?(?<![0-9])[0-9
 FIRST_NUMBER = re.compile(r"[0-9]+[-_]")
 
 
-def read_groups(config: Settings, files: dict[str, Path], source: Source) -> tuple[list[Group], list[Limits]]:
-    """Return the subtasks, and the limits of each test. `files` are the test data by name."""
+def read_groups(config: Settings, files: dict[str, Path], source: Source) -> list[Group]:
+    """Return the subtasks. `files` are the test data by name."""
     subtasks = _subtasks(config, files, source)
-    general = limits_in(config, DEFAULT_LIMITS)
-    groups, limits = [], []
+    general = _limits_in(config, DEFAULT_LIMITS)
+    rates = _rates(config)
+    groups = []
     for subtask, points in zip(subtasks, _divided(TOTAL_POINTS, subtasks), strict=True):
         cases = [mapping(case, "A test in cases") for case in sequence(subtask.get("cases"))]
         source.count_tests(len(cases))
-        of_subtask = limits_in(subtask, general)
-        limits += [limits_in(case, of_subtask) for case in cases]
-        groups.append(_group(subtask, cases, points, files))
-    return in_order_of_needs(groups), limits
+        of_subtask = _limits_in(subtask, general)
+        tests = []
+        for case in cases:
+            limits = _with_rates(_limits_in(case, of_subtask), rates)
+            tests.append(Test(_file(case.get("input"), files), _file(case.get("output"), files), limits=limits))
+        groups.append(_group(subtask, cases, tests, points))
+    return in_order_of_needs(groups)
 
 
-def limits_in(settings: Settings, inherited: Limits) -> Limits:
+def _rates(config: Settings) -> dict[str, tuple[float, float]]:
+    """Return the factors for time and memory by language family."""
+    times = mapping(config.get("time_limit_rate") or {}, "time_limit_rate")
+    memories = mapping(config.get("memory_limit_rate") or {}, "memory_limit_rate")
+    rates: dict[str, tuple[float, float]] = {}
+    for language in sorted(times.keys() | memories.keys()):
+        time, memory = number(times.get(language) or 1, "time_limit_rate"), number(memories.get(language) or 1, "memory_limit_rate")
+        # Hydro can tell the versions of a language apart. Here they share the most generous factors.
+        known = rates.get(family_called(language), (0.0, 0.0))
+        rates[family_called(language)] = max(time, known[0]), max(memory, known[1])
+    return rates
+
+
+def _with_rates(limits: Limits, rates: dict[str, tuple[float, float]]) -> TestLimits:
+    return by_family(
+        limits, {family: Limits(limits.seconds * time, limits.memory_mib * memory) for family, (time, memory) in rates.items()}
+    )
+
+
+def _limits_in(settings: Settings, inherited: Limits) -> Limits:
     """Return the limits that `time` and `memory` give. Bare numbers are milliseconds and megabytes."""
     limits = inherited
     if settings.get("time"):
@@ -116,10 +139,9 @@ def _divided(points: float, parts: list[Settings]) -> list[float]:
     return [score or next(shares) for score in stated]
 
 
-def _group(subtask: Settings, cases: list[Settings], points: float, files: dict[str, Path]) -> Group:
+def _group(subtask: Settings, cases: list[Settings], tests: list[Test], points: float) -> Group:
     name, kind = str(subtask["id"]), subtask.get("type") or "min"
     needs = tuple(str(need) for need in sequence(subtask.get("if")))
-    tests = [Test(_file(case.get("input"), files), _file(case.get("output"), files)) for case in cases]
     if any(test.input is None and test.answer is None for test in tests):
         raise Unconvertible(f"A test of subtask {name} has neither input nor output.")
     if kind == "sum":

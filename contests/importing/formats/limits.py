@@ -1,58 +1,26 @@
-"""Reduce limits by test and by language to the one time and memory limit of an ICPC package, and say what that changes."""
+"""Keep limits that differ by test or by language. The problem gets the largest general ones, and `assize.yaml` the others as factors."""
 
-import json
 import math
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass
+from collections.abc import Mapping
+from typing import Any
 
-from contests.importing.formats.problem import Problem
-from contests.importing.formats.source import Source
+from contests.importing.formats.problem import Limits, Problem, Test, TestLimits
+from contests.importing.formats.source import Source, Unconvertible, listed
 from runners.agent.judging.language_table import find_language, language_of
+from runners.agent.packages.icpc.limit_factors import EVERY
 
 ENDINGS = {"py3": "py", "py2": "py", "python": "py", "cc": "cpp"}
 """Other systems' names for languages that are not the ending of a source."""
 
-
-@dataclass(frozen=True, slots=True)
-class Limits:
-    seconds: float
-    memory_mib: float
+DIGITS = 9
 
 
-def use_largest(problem: Problem, of_tests: Iterable[Limits], source: Source) -> bool:
-    """Give the problem the largest limits of its tests, so that no right program fails. Return True if the tests' limits differ."""
-    limits = set(of_tests)
-    times = sorted({one.seconds for one in limits})
-    memories = sorted({one.memory_mib for one in limits})
-    problem.seconds = max(times, default=None)
-    problem.memory_mib = max(memories, default=None)
-    for values, name, unit in ((times, "time", "s"), (memories, "memory", "MB")):
-        if len(values) > 1:
-            source.notes.append(
-                f"warning: Its tests have {name} limits from {values[0]:g} to {values[-1]:g} {unit}. Here all have the largest, "
-                "so a program can earn points that it would not get in the original system."
-            )
-    return len(limits) > 1
-
-
-def note_languages(problem: Problem, by_language: Mapping[str, Limits], source: Source) -> set[str]:
-    """Warn of the languages that have other limits than the problem, with the setting that restores them. Return their families."""
-    overrides: dict[str, dict[str, int]] = {}
-    for name, limits in by_language.items():
-        own = {}
-        if limits.seconds != problem.seconds:
-            own["timeMs"] = math.ceil(limits.seconds * 1000)
-        if limits.memory_mib != problem.memory_mib:
-            own["memoryBytes"] = math.ceil(limits.memory_mib) << 20
-        family = family_called(name)
-        if own and family:
-            overrides[family] = own
-    if overrides:
-        source.notes.append(
-            "warning: Some languages have limits of their own, which are not carried over. To keep them, "
-            f"add this to the problem's configuration: {json.dumps({'overrideLimits': overrides})}"
-        )
-    return set(overrides)
+def by_family(general: Limits, of_families: Mapping[str, Limits] | None = None) -> TestLimits:
+    """Return a test's limits. A language that runners do not have, whose family is the empty text, is dropped."""
+    limits = {**(of_families or {}), EVERY: general}
+    if not all(own.seconds > 0 and own.memory_mib > 0 for own in limits.values()):
+        raise Unconvertible("Time and memory limits must be more than 0.")
+    return tuple(limits.items())
 
 
 def family_called(name: str) -> str:
@@ -60,3 +28,43 @@ def family_called(name: str) -> str:
     short = name.lower().partition(".")[0]
     language = language_of(f"a.{ENDINGS.get(short, short)}") or find_language(short)
     return language.family if language else ""
+
+
+def use_largest(problem: Problem, source: Source) -> None:
+    """Give the problem the largest general limits of its secret tests, and note the limits that teams do not see."""
+    samples = set(problem.samples)
+    tests = [test for group in problem.groups for test in group.tests if test.limits and test not in samples]
+    general = {dict(test.limits)[EVERY] for test in tests}
+    problem.seconds = max((limits.seconds for limits in general), default=None)
+    problem.memory_mib = max((limits.memory_mib for limits in general), default=None)
+    if len(general) > 1:
+        source.notes.append("Its tests keep their different limits. Teams are shown the largest, so name the others in the statement.")
+    families = {family for test in tests for family, own in test.limits if own != dict(test.limits)[EVERY]}
+    if families:
+        source.notes.append(f"These languages keep their own limits, which only the statement can tell teams: {listed(sorted(families))}.")
+
+
+def limit_factors(problem: Problem, tests: Mapping[str, Test]) -> list[dict[str, Any]]:
+    """Return the rules for `assize.yaml`. `tests` are by their names in the package."""
+    if problem.output_only or not problem.seconds or not problem.memory_mib:
+        return []
+    whole = Limits(problem.seconds, math.ceil(problem.memory_mib))
+    stated = {name: dict(test.limits) for name, test in tests.items() if test.limits}
+    families = {family for own in stated.values() for family in own if own[family] != own[EVERY]}
+    rules = []
+    for family in [EVERY, *sorted(families)]:
+        names_by_limits: dict[Limits, list[str]] = {}
+        for name, own in stated.items():
+            limits = own.get(family, own[EVERY])
+            names_by_limits.setdefault(Limits(limits.seconds, math.ceil(limits.memory_mib)), []).append(name)
+        usual = whole
+        if family != EVERY:
+            usual = max(names_by_limits, key=lambda limits: (limits.seconds, limits.memory_mib))
+            rules.append({"language": family, **_factors(usual, whole)})
+        language = {"language": family} if family != EVERY else {}
+        rules += [{**language, **_factors(limits, whole), "tests": names} for limits, names in names_by_limits.items() if limits != usual]
+    return rules
+
+
+def _factors(limits: Limits, whole: Limits) -> dict[str, float]:
+    return {"time": round(limits.seconds / whole.seconds, DIGITS), "memory": round(limits.memory_mib / whole.memory_mib, DIGITS)}

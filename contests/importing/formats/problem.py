@@ -16,6 +16,16 @@ Protocol = Literal["testlib", "cms", "dmoj", "coci", "hydro", "uoj", "sinol", "b
 
 
 @dataclass(frozen=True, slots=True)
+class Limits:
+    seconds: float
+    memory_mib: float
+
+
+TestLimits = tuple[tuple[str, Limits], ...]
+"""By language family. The empty text stands for all other languages."""
+
+
+@dataclass(frozen=True, slots=True)
 class Test:
     """An input and its answer. A missing file counts as empty."""
 
@@ -30,6 +40,9 @@ class Test:
 
     needs: tuple[str, ...] = ()
     """The earlier groups that must pass, beside those that its group needs. Only for a test that earns its own points."""
+
+    limits: TestLimits = ()
+    """Empty if it has the problem's."""
 
 
 @dataclass(frozen=True, slots=True)

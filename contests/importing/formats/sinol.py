@@ -1,11 +1,12 @@
 """Read a Sinol package, the format of SIO2, Szkopuł and sinol-make."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.limits import Limits, family_called, note_languages, use_largest
-from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test, whole_shares
+from contests.importing.formats.limits import by_family, family_called, use_largest
+from contests.importing.formats.problem import Checking, Files, Group, Limits, Problem, Solution, Test, whole_shares
 from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, natural, number, sequence
 from contests.importing.formats.statements import language_code, statement
@@ -28,7 +29,6 @@ SAMPLES, UNSCORED = "0", "ocen"
 NOT_GENERATED = "Generate the tests first, with sinol-make gen."
 TEX_TITLE = re.compile(r"(?m)^[^%\n]*\\title\{(.+)\}")
 TEX_MEMORY = re.compile(r"(?m)^[^%\n]*\\RAM\{([0-9]{1,6})\}")
-EXCEEDS_LIMIT = re.compile(r"\b[TM]L\b")
 
 
 def is_sinol(folder: Path) -> bool:
@@ -53,6 +53,7 @@ def read(source: Source) -> Problem:
     tex = source.text(tex_path, "iso-8859-2") if tex_path else ""
     checking = _checking(task, config, source)
     tests = _tests(task, source, needs_answers=not (checking and checking.interactor))
+    tests = _with_limits(tests, config, _general_limits(config, tex, source))
     problem = Problem(
         name=_titles(config, tex) or task,
         groups=_groups(tests, config, source),
@@ -64,13 +65,9 @@ def read(source: Source) -> Problem:
     )
     if checking and checking.interactor:
         problem.arguments = ("0",)  # Each process of a submission is told its number.
-    general = _general_limits(config, tex, source)
-    limits = {test: _limits_of(test, config, general) for test in tests}
-    # The samples have no points, so their limits must not loosen those of the other tests.
-    are_loosened = use_largest(problem, (limits[test] for test in tests if test not in problem.samples), source)
-    with_own_limits = note_languages(problem, _limits_by_language(config, limits), source)
+    use_largest(problem, source)
     _add_libraries(problem, config, source)
-    problem.solutions = _solutions(problem, task, config, source, are_loosened=are_loosened, with_own_limits=with_own_limits)
+    problem.solutions = _solutions(problem, task, config, source)
     if config.get("sinol_contest_type") == "oi":
         source.notes.append("In the Polish olympiad a test earns less if it takes over half the time limit. Here it earns all its points.")
     return problem
@@ -174,20 +171,26 @@ def _limits_of(test: Test, settings: Settings, inherited: Limits) -> Limits:
     """A test's own limit wins over its group's, and that over the general one."""
 
     def most_exact(key: str, unit: int, default: float) -> float:
-        by_name = mapping(settings.get(f"{key}s") or {}, f"{key}s")
-        value = by_name.get(test.name, by_name.get(_group_of(test), settings.get(key)))
+        by_name = settings.get(f"{key}s") or {}
+        if not isinstance(by_name, dict):
+            raise Unconvertible(f"{key}s must consist of keys and values.")
+        # YAML makes a number of a group's name, unless it has quotes.
+        group = re.split(r"[a-z]", test.name)[0]
+        value = next((by_name[name] for name in (test.name, group, int(group)) if name in by_name), settings.get(key))
         return default if value is None else number(value, key) / unit
 
     return Limits(most_exact("time_limit", 1000, inherited.seconds), most_exact("memory_limit", 1024, inherited.memory_mib))
 
 
-def _limits_by_language(config: Settings, limits: dict[Test, Limits]) -> dict[str, Limits]:
-    by_language = {}
-    for language, settings in mapping(config.get("override_limits") or {}, "override_limits").items():
-        if family_called(language):
-            own = [_limits_of(test, mapping(settings, "override_limits"), inherited) for test, inherited in limits.items()]
-            by_language[language] = Limits(max(one.seconds for one in own), max(one.memory_mib for one in own))
-    return by_language
+def _with_limits(tests: list[Test], config: Settings, general: Limits) -> list[Test]:
+    said = mapping(config.get("override_limits") or {}, "override_limits")
+    overrides = {family_called(language): mapping(settings, "override_limits") for language, settings in said.items()}
+    limited = []
+    for test in tests:
+        own = _limits_of(test, config, general)
+        of_families = {family: _limits_of(test, settings, own) for family, settings in overrides.items()}
+        limited.append(replace(test, limits=by_family(own, of_families)))
+    return limited
 
 
 def _checking(task: str, config: Settings, source: Source) -> Checking | None:
@@ -247,19 +250,15 @@ def _statements(task: str, source: Source) -> Files:
     return files
 
 
-def _solutions(
-    problem: Problem, task: str, config: Settings, source: Source, *, are_loosened: bool, with_own_limits: set[str]
-) -> list[Solution]:
-    """Expect the points of `sinol_expected_scores`, unless they depend on a limit that is not carried over."""
+def _solutions(problem: Problem, task: str, config: Settings, source: Source) -> list[Solution]:
+    """Expect the points of `sinol_expected_scores`. Without them, only the model solution promises anything."""
     expected = mapping(config.get("sinol_expected_scores") or {}, "sinol_expected_scores")
     solutions = []
     for path in source.files("prog"):
         if not family_of(path) or not re.fullmatch(re.escape(task) + SOLUTION_NAME, path.stem):
             continue
         said = mapping(expected.get(path.name) or {}, f"sinol_expected_scores of {path.name}")
-        if family_of(path) in with_own_limits or (are_loosened and EXCEEDS_LIMIT.search(str(said))):
-            solutions.append(Solution(path, "other"))
-        elif "points" in said and problem.total:
+        if "points" in said and problem.total:
             points = number(said["points"], f"The points of {path.name}")
             is_right = points == problem.total and path.stem == task
             solutions.append(Solution(path, "accepted" if is_right else "other", points=points))

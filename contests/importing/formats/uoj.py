@@ -6,9 +6,9 @@ from itertools import count, takewhile
 from pathlib import Path
 
 from contests.importing.formats.graders import include
-from contests.importing.formats.limits import Limits, use_largest
+from contests.importing.formats.limits import by_family, use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
-from contests.importing.formats.problem import Checking, Group, Problem, Test
+from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test
 from contests.importing.formats.programs import HEADERS, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, number
 from contests.importing.formats.testlib import use_standard_checker, with_header
@@ -121,36 +121,35 @@ def _add_groups(problem: Problem, tests: list[Test], conf: Conf, source: Source)
     subtasks = int(conf.number("n_subtasks", 0))
     if subtasks > MAX_SUBTASKS:
         raise Unconvertible(f"It has more than the limit of {MAX_SUBTASKS} subtasks.")
-    limits = []
     if subtasks == 0:
         each = TOTAL_POINTS // len(tests)
-        scored = [replace(test, points=conf.numbered("point_score", at, each)) for at, test in enumerate(tests, start=1)]
+        scored = [replace(_limited(tests, at, 0, conf), points=conf.numbered("point_score", at, each)) for at in range(1, len(tests) + 1)]
         problem.groups = [Group("1", scored)]
-        limits = [_limits(conf, at, 0) for at in range(1, len(tests) + 1)]
     start = 0
     for subtask in range(1, subtasks + 1):
         end = len(tests) if subtasks == 1 else int(conf.number(f"subtask_end_{subtask}", 0))
         if not start < end <= len(tests):
             raise Unconvertible(f"subtask_end_{subtask} must be a test from {start + 1} to {len(tests)}.")
-        problem.groups.append(_subtask(subtask, subtasks, tests[start:end], problem.groups, conf))
+        own = [_limited(tests, at, subtask, conf) for at in range(start + 1, end + 1)]
+        problem.groups.append(_subtask(subtask, subtasks, own, problem.groups, conf))
         source.count_tests(len(problem.groups[-1].tests) - (end - start))
-        limits += [_limits(conf, at, subtask) for at in range(start + 1, end + 1)]
         start = end
     if subtasks and start < len(tests):
         source.notes.append(f"warning: As in UOJ, the tests after number {start} are left out: they are in no subtask.")
-    use_largest(problem, limits, source)
+    use_largest(problem, source)
     if not problem.output_only:
         _make_up_total(problem, source)
 
 
-def _limits(conf: Conf, test: int, subtask: int) -> Limits:
-    """A test's own limit wins over its subtask's, and that over the general one."""
+def _limited(tests: list[Test], position: int, subtask: int, conf: Conf) -> Test:
+    """Return a test with its limits. Its own wins over its subtask's, and that over the general one."""
 
     def most_exact(key: str, default: float) -> float:
         of_subtask = conf.number(f"subtask_{key}_{subtask}", conf.number(key, default))
-        return conf.number(f"test_{key}_{test}", conf.number(f"{key}_{test}", of_subtask))
+        return conf.number(f"test_{key}_{position}", conf.number(f"{key}_{position}", of_subtask))
 
-    return Limits(most_exact("time_limit", DEFAULT_LIMITS.seconds), most_exact("memory_limit", DEFAULT_LIMITS.memory_mib))
+    limits = Limits(most_exact("time_limit", DEFAULT_LIMITS.seconds), most_exact("memory_limit", DEFAULT_LIMITS.memory_mib))
+    return replace(tests[position - 1], limits=by_family(limits))
 
 
 def _subtask(position: int, subtasks: int, tests: list[Test], earlier: list[Group], conf: Conf) -> Group:

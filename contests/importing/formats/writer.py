@@ -13,6 +13,7 @@ from typing import Any
 
 import yaml
 
+from contests.importing.formats.limits import limit_factors
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
@@ -30,8 +31,9 @@ def write(problem: Problem, source: Source, target: Path) -> None:
     _check_groups(problem)
     folders = _group_folders(problem)
     files: Files = {"problem.yaml": _yaml(_metadata(problem, source))}
-    files |= _own_settings(problem, folders, source)
-    files |= _below("data", _data(problem, folders))
+    placed: dict[str, Test] = {}
+    files |= _below("data", _data(problem, folders, placed))
+    files |= _own_settings(problem, folders, placed, source)
     if problem.generators:
         files |= _below("generators", problem.generators(files))
     files |= _below("statement", problem.statements) | _below("attachments", problem.attachments)
@@ -114,17 +116,22 @@ def _group_folders(problem: Problem) -> dict[str, str]:
     return folders
 
 
-def _own_settings(problem: Problem, folders: Mapping[str, str], source: Source) -> Files:
-    """Return `assize.yaml`, for what the ICPC format cannot say: which folders of folders are one subtask, and the features needed."""
+def _own_settings(problem: Problem, folders: Mapping[str, str], tests: Mapping[str, Test], source: Source) -> Files:
+    """Return `assize.yaml`, for what the ICPC format cannot say: folders of folders that are one subtask, limits and features."""
     divided = [group for group in problem.groups if _has_folder_for_each_test(group) and problem.total]
     if any(sum(test.points > 0 for test in group.tests) > 1 for group in divided):
         source.mended.add(Mistake.SPLIT_SUBTASK)
-    settings = {"subtasks": [folders[group.name] for group in divided], "features": sorted(problem.features)}
+    settings = {
+        "subtasks": [folders[group.name] for group in divided],
+        "features": sorted(problem.features),
+        "limit_factors": limit_factors(problem, tests),
+    }
     return {"assize.yaml": _yaml(settings)} if any(settings.values()) else {}
 
 
-def _data(problem: Problem, folders: Mapping[str, str]) -> Files:
-    files = _tests("sample", problem.samples)
+def _data(problem: Problem, folders: Mapping[str, str], placed: dict[str, Test]) -> Files:
+    """Return the files below `data/`, and add each test to `placed` under its name there."""
+    files = _tests("sample", problem.samples, placed)
     general = {"args": list(problem.arguments), "output_validator_args": [] if problem.checking else list(problem.comparison)}
     if problem.samples:
         unscored = {"output_validator_args": ["0"]} if problem.checking and problem.total else {}
@@ -132,11 +139,11 @@ def _data(problem: Problem, folders: Mapping[str, str]) -> Files:
     if not problem.total:
         samples = set(problem.samples)
         secret = dict.fromkeys(test for group in problem.groups for test in group.tests if test not in samples)
-        return files | _tests("secret", list(secret)) | {"secret/test_group.yaml": _yaml(general)}
+        return files | _tests("secret", list(secret), placed) | {"secret/test_group.yaml": _yaml(general)}
     files["secret/test_group.yaml"] = _yaml({**general, "max_score": _max_score(problem.total, 10)})
     for group in problem.groups:
         if folders[group.name] != "sample":
-            files |= _group(problem, group, folders[group.name], folders)
+            files |= _group(problem, group, folders[group.name], folders, placed)
     return files
 
 
@@ -145,7 +152,7 @@ def _has_folder_for_each_test(group: Group) -> bool:
     return group.points is None and len({(test.points, test.needs) for test in group.tests}) > 1
 
 
-def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, str]) -> Files:
+def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, str], placed: dict[str, Test]) -> Files:
     is_divided = _has_folder_for_each_test(group)
     needs = group.needs if is_divided else (*group.needs, *group.tests[0].needs)
     settings = {
@@ -158,9 +165,9 @@ def _group(problem: Problem, group: Group, folder: str, folders: Mapping[str, st
         settings["output_validator_args"] = [str(group.tests[0].points if group.points is None else group.points)]
     files: Files = {f"{folder}/test_group.yaml": _yaml(settings)}
     if not is_divided:
-        return files | _tests(folder, group.tests)
+        return files | _tests(folder, group.tests, placed)
     for at, test in enumerate(group.tests, start=1):
-        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", folders)
+        files |= _group(problem, Group("", [test], test.points), f"{folder}/{_padded(at, len(group.tests))}", folders, placed)
     return files
 
 
@@ -168,12 +175,13 @@ def _max_score(points: float, digits: int) -> float | str:
     return "unbounded" if math.isinf(points) else round(points, digits)
 
 
-def _tests(folder: str, tests: list[Test]) -> Files:
+def _tests(folder: str, tests: list[Test], placed: dict[str, Test]) -> Files:
     files: Files = {}
     for at, test in enumerate(tests, start=1):
         stem = f"{folder}/{safe_name(test.name) or _padded(at, len(tests))}"
         if f"{stem}.in" in files:
             raise Unconvertible(f"Two tests would both be called {stem}. Rename {test.name:.100}.")
+        placed[stem] = test
         files |= {f"{stem}.in": test.input or "", f"{stem}.ans": test.answer or ""}
         if test.shown and folder == "sample":
             for use in ("statement", "download"):

@@ -17,7 +17,10 @@ JAVA_STARTER = "java-starter"
 YAML_AS_WRITTEN = "yaml-as-written"
 """In `problem.yaml`, a limit can have quotes or leading zeros, a constant keeps its zeros, and an unused key can occur twice."""
 
-FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, YAML_AS_WRITTEN})
+LIMIT_FACTORS = "limit-factors"
+"""`assize.yaml` can give tests and languages their own limits."""
+
+FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, LIMIT_FACTORS, YAML_AS_WRITTEN})
 """The features of this runner."""
 
 TESTS_TO_GENERATE = "tests-to-generate"

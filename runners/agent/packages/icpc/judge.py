@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import PurePosixPath
@@ -49,7 +49,8 @@ class Judge(Trial):
         if package.metadata.answers:
             return self._answers_judged(package, over, submission)
         language = known_language(submission.language)
-        limits = allowance.limits_of(language)
+        limits_of = partial(package.declared.limit_factors.limits_of, allowance, language)
+        limits = limits_of()
         judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, limits)
         if not allowance.allows(language):
             return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=f"{language.id} is not allowed here")
@@ -65,7 +66,7 @@ class Judge(Trial):
             with contextlib.closing(built.program) as program, contextlib.ExitStack() as stack:
                 bout = replace(self._bout(package, limits, stack), for_validators=_team_source(package, submission, stack))
                 bout = replace(bout, program=program, source=source.submission, static=self._made(package.static_validator, stack))
-                return self._judged(judgement, package, bout, over, stack)
+                return self._judged(judgement, bout, over, stack, lambda case: limits_of(case.name))
 
     def prepare(self, package: Package) -> None:
         """Build the validators and the grader."""
@@ -81,17 +82,24 @@ class Judge(Trial):
         try:
             with sent(submission) as answers, contextlib.ExitStack() as stack:
                 bout = replace(self._bout(package, judgement.limits, stack), answers=answers)
-                return self._judged(judgement, package, bout, over, stack)
+                return self._judged(judgement, bout, over, stack, lambda _: judgement.limits)
         except Invalid as error:
             return replace(judgement, verdict=Verdict.COMPILATION_ERROR, compiled=False, compiler_log="\n".join(error.faults))
 
     def _judged(
-        self, judgement: Judgement, package: Package, bout: Bout, over: Mapping[str, Any], stack: contextlib.ExitStack
+        self, judgement: Judgement, bout: Bout, over: Mapping[str, Any], stack: contextlib.ExitStack, limits_of: Callable[[Case], RunLimits]
     ) -> Judgement:
+        def attempt(judge: Judge, case: Case) -> Judged:
+            return replace(bout, trial=judge, limits=limits_of(case)).judged(case)
+
+        package = bout.package
         # An interactor may draw random numbers, so that equal tests differ.
         may_reuse = package.metadata.scoring and not package.metadata.interactive and not package.metadata.multi_pass
-        kind = EachOnce[Judge] if may_reuse and bout.program else SideBySide[Judge, Case]
-        turns = kind(self, package.cases, lambda judge, case: replace(bout, trial=judge).judged(case))
+        turns: SideBySide[Judge, Case]
+        if may_reuse and bout.program:
+            turns = EachOnce(self, package.cases, attempt, limits_of)
+        else:
+            turns = SideBySide(self, package.cases, attempt)
         play = partial(self._play, package, stack.enter_context(turns), to_the_end=package.wants_all_tests(over))
         grader = self._made(package.grader, stack)
         done = with_results(judgement, package, play, OwnGrader(self, grader) if grader else None)

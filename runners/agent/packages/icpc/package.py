@@ -10,7 +10,7 @@ from typing import Any
 from runners.agent.errors import Invalid
 from runners.agent.judging.language_table import names_of_family
 from runners.agent.judging.languages import Language
-from runners.agent.judging.limits import MEMBERS, Allowance, read_allowance
+from runners.agent.judging.limits import MAX_TIME_MS, MEMBERS, Allowance, read_allowance
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
@@ -104,7 +104,7 @@ class Package:
     @property
     def longest_ms(self) -> int:
         """How much time all tests together may take; 0 when the package says none."""
-        return (self.limits.time_ms or 0) * len(self.cases)
+        return round(min((self.limits.time_ms or 0) * self.declared.limit_factors.largest_time, MAX_TIME_MS)) * len(self.cases)
 
     def document(self) -> dict[str, Any]:
         """Return what a job's configuration is laid over."""

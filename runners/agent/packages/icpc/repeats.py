@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import lru_cache
 from pathlib import Path
 
-from runners.agent.judging.judgement import Judged
+from runners.agent.judging.judgement import Judged, RunLimits
 from runners.agent.judging.side_by_side import SideBySide, TrialT
 from runners.agent.packages.archive import MAX_ENTRIES
 from runners.agent.packages.icpc.data import SECRET, Case
@@ -16,8 +16,10 @@ from runners.agent.packages.icpc.data import SECRET, Case
 class EachOnce(SideBySide[TrialT, Case]):
     """The tests of one submission. Of equal secret tests in different folders, only the first that is asked for is run."""
 
-    def __init__(self, trial: TrialT, tests: Sequence[Case], attempt: Callable[[TrialT, Case], Judged]) -> None:
-        self._first = {test.number: test.number for test in tests} | _first_copies(tests)
+    def __init__(
+        self, trial: TrialT, tests: Sequence[Case], attempt: Callable[[TrialT, Case], Judged], limits_of: Callable[[Case], RunLimits]
+    ) -> None:
+        self._first = {test.number: test.number for test in tests} | _first_copies(tests, limits_of)
         self._results: dict[int, Judged] = {}
         super().__init__(trial, [test for test in tests if self._first[test.number] == test.number], attempt)
 
@@ -32,13 +34,13 @@ class EachOnce(SideBySide[TrialT, Case]):
         return judged
 
 
-def _first_copies(cases: Sequence[Case]) -> dict[int, int]:
+def _first_copies(cases: Sequence[Case], limits_of: Callable[[Case], RunLimits]) -> dict[int, int]:
     """Return, by a test's number, that of its first copy. A folder that has a test twice means it to be run twice."""
     seen: Counter[Hashable] = Counter()
     firsts: dict[Hashable, int] = {}
     found = {}
     for case in _maybe_shared(cases):
-        content = case.args, case.flags, _digest(case.input), _digest(case.answer)
+        content = case.args, case.flags, limits_of(case), _digest(case.input), _digest(case.answer)
         seen[content, case.input.parent] += 1
         found[case.number] = firsts.setdefault((content, seen[content, case.input.parent]), case.number)
     return found
