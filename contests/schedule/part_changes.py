@@ -24,6 +24,8 @@ class SavePart(Change):
     minutes: int | None = None
     position: int | None = None
     """The place of a new part that is not to be the last."""
+    first_title: str = ""
+    """A name for the part that was the only one until this was added."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         old = next((part for part in schedule.parts if part.id == self.id), None)
@@ -35,6 +37,8 @@ class SavePart(Change):
         # A part that the end of the contest has cut short or called off can still be renamed.
         if old is None or replace(old, title=self.title) != new:
             _check_part(new, schedule)
+        if self.first_title and old is None and len(schedule.parts) == 1:
+            return schedule.with_parts([replace(schedule.parts[0], title=self.first_title), new])
         return schedule.with_parts([new])
 
     def asks_to_open(self, problem: PlacedProblem, after: Schedule) -> bool:

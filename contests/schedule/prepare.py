@@ -12,6 +12,9 @@ from judging.errors import StillUsed
 from judging.models import Lane, Submission
 from judging.transactions import one_transaction, remove_unused
 
+ONLY_PART = "Contest"
+"""The title of a contest's first part. Nobody sees it until there is a second."""
+
 
 def create(times: SetTimes, *, organization: UUID | None, time_zone: str, kind: Kind | None = None) -> Activity:
     """Make a contest with one part, from its name and times. Its address is made of the name."""
@@ -19,7 +22,7 @@ def create(times: SetTimes, *, organization: UUID | None, time_zone: str, kind: 
     with one_transaction():
         contest = Activity(slug=free_slug(times.title), organization_id=organization, time_zone=time_zone, **rules)
         create_contest(contest, times)
-        Round.objects.create(activity=contest, title="Contest")
+        Round.objects.create(activity=contest, title=ONLY_PART)
         if kind:
             kind.create_options(contest)
     return contest

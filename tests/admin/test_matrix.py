@@ -143,6 +143,7 @@ ON_MANY = {
 NO_QUESTION = {
     "judging.Job": {"give_back"},
     "judging.Lane": {"resume"},
+    "judging.Problem": {"image_key"},
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "forget", "pause_many", "resume_many", "retag_many"},
     "contests.Activity": {"retag", "give_back"},

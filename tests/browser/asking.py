@@ -14,10 +14,13 @@ def asked(page, act):
 
 def answer(dialog, button, *, reason="The jury decided so", password=""):
     """Give a dialog, or a page that asks, what it wants, and do it."""
-    dialog.get_by_label("Reason").fill(reason)
+    submit = dialog.get_by_role("button", name=button, exact=True)
+    submit.wait_for()
+    for field in dialog.locator("[name=reason]").all():
+        field.fill(reason)
     if password:
         dialog.get_by_label("Your password").fill(password)
-    dialog.get_by_role("button", name=button, exact=True).click()
+    submit.click()
 
 
 def look_up(page, field, text):

@@ -2,6 +2,8 @@
 
 import pytest
 
+from contests.admin.shared.html import page_of
+from tests.factories import PoolFactory
 from tests.support.browser import (
     LAPTOP,
     PHONE,
@@ -13,13 +15,14 @@ from tests.support.site import cup  # noqa: F401 - a fixture
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600)]
 RULES = {
     "runOnly": ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "best-practice"],
-    # A column of buttons needs no name, and Unfold calls everything that scrolls "scrollable content".
-    "rules": {"empty-table-header": {"enabled": False}, "landmark-unique": {"enabled": False}},
+    # A column of buttons needs no name.
+    "rules": {"empty-table-header": {"enabled": False}},
 }
 LOOKS = pytest.mark.parametrize("look", [{"size": LAPTOP}, {"size": PHONE, "dark": True}], ids=["light desktop", "dark phone"])
 OF_TEAMS = ("", "/problems/A", "/clarifications", "/submissions", "/scoreboard", "/languages", "/hall")
 OF_A_CONTEST = ("", "submissions/", "clarifications/", "scoreboard/", "balloons/", "rejudgings/", "problems/", "teams/", "settings/")
-OF_ALL = ("contests/activity/", "runners/runner/", "judging/problem/", "judging/job/", "auth/user/")
+OF_JUDGING = ("runners/runner/", "runners/runner/new/", "runners/pool/", "judging/job/", "judging/delivery/", "reaper/", "health/")
+OF_ALL = ("contests/activity/", "judging/problem/", "auth/user/", *OF_JUDGING)
 
 
 def faults(page):
@@ -47,7 +50,13 @@ def test_the_operators_site(visit, scene, log_in, subtests, look):
     page = visit(**look)
     log_in(page)
     addresses = [f"/admin/contest/{scene.activity.slug}/{path}" for path in OF_A_CONTEST] + [f"/admin/{path}" for path in OF_ALL]
+    addresses += [page_of(row) for row in (scene.boxes[0].runner, PoolFactory(name="hall-a"), scene.held, scene.judged.submission)]
     for address in addresses:
         with subtests.test(address):
             page.goto(address)
             assert faults(page) == []
+    with subtests.test("the dialog that approves"):
+        page.goto("/admin/runners/runner/")
+        page.get_by_role("button", name="Approve judge-4").click()
+        page.get_by_role("button", name="Approve this runner").click(trial=True)  # waits until the dialog stands still
+        assert faults(page) == []

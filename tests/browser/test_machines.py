@@ -37,6 +37,18 @@ def test_several_ticked_runners_get_other_pools_at_once(visit, log_in, shoot, sc
     assert [Runner.objects.get(id=box.id).tags for box in scene.boxes] == [["hall-b"], ["hall-b"], ["hall-a"]]
 
 
+def test_copy_puts_the_command_on_the_clipboard(visit, log_in, live_server):
+    page = visit()
+    page.context.grant_permissions(["clipboard-read", "clipboard-write"])
+    log_in(page, RUNNERS)
+
+    page.get_by_role("link", name="Add a runner").click()
+    page.get_by_role("button", name="Copy the line that starts the runner").click()
+    told(page, "Copied")
+
+    assert page.evaluate("navigator.clipboard.readText()") == f"assize-runner run --server {live_server.url} --state ~/runner"
+
+
 def test_revoking_a_runner_says_which_jobs_go_back_and_asks_for_the_password(visit, log_in, shoot, scene):
     page = visit()
     log_in(page, f"{RUNNERS}{scene.boxes[0].id}/change/")

@@ -68,19 +68,19 @@ def test_a_part_that_keeps_itself_fresh_leaves_the_keyboard_where_it_is(visit, l
 
 def test_approving_a_runner(visit, log_in, shoot, scene):
     page = visit()
-    log_in(page)
-    page.goto(f"/admin/runners/runner/{scene.pending.id}/change/")
+    log_in(page, "/admin/runners/runner/")
 
-    page.get_by_role("link", name="Approve", exact=True).click()
+    page.get_by_role("row", name="judge-4").get_by_role("button", name="Approve").click()
     dialog = page.get_by_role("dialog")
-    dialog.get_by_role("heading", name="Allow: judge-4").wait_for()
+    dialog.get_by_role("heading", name="Approve: judge-4").wait_for()
     shoot(page, "approve-a-runner")
     dialog.get_by_role("button", name="Approve this runner").click()
     dialog.get_by_text("Compare the fingerprints first").wait_for()
     dialog.get_by_label("I have compared").check()
     dialog.get_by_role("button", name="Approve this runner").click()
 
-    page.get_by_text("judge-4 may judge now.").wait_for()
+    page.get_by_text("judge-4 is approved and may judge now.").wait_for()
+    assert page.url.endswith("/admin/runners/runner/")
     assert Runner.objects.get(id=scene.pending.id).state == RunnerState.APPROVED
 
 

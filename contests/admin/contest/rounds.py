@@ -22,6 +22,7 @@ from contests.models import Activity, Round, WindowLength
 from contests.pools import routing
 from contests.schedule import store
 from contests.schedule.part_changes import SavePart
+from contests.schedule.prepare import ONLY_PART
 from contests.schedule.values import Change
 from contests.standings.compute import MINUTE
 from judging.models import Lane
@@ -48,9 +49,24 @@ class PartForm(TimeChange):
         super().__init__(*given, **about)
         if self.part is not row:
             self.fields.pop("count_late", None)
+            self._ask_for_first_title()
         window = WindowLength.objects.filter(round=self.part.id).first()
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
         self.fields["opens_at"].help_text = f"{html.zone_name()}. Empty: with the contest."
+
+    def _ask_for_first_title(self) -> None:
+        """Ask what the first part is called, if it has no name of its own and now gets a second beside it."""
+        if list(self.contest.rounds.values_list("title", flat=True)) != [ONLY_PART]:
+            return
+        self.fields["first_title"] = forms.CharField(
+            label="What the first part is called",
+            required=False,
+            initial="Day 1",
+            max_length=200,
+            widget=UnfoldAdminTextInputWidget,
+            help_text="It keeps the present problems. From now on teams and exports show both names.",
+        )
+        self.order_fields(["title", "first_title"])
 
     @property
     def contest(self) -> Activity:
@@ -64,7 +80,8 @@ class PartForm(TimeChange):
 
     def describe(self, said: Said) -> Change:
         minutes = said["length"] // MINUTE if said["length"] else None
-        return SavePart(self.part.id, said["title"], Window(said["opens_at"], said["closes_at"]), minutes)
+        period = Window(said["opens_at"], said["closes_at"])
+        return SavePart(self.part.id, said["title"], period, minutes, first_title=said.get("first_title", ""))
 
 
 def save_part(said: Said) -> str:

@@ -68,7 +68,7 @@ class SettingsForm(forms.ModelForm, OptionsForm):
             "scoreboard_hidden": "Only the jury sees the scoreboard",
             "enrolment_open": "Anyone may join",
             "penalty_minutes": "Minutes added for a rejected try",
-            "compile_errors_cost": "A compile error costs these minutes too",
+            "compile_errors_cost": "A compilation error costs these minutes too",
             "submissions_per_minute": "Submissions of a team in a minute, at most",
             "printing": "Teams can print",
         }

@@ -16,7 +16,7 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidge
 
 from contests.admin.problems.verifications import TONES, Verifying
 from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, Secret, act, actor
+from contests.admin.shared.actions import Note, Reason, Said, Secret, act, actor
 from contests.admin.shared.base import Page, Watched, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField, document
@@ -215,6 +215,7 @@ class ProblemPages(Page):
         permission="judging.add_problemversion",
         text="With this key, skopeo, podman or docker push the container image that judges the problem. Each push is its next version.",
         submit="Make a key",
+        form=Note,
         icon="vpn_key",
         fits=lambda row: row.problem_type == IMAGE_TYPE,
     )

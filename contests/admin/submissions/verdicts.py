@@ -20,7 +20,6 @@ SHORT = {
     "Time limit exceeded": "Time limit",
     "Memory limit exceeded": "Memory limit",
     "Output limit exceeded": "Output limit",
-    "Compilation error": "Compile error",
     "PolicyViolation": "Language not allowed",
 }
 

@@ -18,6 +18,7 @@ from contests.importing.teams.encodings import CODE_PAGES
 from contests.importing.teams.files import read_files
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import Row, Table, parse
+from contests.models import Participant
 from judging.text import many
 from runners.database import database_now
 
@@ -62,7 +63,8 @@ class Roster(Reason):
         self.notes: list[str] = []
         self.data = self.data.copy()
         self.fields["file"].widget.attrs["multiple"] = True
-        if not has_started(self.row, at=database_now()):
+        # Only teams that compete already could dispute that others join.
+        if not has_started(self.row, at=database_now()) or not Participant.objects.filter(activity=self.row).exists():
             del self.fields["reason"]
 
     @property

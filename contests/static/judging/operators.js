@@ -136,11 +136,13 @@
   document.addEventListener("click", (event) => event.target.closest("[data-print]") && print());
   addEventListener("load", () => document.body.matches("[data-print-now]") && print());
 
-  // Unfold's icons are words in a font: a screen reader would read "gavel Judgings". Buttons with nothing but an icon need a name.
+  // Unfold's icons are words in a font: a screen reader would read "gavel Jobs". Buttons with nothing but an icon need a name.
   function nameForScreenReaders() {
     for (const icon of document.querySelectorAll(".material-symbols-outlined:not([aria-hidden], [aria-label])"))
       icon.setAttribute("aria-hidden", "true");
     document.getElementById("main")?.setAttribute("role", "main");
+    // Unfold calls everything that scrolls "scrollable content".
+    document.querySelector("#changelist-filter [role=region]")?.setAttribute("aria-label", "Filters");
     document.getElementById("searchbar-submit")?.setAttribute("aria-label", "Search");
     document.querySelector('a[href="/admin/"]:has(> .material-symbols-outlined)')?.setAttribute("aria-label", "Home");
     document.querySelector('a[href="#"][x-on\\:click^="showActions"]')?.setAttribute("aria-label", "Actions");
