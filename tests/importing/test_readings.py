@@ -89,6 +89,10 @@ GUESSED = {
     "only public samples": (under("public/A", SAMPLES) | under("public/B", MAX), "A? B?"),
     "some of the tests": (under("a/sum", SAMPLES) | under("b/sum", SUM), "[a-sum?] b-sum?"),
     "samples of a refused package": (under("a/sum", SAMPLES) | {"b/sum/problem.xml": "<problem/>"}, "[a-sum?] b-sum?"),
+    "other samples of a package": (under("a/sum", SAMPLES) | under("b/sum", package("Sum", MAX)), "[a-sum?] b-sum?"),
+    "few other tests": (under("a/sum", SAMPLES) | under("b/sum", MAX), "a-sum? b-sum"),
+    "old answers": (under("a/sum", SUM) | under("a/runs/sum", SUM | {"1.out": "0", "2.out": "0"}), "[runs-sum?] a-sum?"),
+    "themis with a statement": (under("test/SUM", themis("SUM")) | under("test/MAX", themis("MAX")) | {"SUM.pdf": PDF}, "MAX SUM?"),
     "three times": (
         under("7/cases", SUM) | {"7/gen.py": "", "export/7.zip": archive(SUM)} | under("all/Ferry", SUM),
         "cup-7? [Ferry?] [export-7?]",

@@ -79,7 +79,7 @@ def is_document(path: Path) -> bool:
 def entries_of(folder: Path) -> tuple[list[Path], list[Path]]:
     """Return the visible files and subfolders of a folder."""
     paths = [path for path in folder.glob("*") if is_visible(Path(path.name))]
-    return [path for path in paths if path.is_file()], [path for path in paths if path.is_dir()]
+    return list(filter(Path.is_file, paths)), list(filter(Path.is_dir, paths))
 
 
 def files_below(folder: Path) -> list[Path]:
@@ -112,7 +112,8 @@ def read(source: Source) -> Problem:
     everything = source.files(".", "**/*")
     files = current_files(everything, source.root)
     left_out = set(everything) - set(files) - set(attachments.values())
-    if stale := {source.name(given.parent) for given, _ in pairs_among(left_out, source.root)}:
+    stale = {source.name(given.parent) for given, _ in pairs_among(left_out, source.root)}
+    if stale:
         source.notes.append(f"warning: The tests in {listed(sorted(stale))} were left out, because the name suggests an old copy.")
     tests = {source.name(given): Test(given, answer) for given, answer in find_pairs(files, source)}
     samples = [name for name in tests if SAMPLE.search(name)]

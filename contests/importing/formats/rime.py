@@ -45,9 +45,9 @@ class Call:
 
     variables: dict[str, ast.expr]
 
-    def value(self, keyword: str, position: int = -1) -> Any:
+    def value(self, key: str | int, position: int = -1) -> Any:
         """Return an argument, or None if it is not given or is computed."""
-        node = self.arguments.get(keyword) or self.arguments.get(position)
+        node = self.arguments.get(key) or self.arguments.get(position)
         if isinstance(node, ast.Name):
             node = self.variables.get(node.id)
         try:
@@ -136,7 +136,7 @@ def _groups(tests: list[Test], calls: list[Call], source: Source) -> list[Group]
     for call in calls:
         if call.function != "subtask_testset":
             continue
-        if any(call.value(str(key), key if isinstance(key, int) else -1) is None for key in call.arguments):
+        if any(call.value(key) is None for key in call.arguments):
             raise Unconvertible("TESTSET computes a subtask's name, score or tests. Write them out.")
         patterns = [str(pattern) for pattern in sequence(call.value("input_patterns", 2))] or ["*"]
         chosen = [test for test in tests if _matches(test, patterns)]

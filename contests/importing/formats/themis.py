@@ -106,7 +106,8 @@ def _settings(source: Source) -> Element:
 def _tests(files: list[Path], settings: Element, source: Source) -> list[Test]:
     described = {case.get("Name", "").casefold(): case for case in settings.iter("TestCase")}
     pairs = plain.find_pairs([path for path in files if path.parent != source.root], source)
-    if missing := described.keys() - {given.parent.name.casefold() for given, _ in pairs}:
+    missing = described.keys() - {given.parent.name.casefold() for given, _ in pairs}
+    if missing:
         source.notes.append(f"warning: {SETTINGS} lists tests that are missing: {listed(sorted(missing))}.")
     usual_mark = number(settings.get("Mark", "1"), f"Mark in {SETTINGS}")
     tests = []

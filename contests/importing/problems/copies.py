@@ -17,8 +17,9 @@ Sizes = frozenset[tuple[int, int]]
 """Of the input and the answer of each test."""
 
 PUBLIC_FOLDER = re.compile(r"public|contestants?|participants?|downloads?|handouts?|attachments|samples?", re.IGNORECASE)
-"""What lies below such a folder is usually what teams get."""
+"""Such a folder usually holds the files that teams get."""
 
+MAX_SAMPLES = 5
 VERSION = re.compile(r"(?<![a-z])(?:final|draft|old)(?![a-z])", re.IGNORECASE)
 """A word by which the names of two finished ZIPs of one problem differ."""
 
@@ -53,6 +54,7 @@ def mark_copies(places: list[Place]) -> list[Place]:
             place.add_doubt(f"{place.key} lies in a folder that usually has only the samples.")
             place.ticked = not has_private
         else:
+            _doubt_few_tests(place, originals.namesake(place))
             originals.add(place)
     for original, found in copies.items():
         original.passed_over += [copy.key for copy in found if not copy.ticked]
@@ -62,7 +64,7 @@ def mark_copies(places: list[Place]) -> list[Place]:
 
 @dataclass
 class Originals:
-    """The places that are no copies, indexed so that each further place is compared with few of them."""
+    """The originals found so far, indexed so that each further place is compared with few of them."""
 
     _by_name: dict[tuple[str, PurePosixPath], Place] = field(default_factory=dict)
     """The best place of each name below each folder."""
@@ -81,14 +83,18 @@ class Originals:
 
     def find(self, place: Place) -> tuple[Place | None, str]:
         """Return the original that a place seems to be a copy of, and the reason."""
-        nearest = (self._by_name.get((_name_of(place), above)) for above in place.path.parents)
-        namesake = next(filter(None, nearest), None)
+        namesake = self.namesake(place)
         if namesake and (reason := self._why_copy_of_namesake(place, namesake)):
             return namesake, reason
         twin = self._twin(place) if _is_guess(place) else None
         if twin:
             return twin, f"It has the same tests as {twin.key}."
         return None, ""
+
+    def namesake(self, place: Place) -> Place | None:
+        """Return the nearest original with a place's name."""
+        nearest = (self._by_name.get((_name_of(place), above)) for above in place.path.parents)
+        return next(filter(None, nearest), None)
 
     def have_equal_tests(self, place: Place, other: Place) -> bool:
         return _sizes_of(place) == _sizes_of(other) and self._content(place) == self._content(other)
@@ -105,7 +111,7 @@ class Originals:
             return f"It has the name, the title and tests of {other.key}." if is_related else ""
         if shares_tests:
             return f"It has the name and tests of {other.key}."
-        if other.is_package and not other.tests:
+        if other.is_package:
             return f"It has the name of {other.key} ({other.format}), and could be a copy with only some of its tests."
         is_one_zipped = bool(place.archive) != bool(other.archive)
         return f"It has the name of {other.key}, but other tests. One of the two is probably older." if is_one_zipped else ""
@@ -124,7 +130,7 @@ class Originals:
         return shared >= needed
 
     def _twin(self, place: Place) -> Place | None:
-        """Return the original with exactly the same tests, whatever their names."""
+        """Return the original with exactly the same tests. Their names do not matter."""
         sizes = _sizes_of(place)
         if not sizes or sizes not in self._unread:
             return None
@@ -186,6 +192,12 @@ def _is_export(place: Place, original: Place, originals: Originals) -> bool:
     """Return True for a ZIP with the name and the very tests of a package's folder. Tools write these, so it needs no question."""
     is_zip_of_package = place.archive and original.is_package and not original.archive and not place.rival_of
     return bool(is_zip_of_package) and _name_of(place) == _name_of(original) and originals.have_equal_tests(place, original)
+
+
+def _doubt_few_tests(place: Place, namesake: Place | None) -> None:
+    """Ask about a folder that could hold the samples of its namesake. With other tests it stays ticked: it can be another round's."""
+    if namesake and _is_guess(place) and len(place.tests) <= MAX_SAMPLES and 2 * len(place.tests) < len(namesake.tests):
+        place.add_doubt(f"It has the name of {namesake.key} and far fewer tests. They could be that problem's samples.")
 
 
 def _may_be_more(place: Place, original: Place) -> bool:

@@ -1,4 +1,4 @@
-"""What the search of a drop gives: the candidates for problems, and the best reading of them."""
+"""The result of searching a drop: the candidates for problems, and the best reading of them."""
 
 from collections.abc import Collection
 from dataclasses import KW_ONLY, dataclass, field
@@ -11,7 +11,7 @@ from contests.importing.problems.unpacking import Source, Usage
 
 @dataclass(frozen=True, slots=True)
 class Found:
-    """A problem's folder, whose links may lead anywhere below `root`. With a `fault` there is no folder."""
+    """A problem's folder, whose links may lead anywhere below `root`. A candidate with a `fault` lacks a folder."""
 
     name: str
     folder: Path = Path()
@@ -29,7 +29,7 @@ class Found:
     """Its path in the drop. It is unique, and the same whenever the same files are searched."""
 
     doubt: str = ""
-    """Why the director must confirm or reject it. Empty for a recognised problem."""
+    """The reason to ask the director. It is empty for a recognised problem."""
 
     ticked: bool = True
     """True if it is part of the best reading."""
@@ -60,7 +60,8 @@ class Readings:
     def chosen(self, keys: Collection[str]) -> list[Found]:
         """Return the candidates with these keys. Raises PackageRefused if one is unknown, or if two exclude each other."""
         wanted = set(keys)
-        if unknown := wanted - {found.key for found in self.candidates}:
+        unknown = wanted - {found.key for found in self.candidates}
+        if unknown:
             raise PackageRefused(f"No problem was found at {min(unknown)[:200]}.")
         chosen = [found for found in self.candidates if found.key in wanted]
         for found in chosen:

@@ -69,7 +69,8 @@ def join_statements(places: list[Place], documents: Documents, workspace: Worksp
     names = {place: rime.names_of(place.folder) for place in lacking}
     claims = Counter(name for own in names.values() for name in own)
     for place in lacking:
-        found = [document for name in names[place] if claims[name] == 1 for document in named[name]]
+        own_names = [name for name in names[place] if claims[name] == 1]
+        found = [document for name in own_names for document in named[name]]
         if len(found) == 1:
             path, file = found[0]
             files = by_name(place.files, place.folder) | _pictures(file) | {f"statement{file.suffix.lower()}": file}

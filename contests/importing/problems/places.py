@@ -23,7 +23,7 @@ class Place:
 
     name: str
     path: PurePosixPath
-    """Where it lies in the drop. A ZIP counts as a folder."""
+    """Its path in the drop. A ZIP counts as a folder."""
 
     folder: Path = Path()
     root: Path = Path()

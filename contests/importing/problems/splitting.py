@@ -17,7 +17,7 @@ KIND_OF_TEST = re.compile(
     r"s?[-_ ]?(?:tests?|cases?|data)?[-_ ]?[0-9]*",
     re.IGNORECASE,
 )
-"""Names that say what kind of test it is, and that nobody gives to a problem."""
+"""Names for kinds of tests. They are not taken for names of problems."""
 
 LIKELY_GROUP = re.compile(r"[0-9]{1,2}|easy|medium|hard|(?:set|test|part)[-_ ]?[0-9]+", re.IGNORECASE)
 """Names that are more often those of groups than of problems."""

@@ -20,7 +20,7 @@ from runners.agent.packages.settings_files import check_settings
 
 @dataclass(frozen=True, slots=True)
 class Summary:
-    """What a candidate would become."""
+    """The problem that a candidate would become."""
 
     title: str
     format: str = ""
@@ -29,7 +29,7 @@ class Summary:
     """None if the problem gives no time limit."""
 
     fault: str = ""
-    """Why it would be refused. A problem without a fault here can still be refused when it is imported."""
+    """The reason for which it would be refused. A problem without a fault here can still be refused when it is imported."""
 
 
 def summary_of(found: Found) -> Summary:
@@ -64,5 +64,5 @@ def _of_foreign(folder: Path, kind: Format, scratch: Path) -> Summary:
 def _of_package(folder: Path, kind: Format, title: str) -> Summary:
     package = KINDS[type_of(folder)].read(folder, ())
     time_ms = limits_of_package(package).time_ms
-    tests = package.cases if isinstance(package, IcpcPackage) else [test for subtask in package.subtasks for test in subtask.tests]
-    return Summary(title_in(folder) or title, kind, len(tests), time_ms / 1000 if time_ms else None)
+    tests = len(package.cases) if isinstance(package, IcpcPackage) else sum(len(subtask.tests) for subtask in package.subtasks)
+    return Summary(title_in(folder) or title, kind, tests, time_ms / 1000 if time_ms else None)

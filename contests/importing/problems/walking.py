@@ -2,7 +2,6 @@
 
 import re
 from collections import defaultdict, deque
-from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path, PurePosixPath
@@ -11,12 +10,12 @@ from contests.importing.formats import Format, format_of, plain, themis
 from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import listed
+from contests.importing.problems.finished_zips import finished_zips, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.splitting import Part, split
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.packages import identity
-from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 MAX_PROBLEMS = 500
 """Of one drop. An online judge's export has hundreds, and a page can still list so many."""
@@ -29,9 +28,6 @@ TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
 """Many olympiads keep these scripts beside their problems. They come with example packages."""
 
 ARCHIVES = frozenset({".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".xz"})
-PACKAGE_SETTINGS = frozenset({"problem.yaml", "domjudge-problem.ini", "problem.xml"})
-RELEASE_FOLDERS = ("dist", "build", "export", "package", "packages", "zips")
-"""Where a working folder keeps its finished ZIPs, if not at its top."""
 
 
 @dataclass
@@ -109,7 +105,7 @@ class Walk:
         is_readable = bool(target_within(path, self.root))
         if CONTEST_FILES.fullmatch(path.name):
             self.contest_files.add(path.name)
-        elif suffix == ".zip" and self._format(path.with_suffix("")):
+        elif path.suffix == ".zip" and self._format(path.with_suffix("")):
             pass  # It is looked at with the folder that it was made of.
         elif is_readable and (suffix == ".zip" or is_fps(path)):
             return [self._place(path)]
@@ -124,7 +120,7 @@ class Walk:
         place = self._place(folder)
         if place.format is Format.PLAIN and (certain := self._one_or_several(place)):
             return certain
-        if place.is_package and self._is_alone(folder):
+        if place.format is not Format.PLAIN and self._is_alone(folder):
             self._package_or_collection(place)
         if not place.rivals:
             self._folder_or_zips(place)
@@ -145,10 +141,8 @@ class Walk:
             self._take_themis(place, inner[0])
             return []
         are_packages = all(one.is_package for one in inner)
-        if any(one.entry.file for one in inner) or (are_packages and not found.has_own_tests):
-            if found.has_own_tests:
-                self._skip(*sorted({given.parent for given, _ in place.tests} - {path.parent for part in parts for path in part.files}))
-            return inner
+        if any(one.entry.file for one in inner) or (inner and are_packages and not found.has_own_tests):
+            return inner + self._rest(place, inner)
         if inner:
             names = listed([one.name for one in inner], 5)
             question = f"The tests in {_shown(place)} could be one problem, or {names} could be problems of their own."
@@ -158,6 +152,20 @@ class Walk:
             has_whole_package = any(one.is_package and one.tests for one in inner)
             _ask(place, inner, question, prefers_rivals=several or has_whole_package)
         return []
+
+    def _rest(self, place: Place, problems: list[Place]) -> list[Place]:
+        """Name the tests of a folder that are in none of its problems. Return the places of its other files."""
+        taken = {problem.path for problem in problems}
+        inputs = {given for given, _ in place.tests}
+        places = []
+        for path in place.files:
+            if not taken.isdisjoint([self._path(path), *self._path(path).parents]):
+                continue
+            if path in inputs:
+                self._skip(path.parent)
+            places += self._file(path)
+        self._skip(*zip_beside(place.folder, self.root))
+        return places
 
     def _places_of(self, part: Part, whole: Place) -> list[Place]:
         if part.is_folder and (below := self._below(part.path)):
@@ -199,12 +207,8 @@ class Walk:
     def _folder_or_zips(self, place: Place) -> None:
         """Offer the finished ZIPs of a working folder. A package's only ZIP is its own export, and is just named."""
         folder = self.root / place.path.relative_to(self.prefix)
-        # A jury's tools leave a ZIP beside the folder that it was made of.
-        beside = [] if folder == self.root else [path for path in [folder.with_name(f"{folder.name}.zip")] if path.is_file()]
-        inside = [path for name in (".", *RELEASE_FOLDERS) for path in sorted(folder.glob(f"{name}/*.zip"))]
-        counts = {path: self._finished_tests(path, place) for path in inside + beside}
-        finished = {path: count for path, count in counts.items() if count}
-        self._skip(*(path for path in beside if path not in finished))
+        finished = finished_zips(place, folder, self.root)
+        self._skip(*(path for path in zip_beside(folder, self.root) if path not in finished))
         if place.is_package:
             divide_it = len(finished) > 1 and max(finished.values()) < len(place.tests)
             if not divide_it:
@@ -214,13 +218,6 @@ class Walk:
             names = listed([path.name for path in finished], 5)
             question = f"{_shown(place)} looks like a working folder. What was used in the contest is more likely in {names}."
             _ask(place, [self._place(path) for path in finished], question, prefers_rivals=True)
-
-    def _finished_tests(self, path: Path, place: Place) -> int:
-        """Return the number of tests in a ZIP that is a package, or has more tests than its folder. For any other, return 0."""
-        names = _names_in(path) if target_within(path, self.root) and path.is_file() else []
-        count = len(plain.pairs_among(names, Path()))
-        is_package = any(name.name in PACKAGE_SETTINGS and len(name.parts) <= 2 for name in names)
-        return count if is_package or (count and not place.is_package and count > len(place.tests)) else 0
 
     def _as_listed(self, places: list[Place], folder: Path) -> list[Place]:
         """Put the problems that a file in the folder lists first, in the list's order. A listed problem is certain."""
@@ -303,14 +300,6 @@ def _as_one_problem(part: Part, top: Path) -> dict[str, Path]:
     return files
 
 
-def _names_in(archive: Path) -> list[Path]:
-    """Return the names of a ZIP's files. One that cannot be read has none."""
-    with suppress(BadArchive), open_archive(archive) as opened:
-        names = [Path(entry.filename.replace("\\", "/").lstrip("/")) for entry in opened.entries if not entry.is_dir()]
-        return [name for name in names if not any(map(is_ignored, name.parts))]
-    return []
-
-
 def _has_inputs(folder: Path) -> bool:
     return not is_history(folder) and any(path.suffix.lower() in {".in", ".inp", ".ans"} for path in plain.files_below(folder))
 
@@ -332,4 +321,5 @@ def _is_support(path: PurePosixPath, with_packages: set[PurePosixPath]) -> bool:
 
 
 def _children(folder: Path) -> list[Path]:
-    return sorted((path for path in folder.iterdir() if not is_ignored(path.name)), key=lambda path: natural_order(path.name))
+    paths = [path for path in folder.iterdir() if not is_ignored(path.name)]
+    return sorted(paths, key=lambda path: natural_order(path.name))

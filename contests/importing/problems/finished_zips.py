@@ -1,0 +1,42 @@
+"""Find the finished ZIPs of a working folder. Only their lists of files are read."""
+
+from contextlib import suppress
+from pathlib import Path
+
+from contests.importing.formats import plain
+from contests.importing.problems.places import Place
+from contests.importing.problems.unpacking import is_ignored, target_within
+from runners.agent.packages.zip_reader import BadArchive, open_archive
+
+PACKAGE_SETTINGS = frozenset({"problem.yaml", "domjudge-problem.ini", "problem.xml"})
+ZIP_FOLDERS = (".", "dist", "build", "export", "package", "packages", "zips")
+"""A working folder keeps its finished ZIPs in these."""
+
+
+def zip_beside(folder: Path, root: Path) -> list[Path]:
+    """Return the ZIP of a folder's name, which a jury's tools leave beside the folder that it was made of."""
+    path = folder.parent / f"{folder.name}.zip"
+    return [path] if folder != root and path.is_file() else []
+
+
+def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
+    """Return the ZIPs that are packages or have more tests than the place in `folder`, each with its number of tests."""
+    inside = [path for name in ZIP_FOLDERS for path in sorted(folder.glob(f"{name}/*.zip"))]
+    finished = {}
+    for path in inside + zip_beside(folder, root):
+        if not (target_within(path, root) and path.is_file()):
+            continue
+        names = _names_in(path)
+        count = len(plain.pairs_among(names, Path()))
+        is_package = any(name.name in PACKAGE_SETTINGS and len(name.parts) <= 2 for name in names)
+        if count and (is_package or (not place.is_package and count > len(place.tests))):
+            finished[path] = count
+    return finished
+
+
+def _names_in(archive: Path) -> list[Path]:
+    """Return the names of a ZIP's files, or an empty list if it cannot be read."""
+    with suppress(BadArchive), open_archive(archive) as opened:
+        names = [Path(entry.filename.replace("\\", "/").lstrip("/")) for entry in opened.entries if not entry.is_dir()]
+        return [name for name in names if not any(map(is_ignored, name.parts))]
+    return []
