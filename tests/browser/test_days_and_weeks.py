@@ -19,7 +19,7 @@ from tests import factories
 from tests.browser.asking import answer, asked, told
 from tests.support.browser import PASSWORD, PHONE
 from tests.support.checker import checked
-from tests.support.dropping import archive, problem
+from tests.support.dropping import archive, finish_import, problem
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
@@ -86,6 +86,8 @@ def add_problem(page, title, part, *, package=problem):
     told(page, f"Choose the part for {title}.zip")
     with page.expect_navigation():
         page.get_by_label("Part for new problems").select_option(label=part)
+    finish_import(page)
+    page.reload()
 
 
 def solve(page, letter, *points):

@@ -9,6 +9,7 @@ from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
 from tests.browser.asking import told
 from tests.support.browser import PHONE
+from tests.support.dropping import finish_import
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 TITLES = (
@@ -57,7 +58,8 @@ def test_a_contest_of_twelve_problems_and_sixty_teams_takes_25_clicks(visit, log
 
     clicks.number += 2  # the field, and the files in the browser's own window
     page.locator("input[name=package]").set_input_files(zips(tmp_path))
-    page.get_by_text("Lighthouse").wait_for()
+    finish_import(page)
+    page.get_by_role("link", name="Lighthouse").wait_for()
     shoot(page, "new-contest-2")
     clicks(page.get_by_role("link", name="Continue with teams"))
 
@@ -97,12 +99,14 @@ def test_a_zip_that_cannot_be_used_says_why_and_keeps_no_other_away(visit, log_i
     page.get_by_role("button", name="Continue with problems").click()
 
     page.locator("input[name=package]").set_input_files(files)
+    finish_import(page)
 
     page.get_by_text("apple-queue.zip cannot be used").first.wait_for()
-    assert page.get_by_role("link", name="Bridge Tolls").is_visible()
+    page.get_by_role("link", name="Bridge Tolls").wait_for()
     shoot(page, "a-faulty-package")
     zips(tmp_path, TITLES[:1])
     page.locator("input[name=package]").set_input_files(files[:1])
+    finish_import(page)
     page.get_by_role("link", name="Apple Queue").wait_for()
     assert not page.get_by_text("cannot be used").count()
 
@@ -113,6 +117,7 @@ def test_problems_are_put_in_order_by_the_keyboard(visit, log_in, tmp_path):
     page.get_by_label("Name").fill("Practice")
     page.get_by_role("button", name="Continue with problems").click()
     page.locator("input[name=package]").set_input_files(zips(tmp_path, TITLES[:3]))
+    finish_import(page)
     page.get_by_role("link", name="Crane Puzzle").wait_for()
 
     with page.expect_navigation():

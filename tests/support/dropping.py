@@ -7,6 +7,9 @@ from pathlib import Path
 
 from django.core.files.uploadedfile import SimpleUploadedFile
 
+from tests.support.reading import attributes
+from tests.support.tasks import run_tasks
+
 
 def problem(title, settings="limits: {time_limit: 2}"):
     tests = {f"data/{kind}/1.{ending}": text for kind in ("sample", "secret") for ending, text in (("in", "1 2\n"), ("ans", "3\n"))}
@@ -35,3 +38,25 @@ def drop(client, contest, **zips):
     """Drop a ZIP for each keyword, and return the list of problems."""
     files = [SimpleUploadedFile(f"{name}.zip", archive(content)) for name, content in zips.items()]
     return client.post(f"/admin/contest/{contest.slug}/problems/add", {"package": files}, follow=True)
+
+
+def drop_from_page(client, contest, files, **fields):
+    """Drop files, by name and content, as the page does. No task has run when this returns."""
+    uploads = [SimpleUploadedFile(name, content) for name, content in files.items()]
+    return client.post(f"/admin/contest/{contest.slug}/problems/add", {"package": uploads, "background": "1", **fields}, follow=True)
+
+
+def confirm(client, contest):
+    """Confirm the ticked reading of each drop that asks, import it, and return the list of problems."""
+    address = f"/admin/contest/{contest.slug}/problems/"
+    page = client.get(address)
+    for action in attributes(page, "[data-guesses]", "action"):
+        client.post(action, {"candidate": attributes(page, f"[action='{action}'] [checked]", "value")})
+    run_tasks()
+    return client.get(address)
+
+
+def finish_import(page):
+    """Do the worker's part, once a browser's page shows a drop that waits for it."""
+    page.get_by_text("Waiting for its turn").first.wait_for()
+    run_tasks()

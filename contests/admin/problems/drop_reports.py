@@ -1,4 +1,4 @@
-"""What the pages say of a contest's drops: progress, questions, refusals, and what was passed over."""
+"""Describe a contest's drops: progress, questions, refusals, and what was passed over."""
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -110,10 +110,11 @@ class DropReport:
             named.update(paths)
             if paths and candidate.assignment:
                 lines.append(f"{candidate.assignment.slug} is from {candidate.key}. Passed over: {', '.join(paths)}.")
-        left_out = [candidate for candidate in self._in_state(CandidateState.LEFT_OUT) if candidate.key not in named]
+        left_out = [place_of(candidate) for candidate in self._in_state(CandidateState.LEFT_OUT) if candidate.key not in named]
         if left_out:
-            lines.append(f"Left out: {', '.join(place_of(candidate) for candidate in left_out)}.")
-        if skipped := [path for path in self.drop.skipped if path not in named]:
+            lines.append(f"Left out: {', '.join(left_out)}.")
+        skipped = [path for path in self.drop.skipped if path not in named]
+        if skipped:
             lines.append(f"Not taken for a problem: {', '.join(skipped)}.")
         return lines
 

@@ -71,7 +71,8 @@ def _record(drop: Drop, readings: Readings, search: Search) -> None:
             contest_files=sorted(search.contest_files),
             kept_id=drop.upload_id if is_whole_contest and drop.purpose == DropPurpose.PROBLEMS else None,
         )
-        states.dismiss_refusals(drop.contest_id, [drop.name, *(candidate.name for candidate in candidates)], before=drop)
+        names = [drop.name, *(candidate.name for candidate in candidates)]
+        states.dismiss_refusals(drop.contest_id, names, before=drop)
 
 
 def _candidate(drop: Drop, position: int, found: Found, *, doubt: str = "") -> DropCandidate:
@@ -142,7 +143,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None) -> None:
         with one_transaction():
             states.lock_running(drop)
             if _is_waiting(candidate):
-                _mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
+                mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
         _measure(candidate)
 
@@ -151,7 +152,8 @@ def _is_waiting(candidate: DropCandidate) -> bool:
     return DropCandidate.objects.filter(id=candidate.id, state=CandidateState.WAITING).exists()
 
 
-def _mark(candidate: DropCandidate, state: CandidateState, *, reason: str = "", assignment: Assignment | None = None) -> None:
+def mark(candidate: DropCandidate, state: CandidateState, *, reason: str = "", assignment: Assignment | None = None) -> None:
+    """Write a waiting candidate's result. The caller holds the drop's lock."""
     candidate.state = state
     candidate.reason = reason
     candidate.assignment = assignment
@@ -169,7 +171,7 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         if drop.part_id and part is None:
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
-    _mark(candidate, CANDIDATE_STATES[state], assignment=problem)
+    mark(candidate, CANDIDATE_STATES[state], assignment=problem)
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
         LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)

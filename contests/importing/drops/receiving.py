@@ -43,13 +43,16 @@ def receive_files(uploads: Sequence[Upload], *, like: Drop, in_background: bool)
     drops = []
     loose = []
     for upload in sorted(uploads, key=lambda upload: natural_order(upload.name)):
-        if _is_archive(upload) or _is_fps(upload):
+        if _holds_problems(upload):
             drops.append(receive(_named(like, upload.name), [upload], in_background=in_background))
         else:
             loose.append(upload)
     if loose:
         name = loose[0].name if len(loose) == 1 else _name_of_loose_files(loose, like.contest)
-        drops.append(receive(_named(like, name), loose, in_background=in_background))
+        drop = receive(_named(like, name), loose, in_background=in_background)
+        # One of them may have been dropped alone before.
+        states.dismiss_refusals(drop.contest_id, [upload.name for upload in loose], before=drop)
+        drops.append(drop)
     return drops
 
 
@@ -61,7 +64,7 @@ def receive(drop: Drop, uploads: Sequence[Upload], *, in_background: bool) -> Dr
     """Store the files and save the new drop. One that cannot be stored is saved with its refusal."""
     drop.name = clean_name(drop.name)
     try:
-        with _as_zip(uploads) as content:
+        with _as_one_file(uploads) as content:
             file = packages.keep(content, name=drop.name)
     except Refusal as refusal:
         drop.state = DropState.DONE
@@ -86,6 +89,10 @@ def begin(drop: Drop, file: StoredFile, *, in_background: bool) -> Drop:
     return drop
 
 
+def _holds_problems(upload: Upload) -> bool:
+    return _is_archive(upload) or _is_fps(upload)
+
+
 def _is_archive(upload: Upload) -> bool:
     suffix = PurePosixPath(upload.name).suffix.lower()
     if suffix in ARCHIVE_SUFFIXES:
@@ -101,14 +108,14 @@ def _is_fps(upload: Upload) -> bool:
 
 
 @contextmanager
-def _as_zip(uploads: Sequence[Upload]) -> Iterator[IO[bytes]]:
-    """Provide the only archive among the uploads, or else a ZIP of them all. Raises PackageRefused."""
+def _as_one_file(uploads: Sequence[Upload]) -> Iterator[IO[bytes]]:
+    """Provide a single upload as it is, and several as a ZIP. Raises PackageRefused."""
     first = uploads[0]
-    if len(uploads) == 1 and _is_archive(first):
+    if len(uploads) == 1:
+        if not _holds_problems(first):
+            raise PackageRefused(ONE_LOOSE_FILE)
         yield first.content
         return
-    if len(uploads) == 1 and not _is_fps(first):
-        raise PackageRefused(ONE_LOOSE_FILE)
     names = [clean_name(upload.name) for upload in uploads]
     if len(set(names)) < len(names):
         raise PackageRefused("Two of the files have the same name. Make a ZIP of their folders, and drop that.")
@@ -131,5 +138,5 @@ def _name_of_loose_files(uploads: Sequence[Upload], contest: Activity) -> str:
         if not GENERIC_NAME.fullmatch(stem):
             return f"{stem}.zip"
     coming = set(contest.drops.filter(upload__isnull=False).values_list("name", flat=True))
-    names = (f"problem-{number}.zip" for number in count(1))
+    names = (f"Problem {number}.zip" for number in count(1))
     return next(name for name in names if name not in coming and packages.from_file(contest, name) is None)

@@ -9,8 +9,8 @@ from django.contrib.auth.models import User
 
 from contests.importing.drops import states
 from contests.importing.drops.contest_reading import read_contest_drop
-from contests.importing.drops.problem_import import import_problems_of
-from contests.models import Drop, DropPurpose, DropState
+from contests.importing.drops.problem_import import import_problems_of, mark
+from contests.models import CandidateState, Drop, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
 from contests.tasks import Queue, scratch, task
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
@@ -21,10 +21,13 @@ from judging.transactions import one_transaction
 
 
 def _show_failure(reason: str, *, contest: str) -> None:
-    """End the drop at which the task stopped, and leave the later ones to a new task."""
+    """Refuse the problem at which the task stopped, or else its whole drop. A new task imports the rest."""
     unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
     if drop := unfinished.select_for_update().first():
-        _fail(drop, reason)
+        if candidate := drop.candidates.filter(state=CandidateState.WAITING).first():
+            mark(candidate, CandidateState.REFUSED, reason=f"Its import failed. {reason}")
+        else:
+            _fail(drop, reason)
     if unfinished.exists():
         import_drops.defer(contest=contest)
 
