@@ -29,7 +29,7 @@ groups:
           severity: critical
         annotations:
           summary: Jobs wait in the pool {{ $labels.pool }}, and none of its runners is working.
-          description: Start, allow or resume a runner of this pool.
+          description: Start, approve or resume a runner of this pool.
 
       - alert: AssizeLongWait
         expr: >-

@@ -42,14 +42,14 @@ class LocalRunner(Part):
         """Say a refusal once, however often the runner repeats it."""
         self._decided = False
         if ended.exit_code == EXIT_REVOKED:
-            refusal = f"An operator removed its runner.\nRemedy: delete {self._state / 'key'}"
+            refusal = f"An operator revoked its runner's key.\nRemedy: delete {self._state / 'key'}"
         elif ended.exit_code == EXIT_REFUSED and ended.last_words():
             refusal = ended.last_words().rpartition("assize-agent: ")[2]
         else:
             super().report(ended)
             return
         if refusal != self._refusal:
-            self._say(f"THIS MACHINE DOES NOT JUDGE: {refusal}\nSubmissions wait until that is mended, or another machine judges them.")
+            self._say(f"THIS MACHINE DOES NOT JUDGE: {refusal}\nSubmissions wait until that is mended, or another runner judges them.")
         self._refusal = refusal
 
 

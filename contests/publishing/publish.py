@@ -68,7 +68,7 @@ class Readiness:
         if Override.OPEN in left:
             raise ActivityOpen
         if Override.UNJUDGED in left and self.open:
-            raise ResultsOpen(f"{many(self.open, 'judging')} of this contest {'is' if self.open == 1 else 'are'} not over yet.")
+            raise ResultsOpen(f"{many(self.open, 'job')} of this contest {'is' if self.open == 1 else 'are'} not over yet.")
         if Override.UNJUDGED in left:
             without = f"{many(self.unjudged, 'submission')} {'has' if self.unjudged == 1 else 'have'} no verdict."
             raise ResultsOpen(f"{without} Rejudge, or choose Do not count.")

@@ -112,7 +112,7 @@ def _facts_of_verdict(document: Document, result: Document, proved: Proved) -> I
     yield "whether the verdict was set by hand", result.get("byHand", False), true.by_hand
     if "job" not in result and not true.by_hand:
         yield "the verdict", result.get("verdict"), None
-    yield "the judging that counts", result.get("job"), true.job
+    yield "the job that counts", result.get("job"), true.job
     yield "the verdict", result.get("verdict"), true.verdict
     yield "the score", result.get("score"), true.score
     yield "the maximum score", result.get("maxScore"), true.max_score

@@ -59,7 +59,7 @@ def later_changes(ledger: Ledger, published: Published) -> Iterator[str]:
     listed, latest = _counted(before), _counted(after)
     kept = listed.keys() & latest.keys()
     if judged := sum(listed[key].source != latest[key].source for key in kept):
-        yield f"for {judged} of the submissions another judging counts since these results were published"
+        yield f"for {judged} of the submissions another job counts since these results were published"
     if moved := len(listed.keys() ^ latest.keys()) + sum(listed[key].counts != latest[key].counts for key in kept):
         yield f"{many(moved, 'submission')} began or ceased to count since these results were published"
     ruling = ("activity", "round", "assignment", "participant", "disqualification", "interruption", "window_length", "personal_time")

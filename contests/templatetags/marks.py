@@ -12,7 +12,7 @@ from contests.admin.menu import current_contest
 from contests.admin.shared import html
 from contests.admin.shared.json_preview import document
 from judging.files.file_responses import shown
-from judging.health.wording import reworded
+from judging.rules.wording import reworded
 
 register = template.Library()
 

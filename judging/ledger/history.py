@@ -9,6 +9,7 @@ from uuid import UUID
 from judging.ledger.replay import format_1
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.states import Cause, JobState, RecordType
+from judging.rules.wording import reworded
 
 
 @dataclass(frozen=True, slots=True)
@@ -68,8 +69,8 @@ _SETS_DEADLINE = {RecordType.LEASED, RecordType.RENEWED, RecordType.STARTED}
 _PLAIN: dict[str, str] = {
     RecordType.STARTED: "The run itself begins; from here the hard limit counts.",
     RecordType.ARRIVED: "What the run left was stored, and is turned into the result.",
-    RecordType.FAILED: "The run failed; no other machine tries.",
-    RecordType.HEARD: "Heard from the machine; the deadline did not move.",
+    RecordType.FAILED: "The run failed; no other runner tries.",
+    RecordType.HEARD: "Heard from the runner; the deadline did not move.",
     RecordType.PRIORITISED: "Its priority was changed.",
     RecordType.VOIDED: "The verdict was removed: it no longer counts.",
     RecordType.CANCELLED: "Cancelled.",
@@ -77,7 +78,7 @@ _PLAIN: dict[str, str] = {
     RecordType.SUPERSEDED: "Replaced by a newer attempt while it waited.",
     RecordType.DISPLACED: "Came back, and gave way to a newer urgent attempt.",
     RecordType.RECLAIMED: "Its row was removed when its retention ended.",
-    RecordType.RESTORED: "Its row was restored from the audit log, without the files that the machine had sent.",
+    RecordType.RESTORED: "Its row was restored from the audit log, without the files that the runner had sent.",
     RecordType.EXCLUDED: "The submission was taken out of the count.",
     RecordType.INCLUDED: "The submission counts again.",
     RecordType.WITHDRAWN: "The submission was deleted for ever: it does not count and is never judged again.",
@@ -86,13 +87,13 @@ _PLAIN: dict[str, str] = {
     RecordType.RENEWED: "The lease was renewed.",
 }
 _CAUSES = {
-    Cause.INFRASTRUCTURE: "The machine could not judge it (infrastructure failure).",
-    Cause.UNDONE: "The delivery was undone: the machine was gone before it was answered.",
-    Cause.REVOKED: "The machine's key was revoked.",
+    Cause.INFRASTRUCTURE: "The runner could not judge it (infrastructure failure).",
+    Cause.UNDONE: "The lease was undone: the runner was gone before it was answered.",
+    Cause.REVOKED: "The runner's key was revoked.",
     Cause.OPERATOR: "An operator returned it to the queue.",
-    Cause.SILENT: "The machine was connected and silent for too long.",
-    Cause.KEY_REPLACED: "The machine was given another key for the channel.",
-    Cause.EXHAUSTED: "Its deliveries are used up.",
+    Cause.SILENT: "The runner was connected and silent for too long.",
+    Cause.KEY_REPLACED: "The runner was given another key for the channel.",
+    Cause.EXHAUSTED: "Its leases are used up.",
 }
 
 
@@ -103,15 +104,15 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
             yield "Submitted." if data.get("attempt") == 1 else f"Rejudge: attempt {data.get('attempt')} was opened."
             yield from ("Urgent." for _ in range(bool(data.get("urgent"))))
         case RecordType.LEASED:
-            number = f" (delivery {after.deliveries} of {after.cap})" if after else ""
-            yield f"Handed out for {data.get('granted')} s{number}."
+            number = f" (lease {after.deliveries} of {after.cap})" if after else ""
+            yield f"Claimed for {data.get('granted')} s{number}."
         case RecordType.ADMITTED:
             yield f"Handed to an outside judge as {data.get('outside')!r}."
         case RecordType.RELEASED:
-            yield "The machine gave it back because it is stopping."
+            yield "The runner gave it back because it is stopping."
         case RecordType.EXPIRED:
-            heard = "" if before is None or before.heard else " The machine was never heard of."
-            yield f"The lease ran out.{heard}"
+            heard = "" if before is None or before.heard else " The runner was never heard of."
+            yield f"The lease expired.{heard}"
         case RecordType.REQUEUED:
             yield _CAUSES.get(_cause(data), "It went back to the queue.")
         case RecordType.REFUSED:
@@ -126,14 +127,14 @@ def _words(record: Told, before: JobRow | None, after: JobRow | None) -> Iterato
 
 
 _WHY = {
-    "runner.lease.stale": "it no longer held the judging under this lease",
-    "runner.lease.foreign": "the lease is another machine's",
+    "runner.lease.stale": "it no longer held the job under this lease",
+    "runner.lease.foreign": "the lease is another runner's",
 }
 
 
 def _report(data: Mapping[str, Scalar]) -> str:
     if data.get("unjudgeable"):
-        return "Reported that no machine can judge it."
+        return "Reported that no runner can judge it."
     return f"Reported: {data.get('verdict')}." if data.get("judged") else "Reported an infrastructure failure."
 
 
@@ -162,11 +163,11 @@ def _consequence(before: JobRow | None, after: JobRow | None) -> Iterator[str]:
     if before is None or after is None:
         return
     if after.state is JobState.FAILED and before.state is not JobState.FAILED:
-        yield after.reason or "Given up."
+        yield reworded(after.reason) or "Given up."
     elif before.state is JobState.RUNNING and after.state is JobState.QUEUED:
         given_back = after.deliveries < before.deliveries
         yield "Back in the queue;"
-        yield "the delivery was given back." if given_back else f"delivery {after.deliveries} of {after.cap} counted."
+        yield "this lease does not count." if given_back else f"lease {after.deliveries} of {after.cap} counted."
 
 
 _GOOD = {RecordType.REPORTED}

@@ -24,9 +24,9 @@ def cancel(job: UUID, *, by: str, reason: str) -> UUID | None:
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state not in OPEN:
-            raise JobStateWrong(f"This judging is {row.state} already; one that is over never changes.")
+            raise JobStateWrong(f"This job is {row.state} already; one that is over never changes.")
         if row.outcome is not None:
-            raise JobStateWrong("The output of this judging has arrived; it is being turned into a result.")
+            raise JobStateWrong("The output of this job has arrived; it is being turned into a result.")
         locked.move(job, RecordType.CANCELLED, actor=by, reason=storable(reason) or "cancelled")
         instead = _put_back(locked, job, by=by)
         locked.write()

@@ -18,7 +18,7 @@ def prioritise(job: UUID, priority: Priority, *, by: str, reason: str) -> None:
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state not in OPEN:
-            raise JobStateWrong(f"This judging is {row.state} already.")
+            raise JobStateWrong(f"This job is {row.state} already.")
         if row.priority != priority:
             locked.move(job, RecordType.PRIORITISED, actor=by, priority=int(priority), reason=storable(reason))
         locked.write()

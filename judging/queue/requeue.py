@@ -18,7 +18,7 @@ def give_back(job: UUID, *, by: str, reason: str) -> None:
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state is not JobState.RUNNING or row.outcome is not None:
-            raise JobStateWrong("No machine has this judging.")
+            raise JobStateWrong("No runner holds this job.")
         words = storable(reason) or None
         locked.move(job, RecordType.REQUEUED, actor=by, cause=Cause.OPERATOR, token=str(row.token), reason=words)
         locked.returned(job, actor=by)

@@ -83,7 +83,7 @@ def _explain(language: str, machines: Sequence[Machine]) -> str:
         missing = sorted({feature for machine in old for feature in machine.missing_features})
         lacking = f" (missing: {', '.join(missing)})" if missing else ""
         return f"The problem's package needs a newer runner{lacking}. Upgrade Assize on {_names(old)}.{other}"
-    which = "working machine" if able else "machine"
+    which = "working runner" if able else "runner"
     return f"No {which} has {_title(language)}. Install it on {_names(asking)}, and restart the runner.{other}"
 
 

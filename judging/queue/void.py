@@ -19,7 +19,7 @@ def void(job: UUID, *, by: str, reason: str) -> None:
         locked = lock_job(job)
         row = locked.jobs[job]
         if row.state is not JobState.COMPLETED or row.voided_at is not None:
-            raise JobStateWrong("This judging has no result that counts.")
+            raise JobStateWrong("This job has no result that counts.")
         locked.move(job, RecordType.VOIDED, actor=by, reason=storable(reason))
         locked.write()
         announce(Judged(row.submission))

@@ -116,7 +116,7 @@ def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: C
     what = f"language {language.id}"
     missing = ", ".join(tool for tool in language.tools if tool not in toolchains.paths)
     if missing:
-        return Finding(what, True, f"not here: {missing} not found; other machines get its jobs", mark="-")
+        return Finding(what, True, f"not here: {missing} not found; other runners get its jobs", mark="-")
     source, given = Blob.of(language.trial.encode()), Blob.of(SAID.encode())
     name = f"main{language.extensions[0]}"
     try:

@@ -12,8 +12,8 @@ from django.utils import timezone
 from contests.admin.queue.reaper import cron_line
 from contests.pools import routing
 from judging import queue
-from judging.health.wording import reworded
 from judging.models import Installation, Job
+from judging.rules.wording import reworded
 from runners.models import Pool, Runner
 from runners.registration import note_pools
 from tests import factories

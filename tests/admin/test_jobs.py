@@ -43,7 +43,7 @@ def test_a_refusal_is_a_sentence_in_the_dialog(client):
 
     answer = act(client, job, "cancel")
 
-    assert "This judging is cancelled already; one that is over never changes." in words(answer)
+    assert "This job is cancelled already; one that is over never changes." in words(answer)
     assert "job.state" not in words(answer)
     assert told(client) == []
 
@@ -239,8 +239,8 @@ def test_the_story_tells_who_held_it_until_when_and_why_it_came_back(client, clo
     page = page_of(client, claimed.row.id)
 
     assert job == claimed.row.id
-    assert "Handed out for 600 s (delivery 1 of 5). Until" in page
-    assert "The lease ran out. The machine was never heard of. Back in the queue; the delivery was given back." in page
+    assert "Claimed for 600 s (lease 1 of 5). Until" in page
+    assert "The lease expired. The runner was never heard of. Back in the queue; this lease does not count." in page
     assert box.runner.name in page
     assert "the reaper" in page
 
@@ -262,7 +262,7 @@ def test_a_job_that_was_given_up_shows_the_reason(client):
     failure = queue.Report(infrastructure_failure=True, failure_reason="disk full")
     queue.report(claimed.row.id, failure, token=claimed.row.token, runner=box.id)
 
-    assert "Given up after 1 deliveries: infrastructure failure: disk full" in page_of(client, claimed.row.id)
+    assert "Given up after 1 lease: infrastructure failure: disk full" in page_of(client, claimed.row.id)
 
 
 NO_LANGUAGE = "the job's props name no language"

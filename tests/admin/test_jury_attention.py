@@ -107,7 +107,7 @@ def test_a_machine_that_fell_silent_at_work_is_opened_from_there(cup, jury, cloc
     assert "judge-04 Ravens, A" in words(jury.get(OVERVIEW))
     clock.forward(seconds=46)
 
-    assert "Judging now" in follow(jury, "Open judge-04")
+    assert "Leases that it holds" in follow(jury, "Open judge-04")
 
 
 def test_what_a_machine_judges_for_others_is_not_told(cup, jury, clock):
@@ -162,4 +162,4 @@ def test_a_submission_in_a_language_that_the_machines_lack_says_where_to_install
     job, admin = Job.objects.get(), factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
 
     for page in (OVERVIEW, f"{OVERVIEW}submissions/{job.submission_id}/", f"/admin/judging/job/{job.id}/change/"):
-        assert "No machine has Python 3. Install it on judge-04" in words(admin.get(page, follow=True)), page
+        assert "No runner has Python 3. Install it on judge-04" in words(admin.get(page, follow=True)), page

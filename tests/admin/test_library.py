@@ -195,7 +195,7 @@ def test_a_problem_s_type_can_be_corrected_until_a_contest_uses_it(client):
     client.post(address, said | {"title": "Add", "problem_type": "output-only@1"})
 
     problem.refresh_from_db()
-    assert "No judging machine knows icpc@l." in refused
+    assert "No runner knows icpc@l." in refused
     assert (problem.title, problem.problem_type, problem.max_deliveries) == ("Add", "icpc@1", 3)
     assert (problem.timeout_seconds, problem.adapter) == (60, "exit-code")
 

@@ -112,7 +112,7 @@ def test_an_installation_that_nobody_sweeps_says_so(client, clock):
     queue.sweep()
     clock.forward(minutes=3)
 
-    assert "nothing has looked for them lately" in dashboard(client)
+    assert "The reaper has not run lately" in dashboard(client)
 
 
 def test_a_lease_that_is_over_and_a_long_wait_are_told(client, clock):

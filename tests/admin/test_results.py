@@ -139,11 +139,11 @@ def test_the_checker_accepts_only_the_judging_that_counted(cup, tmp_path):
     [result] = document["results"]
 
     assert checked(document, tmp_path) == "equal: 2 teams, 1 submissions\n"
-    assert "another judging counts since these results were published\nequal" in checked(first, tmp_path)
+    assert "another job counts since these results were published\nequal" in checked(first, tmp_path)
     others = [result | {"job": str(job.id), "verdict": "Accepted"} for job in sent.jobs.exclude(attempt=2)]
     unjudged = {name: value for name, value in result.items() if name not in {"job", "verdict"}}
     for other in (*others, unjudged):
-        assert "the judging that counts is published as" in checked(document | {"results": [other]}, tmp_path)
+        assert "the job that counts is published as" in checked(document | {"results": [other]}, tmp_path)
     assert "listed twice" in checked(document | {"results": [result, result]}, tmp_path)
 
 

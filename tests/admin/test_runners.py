@@ -244,7 +244,7 @@ def test_a_new_machine_is_connected_while_it_asks_whether_it_is_allowed(client, 
     assert is_connected(client, box)
     act(client, box, "approve", compared="on")
 
-    assert told(client) == [f"{box.runner.name} may judge now."]
+    assert told(client) == [f"{box.runner.name} is approved and may judge now."]
     assert is_connected(client, box)
 
 

@@ -39,7 +39,7 @@ def story(*moves):
 def test_a_delivery_says_for_how_long_and_until_when():
     line = tell(records(("submitted", OPENED), ("leased", LEASED)))[1]
 
-    assert line.words == "Handed out for 600 s (delivery 1 of 2)."
+    assert line.words == "Claimed for 600 s (lease 1 of 2)."
     assert line.until == NOON + timedelta(minutes=12)
 
 
@@ -48,7 +48,7 @@ def test_a_lease_nobody_was_heard_of_is_given_back():
     data: dict[str, Any] = {"token": str(TOKEN), "free": 3}
     lines = tell([*records(("submitted", OPENED), ("leased", LEASED)), Told(3, NOON + timedelta(minutes=13), kind, JOB, "reaper", data)])
 
-    assert lines[-1].words == "The lease ran out. The machine was never heard of. Back in the queue; the delivery was given back."
+    assert lines[-1].words == "The lease expired. The runner was never heard of. Back in the queue; this lease does not count."
 
 
 def test_an_infrastructure_failure_counts_and_keeps_the_runner_s_words_apart():
@@ -60,7 +60,7 @@ def test_an_infrastructure_failure_counts_and_keeps_the_runner_s_words_apart():
         )
     )[-1]
 
-    assert line.words == "The machine could not judge it (infrastructure failure). Back in the queue; delivery 1 of 2 counted."
+    assert line.words == "The runner could not judge it (infrastructure failure). Back in the queue; lease 1 of 2 counted."
     assert line.reason == "<b>disk</b>"
 
 
@@ -72,19 +72,19 @@ def test_a_job_that_is_given_up_says_after_how_many():
         ("requeued", {"cause": "infrastructure failure", "token": str(TOKEN), "reason": "disk"}), ("leased", again), ("reported", failed)
     )
 
-    assert words[-1] == "Reported an infrastructure failure. Given up after 2 deliveries: infrastructure failure: disk"
+    assert words[-1] == "Reported an infrastructure failure. Given up after 2 leases: infrastructure failure: disk"
 
 
 def test_a_record_of_a_later_version_is_told_and_loses_nothing():
     words = story(("teleported", {"to": "mars"}), ("heard", {"token": str(TOKEN)}))
 
-    assert words[-2:] == ["teleported: a record this version does not know.", "Heard from the machine; the deadline did not move."]
+    assert words[-2:] == ["teleported: a record this version does not know.", "Heard from the runner; the deadline did not move."]
 
 
 def test_records_that_do_not_fit_each_other_are_still_told():
     lines = tell(records(("leased", LEASED), ("reported", {"judged": True, "verdict": "Accepted", "token": "x"})))
 
-    assert [line.words for line in lines] == ["Handed out for 600 s.", "Reported: Accepted."]
+    assert [line.words for line in lines] == ["Claimed for 600 s.", "Reported: Accepted."]
 
 
 @pytest.mark.parametrize("kind", list(RecordType))
@@ -127,7 +127,7 @@ def test_a_quiet_installation_raises_nothing():
         ({"audit": AuditFacts(None, behind=True)}, False),
         ({"pending": 1}, False),
         ({"paused_lanes": 2}, False),
-        ({"stuck": ("No approved machine can judge x.",)}, True),
+        ({"stuck": ("No approved runner can judge x.",)}, True),
         ({"oldest": NOON - timedelta(minutes=11)}, True),
         ({"overdue": 1}, True),
         ({"overtime": 1}, False),

@@ -29,7 +29,7 @@ def page_with(client, source, *, file_name="main.py"):
 
 @pytest.mark.slow
 def test_a_judging_without_a_result_shows_no_score(client):
-    assert texts(page_with(client, b"print(1)"), ".az-judging p.az-faint") == ["problem version 1 · judging 1"]
+    assert texts(page_with(client, b"print(1)"), ".az-judging p.az-faint") == ["problem version 1 · job 1"]
 
 
 def test_markup_in_a_source_is_text(client):

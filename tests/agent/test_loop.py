@@ -181,7 +181,7 @@ def test_the_log_says_which_key_to_approve_where_and_when_that_was_done(server, 
     # In groups, as the operators' page shows it.
     grouped = " ".join(fingerprint[place : place + 4] for place in range(0, 64, 4))
 
-    assert f"waiting for approval of key {grouped}. An operator must allow it at /admin/, Machines (runners)." in caplog.text
+    assert f"waiting for approval of key {grouped}. An operator must approve it at /admin/, under Runners." in caplog.text
     assert "approved:" not in caplog.text
     server.runners[fingerprint]["state"] = "approved"
     server.until(lambda: server.called("claim"))

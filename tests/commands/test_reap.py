@@ -68,10 +68,10 @@ def test_a_bad_row_fails_the_run_after_the_others_were_swept(clock, monkeypatch)
     monkeypatch.setattr("judging.queue.reap.lock_free_jobs", break_one)
     said = StringIO()
 
-    with pytest.raises(CommandError, match="1 rows could not be swept"):
+    with pytest.raises(CommandError, match="The reaper failed at 1 row"):
         call_command("reap", stdout=said)
 
-    assert said.getvalue() == "1 lease expired, 1 job returned to the queue, 1 row could not be swept\n"
+    assert said.getvalue() == "1 lease expired, 1 job returned to the queue, 1 row failed\n"
     assert Job.objects.get(id=good.job).state == "queued"
     assert Job.objects.get(id=bad.job).state == "running"
 
@@ -96,7 +96,7 @@ def test_a_database_that_is_gone_fails_the_run(transactional_db, monkeypatch):
     connection.close()
     with monkeypatch.context() as patched:
         patched.setattr("django.db.backends.base.base.BaseDatabaseWrapper.ensure_connection", gone)
-        with pytest.raises(CommandError, match="could not be swept"):
+        with pytest.raises(CommandError, match="The reaper could not run"):
             call_command("reap", stdout=StringIO())
 
 

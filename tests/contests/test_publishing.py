@@ -71,7 +71,7 @@ def test_nothing_is_published_while_anything_is_open(contest, student, judged):
     send(student, contest)
     audit()
 
-    with pytest.raises(ResultsOpen, match="1 judging of this contest is not over yet"):
+    with pytest.raises(ResultsOpen, match="1 job of this contest is not over yet"):
         publish(contest)
 
     assert not Publication.objects.exists()

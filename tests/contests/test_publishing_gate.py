@@ -74,7 +74,7 @@ def test_nothing_is_published_while_a_rejudging_is_half_opened_unless_it_is_kept
     if aside:
         assert [row["verdict"] for row in rows(publish(contest))] == ["Accepted", "Accepted"]
         return
-    with pytest.raises(ResultsOpen, match="1 judging of this contest is not over yet"):
+    with pytest.raises(ResultsOpen, match="1 job of this contest is not over yet"):
         publish(contest)
     queue.work_off()
     judge(box, WRONG)
@@ -93,7 +93,7 @@ def test_nothing_is_published_while_an_outcome_that_came_too_late_waits_to_becom
     assert Job.objects.get(id=job.row.id).state == "failed"
     assert outcome is not None
 
-    with pytest.raises(ResultsOpen, match="1 judging of this contest is not over yet"):
+    with pytest.raises(ResultsOpen, match="1 job of this contest is not over yet"):
         publish(contest)
     process(outcome)
     assert rows(publish(contest))[0]["verdict"] == "Accepted"

@@ -77,10 +77,10 @@ def test_the_list_before_the_start_names_languages_that_no_machine_can_judge(cup
     before = words(jury.get("/admin/contest/cup/"))
     machine_with(*known)
 
-    assert "No machine can judge" not in before
-    assert "No machine can judge TypeScript, Ruby: teams cannot choose them Machines" in words(jury.get("/admin/contest/cup/"))
+    assert "No runner can judge" not in before
+    assert "No runner can judge TypeScript, Ruby: teams cannot choose them Runners" in words(jury.get("/admin/contest/cup/"))
     machine_with("ruby")
-    assert "No machine can judge TypeScript: teams cannot choose it Machines" in words(jury.get("/admin/contest/cup/"))
+    assert "No runner can judge TypeScript: teams cannot choose it Runners" in words(jury.get("/admin/contest/cup/"))
 
 
 @pytest.mark.parametrize("language", OTHERS)

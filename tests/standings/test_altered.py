@@ -314,7 +314,7 @@ def test_honest_results_still_check_after_everything_has_changed(olympiad, tmp_p
     clock.forward(days=400)
     assert queue.prune(before=database_now(), lanes=[lane])
     notes = [
-        "note: for 1 of the submissions another judging counts since these results were published",
+        "note: for 1 of the submissions another job counts since these results were published",
         "note: 1 submission began or ceased to count since these results were published",
         "note: the contest's settings, problems or teams have changed since these results were published",
         "note: the jury has withdrawn these results",

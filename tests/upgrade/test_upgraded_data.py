@@ -129,8 +129,8 @@ def test_the_pages_show_old_data(release):
     assert [page for page in of_jury if director.get(page, follow=True).status_code != 200] == []
     assert ("without a ranking" in words(director.get(of_jury[1], follow=True))) is (release.name == FIRST)
     history = " ".join(history_of(Submission.objects.filter(author=None).first().thread_id))
-    assert "The delivery was undone" in history
-    assert "Its deliveries are used up" in history
+    assert "The lease was undone" in history
+    assert "Its leases are used up" in history
 
 
 @pytest.mark.parametrize("release", [FIRST], indirect=True)

@@ -33,7 +33,7 @@ class Command(BaseCommand):
         )
         parser.add_argument("--port", type=int, default=8000, help="the site's port (8000)")
         parser.add_argument("--data", metavar="DIR", help="where everything is kept (ASSIZE_DATA); give other commands the same")
-        parser.add_argument("--no-runner", action="store_true", help="leave the judging to other machines")
+        parser.add_argument("--no-runner", action="store_true", help="leave the judging to other runners")
 
     def check_arguments(self, *, port: int, no_runner: bool, **_: Any) -> None:
         """Raise CommandError. This also runs before the data folder is made."""

@@ -32,11 +32,11 @@ from judging.files.blobs import storage
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import URGENT, Obstacle, strength
-from judging.health.wording import reworded
 from judging.models import Delivery, Installation, Job, ProblemVersion, RejudgingItem, RejudgingState, Thread, present_versions
 from judging.queue.unfit import unfit_lanes
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
+from judging.rules.wording import reworded
 from judging.text import many
 from runners.models import DEFAULT_POOL, Runner, RunnerState
 from runners.silence import is_silent
@@ -84,7 +84,7 @@ def _silent(contest: Activity, now: datetime) -> Iterator[Line]:
         what = f"It is judging {job.sender}'s {job.lane.assignment.slug}. "
         address = reverse("admin:runners_runner_change", args=[job.runner_id])
         yield Line(
-            f"machine {job.runner_id}",
+            f"runner {job.runner_id}",
             silent,
             conditional_escape(what) + conditional_escape(after_silence(job, now=now)),
             f"Open {name}",
@@ -108,7 +108,7 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
         address = reverse("admin:runners_runner_change", args=[lost[0].id])
         words = f"{name} has not answered for {length(now - seen)}."
         yield Line(
-            f"machine {lost[0].id}",
+            f"runner {lost[0].id}",
             words,
             _was_judging(lost[0], contest, waits=waits),
             f"Open {name}",
@@ -120,7 +120,7 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
         names = ", ".join(runner.name for runner in lost[:5]) + (f" and {len(lost) - 5} more" if len(lost) > 5 else "")
         words = f"{names}." + (" Submissions wait for a runner." if waits else "")
         address = reverse("admin:runners_runner_changelist")
-        yield Line("machines", f"{len(lost)} runners do not answer.", words, "Open runners", address, lost[0].last_seen_at, red=False)
+        yield Line("runners", f"{len(lost)} runners do not answer.", words, "Open runners", address, lost[0].last_seen_at, red=False)
 
 
 def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:

@@ -46,7 +46,7 @@ class NewVersion(Reason):
         label="Package",
         required=False,
         widget=UnfoldAdminFileFieldWidget,
-        help_text="A ZIP file. Without one no machine can judge the problem.",
+        help_text="A ZIP file. Without one no runner can judge the problem.",
     )
     image = forms.FileField(
         label="Judge image",
@@ -54,7 +54,7 @@ class NewVersion(Reason):
         widget=UnfoldAdminFileFieldWidget,
         help_text="The container image that judges the problem, as podman save or docker save writes it. Without a file, the image stays.",
     )
-    props = JsonField(label="Properties (props)", help_text="A JSON object that every machine gets with a submission, or nothing.")
+    props = JsonField(label="Properties (props)", help_text="A JSON object that every runner gets with a submission, or nothing.")
     anyway = forms.BooleanField(label="Keep it all the same", required=False, widget=UnfoldBooleanSwitchWidget)
     field_order = ("package", "image", "props", "reason", "anyway")
     facts: PackageFacts | None = None
@@ -130,8 +130,8 @@ class ProblemForm(forms.ModelForm):
         help_texts = {
             "problem_type": "The format of its packages. The reference program judges standard-io@1, icpc@1 and output-only@1. "
             "A problem of the type image@1 is judged by a container image of its own.",
-            "external": "Judged outside this installation, by machines that forward it.",
-            "max_deliveries": "How many machines may fail on a submission before it is given up.",
+            "external": "Judged outside this installation, by runners that forward it.",
+            "max_deliveries": "How many leases of a job may end without a verdict before it is given up.",
             "timeout_seconds": "How long judging a submission may take, all tests together. The package has the limits of a test.",
             "adapter": "How the output of a run becomes a verdict.",
             "file_paths": "Files in which a run on the channel may leave its verdict, such as /tmp/verdict.json. Separated by commas.",
@@ -147,7 +147,7 @@ class ProblemForm(forms.ModelForm):
         said: str = self.cleaned_data["problem_type"].strip()
         known = {*KINDS, IMAGE_TYPE, *Runner.objects.annotate(kind=Func("problem_types", function="unnest")).values_list("kind", flat=True)}
         if said not in known:
-            raise forms.ValidationError(f"No judging machine knows {said}. Known are {', '.join(sorted(known))}.")
+            raise forms.ValidationError(f"No runner knows {said}. Known are {', '.join(sorted(known))}.")
         return said
 
 

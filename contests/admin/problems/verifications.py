@@ -95,7 +95,7 @@ class Verify(PoolChoice):
         yield in_words(found)
         pools = frozenset(self.initial["pools"])
         able = strength(Need(self.row.problem.problem_type, self.row.problem.external, pools), queries.squads())
-        yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected machine')}, {able.idle} free."
+        yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected runner')}, {able.idle} free."
 
 
 def in_words(found: Preview) -> str:

@@ -25,9 +25,9 @@ from contests.pools.history import PoolHistory
 from judging import queue
 from judging.health import queries
 from judging.health.why_waiting import URGENT
-from judging.health.wording import reworded
 from judging.models import Delivery, Job
 from judging.rules.states import Cause, JobState
+from judging.rules.wording import reworded
 from runners.database import Clock
 
 

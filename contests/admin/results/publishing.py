@@ -86,7 +86,7 @@ class Publishing(Seen, Reason):
         """How much was judged, what is still open or on hold, when the ledger was audited last, and where the medals end."""
         ready = self.ready
         yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
-        yield f"{many(ready.open, 'judging')} not over yet." if ready.open else "Every judging is over."
+        yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
         for one in publishing.held_rejudgings(self.row):
             yield html.part("results/on_hold", contest=self.row, rejudging=one)
         yield from _replaced(self.row)

@@ -19,7 +19,7 @@ class MoreFilters(forms.Form):
     """Nothing fits while a field is wrong, so that a typing error never widens a rejudging."""
 
     language = forms.ChoiceField(required=False, choices=lambda: [("", "All"), *((one.id, one.title) for one in languages())])
-    machine = forms.CharField(required=False, widget=forms.TextInput({"placeholder": "Its name"}))
+    machine = forms.CharField(label="Runner", required=False, widget=forms.TextInput({"placeholder": "Its name"}))
     since = MomentField(label="Sent from", required=False, widget=forms.TextInput({"type": "datetime-local"}))
     until = MomentField(label="Sent before", required=False, widget=forms.TextInput({"type": "datetime-local"}))
 

@@ -9,11 +9,11 @@ from contests.models import ContestSubmission, SubmissionKind
 from contests.standings.compute import ACCEPTED, FREE
 from contests.standings.points import Problem, format_points
 from contests.visibility import counting_job, counting_result
-from judging.health.wording import reworded
 from judging.json_documents import read_object
 from judging.models import Job, Result
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
+from judging.rules.wording import reworded
 from runners.silence import is_silent
 
 SHORT = {

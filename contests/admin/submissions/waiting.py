@@ -15,12 +15,12 @@ from contests.admin.submissions.verdicts import length
 from judging.health import queries
 from judging.health.queries import need_of
 from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
-from judging.health.wording import reworded
 from judging.models import Delivery, Installation, Job, Lane, Submission
 from judging.queue.place_in_queue import waiting
 from judging.queue.unfit import unfit_jobs
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, RecordType
+from judging.rules.wording import reworded
 from judging.text import many
 from runners.models import Runner, RunnerState
 from runners.silence import is_silent
@@ -68,14 +68,14 @@ def why(job: Job, *, now: datetime) -> Why:
         return Why("Judging ended without a verdict.", f"{reason} Find the cause, then rejudge.", (rejudge,))
     assert job.runner is not None
     assert job.claimed_at is not None
-    name, machine = job.runner.name, _open(job)
+    name, open_runner = job.runner.name, _open(job)
     if not is_silent(job.runner, now=now, granted=job.granted):
-        return Why(f"{name} is judging it, since {length(now - job.claimed_at)}.", "You do not have to do anything.", (machine,))
+        return Why(f"{name} is judging it, since {length(now - job.claimed_at)}.", "You do not have to do anything.", (open_runner,))
     seen = job.runner.last_seen_at
     since = f"{length(now - seen)} ago " if seen else ""
     give = Cure("Return it to the queue now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
     others = strength(need_of(job.lane), queries.squads()).connected
-    cures = (give, machine) if others else (machine,)
+    cures = (give, open_runner) if others else (open_runner,)
     return Why(f"{name} stopped answering {since}while it judged this submission.", after_silence(job, now=now), cures)
 
 

@@ -19,7 +19,7 @@ COLLECTED_WITHIN = timedelta(days=7)
 class Command(BaseCommand):
     """Ends lapsed leases, takes back what revoked runners hold, removes forgotten uploads. Any number may run."""
 
-    help = "Sweep the queue once: give lapsed leases back. For cron, every minute."
+    help = "Run the reaper once: end expired leases and return their jobs to the queue. For cron, every minute."
     # Once a minute; the checks are for deployments.
     requires_system_checks = []
 

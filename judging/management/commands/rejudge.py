@@ -12,7 +12,7 @@ from judging.errors import Refusal
 class Command(BaseCommand):
     """Opens what can be opened now. Any number may run, and each may be stopped anywhere."""
 
-    help = "Open the attempts that rejudgings of many submissions still want. Every sweep does some; this does all."
+    help = "Open the attempts that rejudgings of many submissions still want. Each run of the reaper does some; this does all."
     requires_system_checks = []
 
     def handle(self, *_: Any, **__: Any) -> None:

@@ -49,7 +49,7 @@ class Enrolment:
             try:
                 self._enrol()
             except NotEnrolled:
-                log.info("waiting for approval of key %s. An operator must allow it at /admin/, Machines (runners).", self._fingerprint)
+                log.info("waiting for approval of key %s. An operator must approve it at /admin/, under Runners.", self._fingerprint)
                 delay = backoff.delay_s()
             except Unreachable as error:
                 log.warning("server not reached: %s", error)

@@ -3,7 +3,6 @@
 import re
 
 from judging.rules.states import Cause
-from judging.text import many
 
 _GIVEN_UP = re.compile(r"Given up after (\d+) deliveries: (.*)", re.DOTALL)
 _CAUSES: dict[str, str] = {Cause.UNDONE: "lease undone", Cause.EXHAUSTED: "leases used up"}
@@ -16,5 +15,6 @@ def reworded(reason: str | None) -> str:
     """
     if given_up := _GIVEN_UP.fullmatch(reason or ""):
         count, cause = given_up.groups()
-        return f"Given up after {many(int(count), 'lease')}: {_CAUSES.get(cause, cause)}"
+        leases = "1 lease" if count == "1" else f"{count} leases"
+        return f"Given up after {leases}: {_CAUSES.get(cause, cause)}"
     return _CAUSES.get(reason or "", reason or "")
