@@ -83,3 +83,14 @@ def test_a_failure_shows_on_the_page_and_in_doctor_until_a_new_export_works(jury
     jury.get(f"{EVERYTHING}?background=start")
     run_tasks()
     assert "teams.csv" in files_of(jury.get(f"{EVERYTHING}?background=download"))
+
+
+def test_the_listed_sources_keep_their_filter_in_the_background(cup, jury):
+    wanted = cup.judged(cup.otters, "Accepted")
+    cup.sent(cup.ravens)
+    address = f"/admin/judging/submission/sources.zip?q={wanted.id}"
+
+    jury.get(f"{address}&background=start")
+    run_tasks()
+
+    assert files_of(jury.get(f"{address}&background=download")) == {f"{wanted.id}/0-sum.py": b"print(1)\n"}

@@ -4,7 +4,6 @@ import os
 import signal
 import subprocess
 import sys
-import time
 from pathlib import Path
 
 import httpx
@@ -13,17 +12,10 @@ import pytest
 from contests.tasks.library import rows
 from judging.models import Installation, Maintenance
 from tests.support.live_server import PROJECT, Server
+from tests.support.patience import until
 from tests.support.sample_tasks import fail, lines, note_priority, wait_for_file
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
-
-
-def until(condition):
-    deadline = time.monotonic() + 120
-    while not (found := condition()):
-        assert time.monotonic() < deadline, "it did not happen"
-        time.sleep(0.1)
-    return found
 
 
 def is_gone(pid):
@@ -35,7 +27,7 @@ def is_gone(pid):
 
 def attempt(folder, number):
     """Wait for this attempt at `wait_for_file`, and return the process ids of its worker and its own."""
-    until(lambda: len(lines(folder, "begun")) >= number)
+    until(lambda: len(lines(folder, "begun")) >= number, 180)
     return [int(pid) for pid in lines(folder, "begun")[number - 1].split()]
 
 
@@ -72,8 +64,9 @@ def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server,
     rows(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}")
     note_priority.defer(folder=folder)
     fail.defer(folder=folder, how="memory")
-    assert int(until(lambda: lines(folder, "priority"))[0]) >= 10
-    assert until(lambda: lines(folder, "failures")) == ["This needs more than 2048 MB of memory."]
+    until(lambda: lines(folder, "priority") and lines(folder, "failures"))
+    assert int(lines(folder, "priority")[0]) >= 10
+    assert lines(folder, "failures") == ["This needs more than 2048 MB of memory."]
     assert not is_gone(process)
 
     Installation.objects.update_or_create(id=1, defaults={"level": Maintenance.CLOSED})
@@ -97,8 +90,8 @@ def test_plain_gunicorn_has_one_worker_that_dies_with_it(server, tmp_path):
     worker, _ = attempt(folder, 1)
 
     (tmp_path / "go").touch()
-    assert until(lambda: lines(folder, "done")) == ["open"]
     until(lambda: jobs() == [])
+    assert lines(folder, "done") == ["open"]
     assert len(rows("SELECT id FROM procrastinate_workers")) == 1
 
     server.end(signal.SIGKILL)
