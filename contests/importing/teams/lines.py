@@ -61,8 +61,9 @@ def lines_of(table: Table) -> list[Line]:
     """Raises PackageRefused if the columns make no sense."""
     if not NAMING & set(table.columns):
         raise PackageRefused("Choose which column has the names of the teams.")
-    if twice := [title for column, title in TITLES.items() if column not in REPEATABLE and table.columns.count(column) > 1]:
-        raise PackageRefused(f"Only one column can be {twice[0]}.")
+    for column, title in TITLES.items():
+        if column not in REPEATABLE and table.columns.count(column) > 1:
+            raise PackageRefused(f"Only one column can be {title}.")
     if "name" in table.columns and NAME_PARTS.keys() & table.columns:
         raise PackageRefused("Choose either a column Team, or columns for the parts of a name.")
     name_parts = list(NAME_PARTS)

@@ -79,7 +79,8 @@ def read(text: str, name: str) -> TsvFile:
     if comments:
         notes.append(f"{name}: left out as comments, because they begin with #: {_named([number for number, _ in comments])}.")
     width = len(MEMBERS[kind])
-    if too_wide := [row.number for row in rows if any(row.cells[width:])]:
+    too_wide = [row.number for row in rows if any(row.cells[width:])]
+    if too_wide:
         notes.append(f"{name}: the format has {width} columns. Further cells are left out: {_named(too_wide)}.")
     return TsvFile(kind, [_record(row, kind) for row in rows], notes)
 

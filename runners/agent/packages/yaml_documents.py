@@ -77,7 +77,8 @@ class _PlainLoader(yaml.SafeLoader):
 
     def _find_repeat(self, node: yaml.Node, children: list[yaml.Node]) -> None:
         found = _repeated_keys(node)
-        found += [key for child in children if (key := self.repeats[child]) is not None]
+        below = (self.repeats[child] for child in children)
+        found += [key for key in below if key is not None]
         if found and not self.allows_repeats:
             raise _twice(found[0])
         self.repeats[node] = found[0] if found else None
