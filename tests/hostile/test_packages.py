@@ -212,7 +212,7 @@ def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(co
     texts = {f"statement/problem.{language}.md": f"Add, within a budget, in {language}." for language in ("de", "en", "fr")}
     statement = statement_of(packages.newest_version(dropped(contest, OAK | texts).task))
 
-    pages = conversion.convert(statement.sources, statement.texts)
+    pages = conversion.convert(statement.sources, statement.texts, conversion.pages_folder(statement.sources))
 
     assert "in en." in pages["statement/problem.en.md"].html
     assert "statements together need more than" in pages["statement/problem.de.md"].losses[0]
