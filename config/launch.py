@@ -24,7 +24,7 @@ COMMAND = "manage.py" if IN_CHECKOUT else "assize"
 
 # Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
 WITHOUT_DATABASE = {
-    *("help", "version", "check", "diffsettings", "sendtestemail", "collectstatic", "findstatic", "bench"),
+    *("help", "version", "check", "diffsettings", "sendtestemail", "collectstatic", "findstatic", "bench", "similar"),
     *("spectacular", "generateschema", "makemessages", "compilemessages", "startapp", "startproject"),
 }
 # Commands for developers that need a database server, but no site. Without a site they get one that is deleted afterwards.

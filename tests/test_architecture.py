@@ -34,7 +34,7 @@ CONTESTS = [
     *("errors", "standings", "access", "models", "tasks"),
     *("audited", "visibility", "clarifications", "scoreboard", "pools", "accounts"),
     *("apps", "login", "onsite", "problems"),
-    *("submissions", "schedule"),
+    *("submissions", "schedule", "similarity"),
     *("publishing", "importing"),
     *("api", "site", "shadow", "admin"),
     *("templatetags", "demo", "upgrade", "management"),
