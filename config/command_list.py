@@ -28,6 +28,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "reset_rehearsal": "Withdraw all submissions of a trial run",
         "rejudge": "Queue the jobs of pending rejudgings now",
         "shadow": "Follow another contest system",
+        "similar": "List the programs in a folder that resemble each other",
     },
     "Look after the queue": {
         "reap": "Run the reaper: return jobs whose leases have expired",
