@@ -14,6 +14,7 @@ from tests.support.other_systems import boca, boca_limits, fps, fps_file, fps_it
 
 PLAIN = pairs("{}.in", "{}.out")
 SYSTEMS = {Format.HYDRO: hydro(), Format.SINOL: sinol(), Format.BOCA: boca(), Format.UOJ: uoj(), Format.FPS: fps()}
+LOCAL = '#ifndef ONLINE_JUDGE\n#include "debug.h"\n#endif\nint main() {}'
 SAMPLE = "<sample_input>{}</sample_input><sample_output>{}</sample_output>"
 
 
@@ -205,7 +206,7 @@ def test_a_hydro_statement_gets_its_pictures_and_attachments_but_no_solution(tmp
     public = {f"additional_file/{name}": name for name in ("the map.png", "big.zip", "std.cpp", "题解.pdf")}
     files = hydro() | public | {"problem_en.md": text, "problem_zh.md": "@[pdf](file://zh.pdf)", "additional_file/zh.pdf": PDF}
 
-    package, _ = converted(tmp_path, files | {"problem.yaml": "title:\tSum", "solution/1.md": "Add."})
+    package, _ = converted(tmp_path, files | {"problem.yaml": "title: \tSum", "solution/1.md": "Add."})
 
     assert files_in(package, "statement") == {
         "problem.en.md": b"![map](en-md-1.png) Big (`big.zip`)\n\n\n**Input 1**\n\n```\n1 2\n```\n",
@@ -226,6 +227,12 @@ def test_a_sinol_package_shows_its_statements_and_group_0_only(tmp_path):
     assert (samples(package), list(files_in(package, "attachments"))) == (["1 2\n"], ["tool.py"])
 
 
+def test_the_compiler_flags_of_a_sinol_package_get_a_warning(tmp_path):
+    _, notes = converted(tmp_path, sinol("extra_compilation_args: {cpp: -DLARGE}"))
+
+    assert warnings(notes) == ["warning: Submissions in cpp are compiled without these flags of extra_compilation_args: -DLARGE."]
+
+
 def test_only_the_first_extra_tests_of_uoj_are_samples(tmp_path):
     files = uoj("use_builtin_checker ncmp\nn_ex_tests 3\nn_sample_tests 1\nmemeory_limit 1") | pairs("ex_t{}.in", "ex_t{}.out")
 
@@ -233,6 +240,15 @@ def test_only_the_first_extra_tests_of_uoj_are_samples(tmp_path):
 
     assert (samples(package), list(files_in(package, "attachments"))) == (["1 2\n"], ["a.txt"])
     assert "no effect here: memeory_limit" in notes
+
+
+@pytest.mark.parametrize(
+    "files", [uoj() | {"std.cpp": LOCAL}, hydro() | {"std/a.cpp": LOCAL}, fps(f'<solution language="C++">{LOCAL}</solution>')]
+)
+def test_a_solution_from_an_online_judge_gets_its_macro(tmp_path, files):
+    package, _ = converted(tmp_path, files)
+
+    assert list(files_in(package, "submissions/accepted").values()) == [f"#define ONLINE_JUDGE 1\n{LOCAL}".encode()]
 
 
 def test_a_boca_checker_that_needs_other_files_gets_a_warning(tmp_path):

@@ -9,7 +9,7 @@ from xml.etree.ElementTree import Element
 from contests.importing.formats.fps_files import ITEM_FILE, items_in
 from contests.importing.formats.fps_statements import read_statement
 from contests.importing.formats.problem import Checking, Group, Problem, Protocol, Solution, Test
-from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, mentions
+from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, as_on_online_judge, mentions
 from contests.importing.formats.source import Source, Unconvertible, listed, number
 from contests.importing.formats.testlib import with_header
 
@@ -49,7 +49,7 @@ def read(source: Source) -> Problem:
         memory_mib=_limit(item, "memory_limit"),
         checking=_checking(item, source),
         text_tests=True,
-        solutions=_solutions(item, completed, source),
+        solutions=as_on_online_judge(_solutions(item, completed, source), source),
     )
     pairs = zip_longest(_texts(item, "sample_input"), _texts(item, "sample_output"), fillvalue="")
     samples = [(given, answer) for given, answer in pairs if given.strip() or answer.strip()]

@@ -10,7 +10,7 @@ from contests.importing.formats.hydro_tests import Settings, read_groups
 from contests.importing.formats.limits import use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
-from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside, mentions
+from contests.importing.formats.programs import HEADERS, LINES_IGNORED, as_on_online_judge, family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, number, sequence
 from contests.importing.formats.testlib import compare_lines_exactly, use_standard_checker, with_header
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
@@ -73,8 +73,9 @@ def read(source: Source) -> Problem:
     # Without Hydro's export around it, a folder's files can have any names.
     if not problem.statements and not record:
         problem.statements = guessed_statements(source.files("."), source)
-    problem.solutions = [Solution(path, "accepted") for path in source.files("std") if family_of(path)]
-    problem.solutions += named_solutions(sorted({*source.files("."), *source.files("solutions"), *files.values()}), source)
+    solutions = [Solution(path, "accepted") for path in source.files("std") if family_of(path)]
+    solutions += named_solutions(sorted({*source.files("."), *source.files("solutions"), *files.values()}), source)
+    problem.solutions = as_on_online_judge(solutions, source)
     source.notes.append("Hydro keeps the samples in the statement, so no test is shown to teams.")
     return problem
 

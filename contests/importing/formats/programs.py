@@ -1,12 +1,14 @@
 """Package the jury's checkers and interactors, with the files from `shipped/` that call them as their own system would."""
 
+import codecs
 import json
 import re
 import shlex
+from dataclasses import replace
 from pathlib import Path
 
 from contests.importing.formats.mistakes import Mistake
-from contests.importing.formats.problem import Checking, Files
+from contests.importing.formats.problem import Checking, Files, Solution
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
 from runners.agent.judging.language_table import language_of
 
@@ -37,6 +39,22 @@ def mentions(program: Path | None, pattern: bytes) -> bool:
 
 def headers_beside(program: Path, source: Source) -> tuple[Path, ...]:
     return tuple(path for path in source.files(program.parent) if path.suffix in HEADERS)
+
+
+def as_on_online_judge(solutions: list[Solution], source: Source) -> list[Solution]:
+    """Define ONLINE_JUDGE in the solutions that ask for it. Without that macro, many read a file of their author's."""
+    defined = []
+    for at, solution in enumerate(solutions):
+        if family_of(solution.path) not in COMPILERS or not mentions(solution.path, rb"\bONLINE_JUDGE\b"):
+            defined.append(solution)
+            continue
+        copy = source.scratch / f"defined-{at}" / solution.path.name
+        copy.parent.mkdir()
+        copy.write_bytes(b"#define ONLINE_JUDGE 1\n" + solution.path.read_bytes().removeprefix(codecs.BOM_UTF8))
+        source.used.add(solution.path)
+        source.notes.append(f"The solution {solution.path.name} got a first line that defines ONLINE_JUDGE, as its system's compiler does.")
+        defined.append(replace(solution, path=copy))
+    return defined
 
 
 def output_validator(checking: Checking, source: Source) -> Files:

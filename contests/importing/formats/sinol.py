@@ -220,7 +220,8 @@ def _add_libraries(problem: Problem, config: Settings, source: Source) -> None:
     for key in ("extra_compilation_args", "extra_execution_files"):
         for language, arguments in mapping(config.get(key) or {}, key).items():
             words = " ".join(map(str, sequence(arguments))).split()
-            source.note_ignored(key, (word for word in words if word.startswith("-")))
+            if flags := [word for word in words if word.startswith("-")]:
+                source.notes.append(f"warning: Submissions in {language:.20} are compiled without these flags of {key}: {listed(flags)}.")
             paths = [source.file(f"prog/{word}") for word in words if not word.startswith("-")]
             family = family_called(language)
             if paths and family:

@@ -100,7 +100,7 @@ class Source:
     def settings(self, name: str) -> dict[str, Any]:
         """Return the keys and values of a JSON or YAML file."""
         # YAML allows a tab after a key, but PyYAML does not.
-        text = re.sub(r"(?m)^( *[\w-]+:)\t+", r"\1 ", self.text(self.file(name)))
+        text = re.sub(r"(?m)^( *[\w-]+:) *\t[ \t]*", r"\1 ", self.text(self.file(name)))
         if not name.endswith(".json"):
             return _yaml_settings(text.encode(), name)
         try:

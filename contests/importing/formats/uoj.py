@@ -9,7 +9,7 @@ from contests.importing.formats.graders import include
 from contests.importing.formats.limits import by_family, use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test
-from contests.importing.formats.programs import HEADERS, family_of, headers_beside
+from contests.importing.formats.programs import HEADERS, as_on_online_judge, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, number
 from contests.importing.formats.testlib import use_standard_checker, with_header
 
@@ -56,7 +56,7 @@ def read(source: Source) -> Problem:
         text_tests=not conf.is_on("dont_use_formatter"),
         statements=guessed_statements(source.files("."), source),
         attachments=source.tree("download"),
-        solutions=named_solutions(source.files("."), source),
+        solutions=as_on_online_judge(named_solutions(source.files("."), source), source),
     )
     _add_checking(problem, conf, source)
     _add_groups(problem, tests, conf, source)

@@ -144,6 +144,8 @@ class Pattern {
 
 }  // namespace stand_in
 
+typedef stand_in::Pattern pattern;
+
 // Declares `message`, which is `pattern` filled with the function's further arguments.
 #define STAND_IN_MESSAGE(pattern)                               \
     va_list values;                                             \
@@ -247,8 +249,8 @@ struct InStream {
     void readLineTo(std::string &line) { line = readLine(); }
     void readStringTo(std::string &line) { line = readLine(); }
 
-    long long readLong() {
-        std::string word = readWord();
+    long long readLong() { return as_long(readWord()); }
+    long long as_long(const std::string &word) {
         long long value = std::strtoll(word.c_str(), nullptr, 10);
         // Only a number's usual form is taken: not +1, 01 or -0.
         if (std::to_string(value) != word) quit(_pe, "Expected integer, but \"" + compress(word) + "\" found");
@@ -362,6 +364,7 @@ inline void registerInteraction(int count, char *arguments[]) {
     stand_in::is_interactor = true;
 }
 
+inline long long stringToLongLong(InStream &stream, const char *word) { return stream.as_long(word); }
 inline void setName(const char *, ...) {}
 inline void setTestCase(int number) { stand_in::test_case = number; }
 inline void unsetTestCase() { stand_in::test_case = -1; }
