@@ -13,8 +13,8 @@ from contests.importing.formats.statements import KINDS, statement
 INFO = "description/problem.info"
 SETTING = re.compile(r"(?m)^[ \t]*(\w+)[ \t]*=(.*)$")
 ECHO = re.compile(r"""echo\s+["']?([0-9]{1,9}(?:\.[0-9]{1,9})?)["']?""")
-LEADING_LANGUAGES = ("cpp", "cc", "c")
-"""Their scripts stand for the problem."""
+SCRIPT_ORDER = {"cpp": -3, "cc": -2, "c": -1, "py2": 1}
+"""The first script stands for the problem. Python 2 comes last, so that the limits of Python 3 count for both."""
 
 COMPARING_COMMAND = re.compile(r"(?:if \[|echo\b|exit\b|w?diff\b|wd=|(?:then|else|fi)$)")
 """BOCA's own compare script has no other commands."""
@@ -26,8 +26,9 @@ TALKS_TO_PROGRAM = rb"(?m)^[^#\n]*\binteractor"
 
 def read(source: Source) -> Problem:
     info = {key: value.strip().strip("\"'") for key, value in SETTING.findall(source.text(source.file(INFO)))}
-    if interactive := [path for path in source.files("run") if mentions(path, TALKS_TO_PROGRAM)]:
-        raise Unconvertible(f"{source.name(interactive[0])} starts an interactor. BOCA's scripts for running programs are not supported.")
+    for script in source.files("run"):
+        if mentions(script, TALKS_TO_PROGRAM):
+            raise Unconvertible(f"{source.name(script)} starts an interactor. BOCA's scripts for running programs are not supported.")
     problem = Problem(
         name=info.get("fullname") or info.get("basename") or source.root.name,
         groups=[Group("", _tests(_limits(source), source))],
@@ -51,11 +52,7 @@ def _tests(limits: TestLimits, source: Source) -> list[Test]:
 
 def _scripts(folder: str, source: Source) -> list[Path]:
     """Return a folder's scripts, one for each language, with the leading one first."""
-    paths = source.files(folder)
-    leading = [path for name in LEADING_LANGUAGES for path in paths if path.name == name]
-    # Python 2 comes last, so that the limits of Python 3 count for both.
-    others = sorted(paths, key=lambda path: path.name == "py2")
-    return list(dict.fromkeys([*leading, *others]))
+    return sorted(source.files(folder), key=lambda path: SCRIPT_ORDER.get(path.name, 0))
 
 
 def _commands(script: Path, source: Source) -> list[str]:

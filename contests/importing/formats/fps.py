@@ -14,7 +14,7 @@ from contests.importing.formats.source import Source, Unconvertible, listed, num
 from contests.importing.formats.testlib import with_header
 
 UNITS = {"time_limit": {"s": 1, "ms": 1000}, "memory_limit": {"mb": 1, "kb": 1024}}
-"""What each unit is divided by. The first is the default."""
+"""The divisor for each unit. The first unit is the default."""
 
 ENDINGS = (
     dict.fromkeys(("c", "clang"), "c")
@@ -127,7 +127,8 @@ def _language(element: Element) -> str:
 
 
 def _with_code(item: Element, *tags: str) -> list[Element]:
-    return [element for tag in tags for element in item.findall(tag) if (element.text or "").strip()]
+    elements = [element for tag in tags for element in item.findall(tag)]
+    return [element for element in elements if (element.text or "").strip()]
 
 
 def _completed_languages(item: Element, source: Source) -> set[str]:

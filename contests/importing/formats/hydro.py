@@ -126,7 +126,7 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
         problem.checking = _checking(Checking(PROTOCOLS[kind], program), program, config, files, source)
         if any(group.needs for group in problem.groups) and (kind in {"lemon", "syzoj"} or mentions(program, GIVES_PARTS)):
             source.notes.append("warning: Unlike in Hydro, a subtask with a part of its points counts as passed for those that need it.")
-    if not problem.checking and not all(test.answer for group in problem.groups for test in group.tests):
+    if not problem.checking and not all(test.answer for test in problem.tests):
         raise Unconvertible("A test has no answer (output), and there is no checker.")
 
 

@@ -100,6 +100,7 @@ def _subtasks(config: Settings, files: dict[str, Path], source: Source) -> list[
 def _add_named_tests(subtasks: dict[int, Settings], files: dict[str, Path], source: Source) -> None:
     """`a2-1.in` is in subtask 2, which counts whole. Tests such as `a1.in` are in subtask 1, and each earns its own points."""
     cases: dict[int, list[Settings]] = {}
+    taken: set[str] = set()
     by_lower_name = {name.lower(): name for name in files}
     for name in sorted(files, key=natural):
         answer = next((by_lower_name[one] for one in _answer_names(name.lower()) if one in by_lower_name), None)
@@ -110,9 +111,9 @@ def _add_named_tests(subtasks: dict[int, Settings], files: dict[str, Path], sour
             key = int(named_subtask or 1)
             subtasks.setdefault(key, {"id": key, "type": "min" if named_subtask else "sum"})
             cases.setdefault(key, []).append({"input": name, "output": answer})
+            taken |= {name, answer}
     if not cases:
         raise Unconvertible("It has no tests. Hydro needs pairs such as 1.in and 1.out in testdata/, or a list of them in config.yaml.")
-    taken = {name for own in cases.values() for case in own for name in case.values()}
     left_out = [name for name in files if name.lower().endswith((".in", ".out", ".ans")) and name not in taken]
     if left_out:
         source.notes.append(f"warning: Left out as in Hydro, because the partner or a number in the name is missing: {listed(left_out)}.")

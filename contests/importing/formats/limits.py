@@ -1,7 +1,7 @@
 """Keep limits that differ by test or by language. The problem gets the largest general ones, and `assize.yaml` the others as factors."""
 
 import math
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 from contests.importing.formats.problem import Limits, Problem, Test, TestLimits
@@ -33,15 +33,15 @@ def family_called(name: str) -> str:
 def use_largest(problem: Problem, source: Source) -> None:
     """Give the problem the largest general limits of its secret tests, and note the limits that teams do not see."""
     samples = set(problem.samples)
-    tests = [test for group in problem.groups for test in group.tests if test.limits and test not in samples]
+    tests = [test for test in problem.tests if test.limits and test not in samples]
     general = {dict(test.limits)[EVERY] for test in tests}
     problem.seconds = max((limits.seconds for limits in general), default=None)
     problem.memory_mib = max((limits.memory_mib for limits in general), default=None)
     if len(general) > 1:
         source.notes.append("Its tests keep their different limits. Teams are shown the largest, so name the others in the statement.")
-    families = {family for test in tests for family, own in test.limits if own != dict(test.limits)[EVERY]}
+    families = _families_with_own_limits(tests)
     if families:
-        source.notes.append(f"These languages keep their own limits, which only the statement can tell teams: {listed(sorted(families))}.")
+        source.notes.append(f"These languages keep their own limits, which only the statement can tell teams: {listed(families)}.")
 
 
 def limit_factors(problem: Problem, tests: Mapping[str, Test]) -> list[dict[str, Any]]:
@@ -50,9 +50,8 @@ def limit_factors(problem: Problem, tests: Mapping[str, Test]) -> list[dict[str,
         return []
     whole = Limits(problem.seconds, math.ceil(problem.memory_mib))
     stated = {name: dict(test.limits) for name, test in tests.items() if test.limits}
-    families = {family for own in stated.values() for family in own if own[family] != own[EVERY]}
     rules = []
-    for family in [EVERY, *sorted(families)]:
+    for family in [EVERY, *_families_with_own_limits(tests.values())]:
         names_by_limits: dict[Limits, list[str]] = {}
         for name, own in stated.items():
             limits = own.get(family, own[EVERY])
@@ -64,6 +63,14 @@ def limit_factors(problem: Problem, tests: Mapping[str, Test]) -> list[dict[str,
         language = {"language": family} if family != EVERY else {}
         rules += [{**language, **_factors(limits, whole), "tests": names} for limits, names in names_by_limits.items() if limits != usual]
     return rules
+
+
+def _families_with_own_limits(tests: Iterable[Test]) -> list[str]:
+    families: set[str] = set()
+    for test in tests:
+        limits = dict(test.limits)
+        families.update(family for family in limits if limits[family] != limits[EVERY])
+    return sorted(families)
 
 
 def _factors(limits: Limits, whole: Limits) -> dict[str, float]:

@@ -80,7 +80,7 @@ class Solution:
     """The groups in which it must earn all points."""
 
     points: float | None = None
-    """What it must earn in all, if that is known."""
+    """The points that it must earn in all, if they are known."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -152,6 +152,10 @@ class Problem:
     """For tests that a runner must generate: returns the files of `generators/`, given the package's other files."""
 
     @property
+    def tests(self) -> list[Test]:
+        return [test for group in self.groups for test in group.tests]
+
+    @property
     def total(self) -> float:
         return sum(group.total for group in self.groups)
 
@@ -167,7 +171,8 @@ def whole_shares(points: float, count: int) -> list[float]:
 def in_order_of_needs(groups: list[Group]) -> list[Group]:
     """Keep the order of the groups, unless one depends on a later one."""
     position = {group.name: at for at, group in enumerate(groups)}
-    if all(position.get(need, -1) < position[group.name] for group in groups for need in group.needs):
+    needed = [(need, group.name) for group in groups for need in group.needs]
+    if all(position.get(need, -1) < position[name] for need, name in needed):
         return groups
     try:
         order = TopologicalSorter({group.name: group.needs for group in groups}).static_order()

@@ -17,7 +17,7 @@ SINOL_SETTING = re.compile(r"(?m)^(?:title(?:_\w+)?|time_limits?|memory_limits?|
 TEST_NAME = re.compile(r"(?P<group>[0-9]{1,9})(?:[a-z][a-z0-9]*)?")
 INPUT_NAME = re.compile(rf"(?P<task>[A-Za-z][\w-]*?){TEST_NAME.pattern}\.in")
 SOLUTION_NAME = r"[0-9]*[bs]?[0-9]*(?:_.*)?"
-"""What follows the task's id. `s` marks a slow solution and `b` a wrong one."""
+"""The rest of a solution's name after the task's id. `s` marks a slow solution and `b` a wrong one."""
 
 KEYS = frozenset(
     {"title", "scores", "subtask_dependencies", "time_limit", "time_limits", "memory_limit", "memory_limits", "override_limits"}
@@ -220,7 +220,8 @@ def _add_libraries(problem: Problem, config: Settings, source: Source) -> None:
     for key in ("extra_compilation_args", "extra_execution_files"):
         for language, arguments in mapping(config.get(key) or {}, key).items():
             words = " ".join(map(str, sequence(arguments))).split()
-            if flags := [word for word in words if word.startswith("-")]:
+            flags = [word for word in words if word.startswith("-")]
+            if flags:
                 source.notes.append(f"warning: Submissions in {language:.20} are compiled without these flags of {key}: {listed(flags)}.")
             paths = [source.file(f"prog/{word}") for word in words if not word.startswith("-")]
             family = family_called(language)

@@ -157,14 +157,17 @@ def _subtask(position: int, subtasks: int, tests: list[Test], earlier: list[Grou
     points = conf.numbered("subtask_score", position, TOTAL_POINTS // subtasks)
     needs = _needs(position, conf)
     by_name = {group.name: group for group in earlier}
-    if unknown := [need for need in needs if need not in by_name]:
-        raise Unconvertible(f"Subtask {position} depends on {unknown[0]:.50}, which is no subtask before it.")
+    for need in needs:
+        if need not in by_name:
+            raise Unconvertible(f"Subtask {position} depends on {need:.50}, which is not a subtask before it.")
+    needed = [by_name[need] for need in dict.fromkeys(needs)]
     if kind == "packed":
         # A needed subtask of the type min passes here with a part of its points, so its tests must be judged again.
-        shared = [test for need in needs if not by_name[need].is_whole for test in by_name[need].tests]
+        with_parts = [group for group in needed if not group.is_whole]
+        shared = [test for group in with_parts for test in group.tests]
         return Group(str(position), list(dict.fromkeys([*shared, *tests])), TOTAL_POINTS if subtasks == 1 else points, needs, is_whole=True)
     if kind == "min":
-        shared = [test for need in needs for test in by_name[need].tests]
+        shared = [test for group in needed for test in group.tests]
         return Group(str(position), list(dict.fromkeys([*shared, *tests])), points)
     raise Unconvertible(f"Subtask {position} has the type {kind:.50}, which is not supported. packed and min are.")
 
@@ -188,7 +191,7 @@ def _make_up_total(problem: Problem, source: Source) -> None:
     if missing <= 0:
         return
     source.notes.append(f"Its points add up to {problem.total:g}. As in UOJ, passing all tests earns the other {missing:g}.")
-    tests = list(dict.fromkeys(replace(test, points=0) for group in problem.groups for test in group.tests))
+    tests = list(dict.fromkeys(replace(test, points=0) for test in problem.tests))
     # Only a checker can pass a test with a part of its points. Without one, it is enough to require the other groups.
     judged = tests if problem.checking else tests[:1]
     problem.groups.append(Group("all", judged, missing, tuple(group.name for group in problem.groups), is_whole=True))
