@@ -33,7 +33,13 @@ def has_no_room(row: Activity) -> bool:
 class Room(Note):
     """Choose runners and a name for their pool, and warn of contests that would be left without a runner."""
 
-    pool = forms.CharField(label="Name of the pool", max_length=64, widget=UnfoldAdminTextInputWidget, help_text="Of this contest alone.")
+    # The list of runners, on which this dialog opens, has a filter with the id "id_pool".
+    pool = forms.CharField(
+        label="Name of the pool",
+        max_length=64,
+        widget=UnfoldAdminTextInputWidget({"id": "id_reserved_pool"}),
+        help_text="Of this contest alone.",
+    )
     runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     anyway = forms.BooleanField(
         label="Do it even if waiting jobs are left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
