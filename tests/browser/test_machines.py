@@ -24,7 +24,7 @@ def test_several_ticked_runners_get_other_pools_at_once(visit, log_in, shoot, sc
     for name in ("judge-1", "judge-2"):
         page.get_by_role("row", name=re.compile(name)).get_by_role("checkbox").check()
     page.get_by_label("Select action to run").select_option("retag_many")
-    page.get_by_role("button", name="Run").click()
+    page.get_by_role("button", name="Run", exact=True).click()
     told(page, "2 runners; 2 jobs being judged now, to be finished first.")
     assert page.get_by_text("With their present pools they can take").is_visible()
     assert page.get_by_label("hall-a", exact=True).is_checked()

@@ -257,7 +257,7 @@ def test_cancelling_what_was_ticked_in_a_list(visit, log_in, shoot, scene):
 
     page.get_by_label("Select all objects on this page for an action").check()
     page.get_by_label("Select action to run").select_option("cancel_many")
-    page.get_by_role("button", name="Run").click()
+    page.get_by_role("button", name="Run", exact=True).click()
     page.get_by_text("They end without a verdict").wait_for()
     shoot(page, "cancel-many")
     page.get_by_label("Reason").fill("The tests were wrong")

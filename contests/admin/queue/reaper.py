@@ -20,7 +20,7 @@ MOST_EXPIRED = 10
 
 
 def page(request: HttpRequest) -> HttpResponse:
-    """Show the reaper to those who may see the maintenance."""
+    """Show the reaper's runs. The account needs the permission of the maintenance page."""
     if not admin.site.get_model_admin(Installation).has_view_permission(request):
         raise PermissionDenied
     installation = Installation.read()
@@ -48,6 +48,6 @@ def cron_line() -> str:
     else:
         program = [str(Path(sys.executable).with_name("assize"))]
     command = shlex.join([*program, "reap", "--data", str(settings.DATA_DIR)])
-    # cron reads a bare % as the end of the command, and mails whatever is printed.
+    # cron reads a bare % as the end of the command, and mails the command's output.
     escaped = command.replace("%", "\\%")
     return f"* * * * * {escaped} > /dev/null"

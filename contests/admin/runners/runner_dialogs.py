@@ -189,7 +189,8 @@ class Retagging(PoolChoice, Note, Fleet):
             yield f"With their present pools they can take {fitting} of the {len(waiting)} kinds of work that wait."
 
     def worn(self) -> list[str]:
-        return [tag for tag in self.all_worn() if all(tag in runner.pools for runner in self.runners)]
+        shared = set(self.all_worn()).intersection(*(runner.pools for runner in self.runners))
+        return sorted(shared)
 
     def all_worn(self) -> list[str]:
         return sorted({tag for runner in self.runners for tag in runner.pools})

@@ -89,7 +89,7 @@ class Reason(Dialog):
 
 
 class Note(Dialog):
-    """An optional reason, for a change that nobody could dispute. The field keeps its name, since programs post it."""
+    """An optional reason, for a change that cannot be disputed. The field keeps its name, since programs post it."""
 
     reason = forms.CharField(
         label="Note",
