@@ -135,7 +135,7 @@ class Demo:
         return AS_EXPECTED if good else NOT_AS_EXPECTED
 
     def _say_addresses(self, *, with_runners: bool) -> None:
-        own = f"{sys.executable} -m runners.agent run --server {self._programs.base} --state DIR, then allow it under Machines (runners)"
+        own = f"{sys.executable} -m runners.agent run --server {self._programs.base} --state DIR, then approve it under Runners"
         runners = ", ".join(NAMES) if with_runners else f"none; one of ours: {own}"
         students = ", ".join(name for name, _ in seed.STUDENTS)
         self._output.say(

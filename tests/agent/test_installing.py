@@ -14,7 +14,8 @@ from runners.agent.cli import parser
 
 ROOT = Path(__file__).resolve().parents[2]
 UNIT = (ROOT / "runners" / "agent" / "assize-runner.service").read_text()
-MANUAL = (ROOT / "docs/operate/runners.md").read_text() + (ROOT / "docs/contest/problems/testing.md").read_text()
+PAGES = ("operate/runners.md", "operate/runner-machine.md", "contest/problems/testing.md")
+MANUAL = "".join((ROOT / "docs" / page).read_text() for page in PAGES)
 ALONE = """
 import importlib, json, pkgutil, sys
 allowed = set(json.loads(sys.argv[1])) | set(sys.stdlib_module_names) | {"runners"}

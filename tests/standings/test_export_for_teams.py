@@ -23,7 +23,8 @@ def test_the_manual_s_command_exports_one_contest_and_that_is_enough_to_check_it
     publishing.publish(contest.activity.id, by="user:1", reason="over", despite=list(Override))
     monkeypatch.chdir(tmp_path)
     (tmp_path / "cup.json").write_text(Publication.objects.get(activity=contest.activity).document)
-    [arguments] = re.findall(r"`assize audit ([^`]*--export[^`]*)`", (settings.BASE_DIR / "docs/contest/after.md").read_text())
+    manual = (settings.BASE_DIR / "docs/contest/check-results.md").read_text()
+    [arguments] = re.findall(r"`assize audit ([^`]*--export[^`]*)`", manual)
 
     call_command("audit", *arguments.replace("SLUG", contest.activity.slug).split())
 
