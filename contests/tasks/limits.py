@@ -1,6 +1,6 @@
 """Run a function in a forked process, under limits on memory and time. Whatever it does, its parent goes on."""
 
-import multiprocessing
+import multiprocessing.connection
 import os
 import pickle
 import resource
@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import Any, ParamSpec, TypeVar
+from typing import Any, NoReturn, ParamSpec, TypeVar
 
 from django.db import connection
 
@@ -23,7 +23,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 MEGABYTE = 1024 * 1024
-_FORK = multiprocessing.get_context("fork")
+LOOK_SECONDS = 0.05
 
 
 class LimitExceeded(Unprocessable):
@@ -71,38 +71,54 @@ def within(limits: Limits, function: Callable[[], T]) -> T:
 def _run_apart(function: Callable[[], Any], limits: Limits) -> Any:
     child = Child(function, limits)
     try:
-        child.wait(limits.clock_seconds)
+        child.wait()
         return child.result()
     finally:
         child.close()
 
 
 class Child:
-    """A function that runs in a forked process."""
+    """A function that runs in a forked process.
+
+    This is no `multiprocessing.Process`: starting one collects the ended children of other threads, which then miss their exit codes.
+    """
 
     def __init__(self, function: Callable[[], Any], limits: Limits) -> None:
         self._limits = limits
         self._deadline = time.monotonic() + limits.clock_seconds
         self._answer = tempfile.TemporaryFile()  # noqa: SIM115 - closed by `close`
-        self._process = _FORK.Process(target=self._run, args=[function, os.getpid()])
-        self._process.start()
-
-    @property
-    def sentinel(self) -> int:
-        """Return a file number that becomes readable when the process ends."""
-        return self._process.sentinel
+        self._exit_code: int | None = None
+        self.sentinel, held_by_child = os.pipe()
+        """A file number that becomes readable when the process ends."""
+        parent = os.getpid()
+        try:
+            self._pid = os.fork()
+            if self._pid == 0:
+                self._run_and_exit(function, parent)
+        finally:
+            os.close(held_by_child)
 
     @property
     def is_over(self) -> bool:
         """Return True if it has ended, or its time is up."""
-        return not self._process.is_alive() or time.monotonic() >= self._deadline
+        self._collect(os.WNOHANG)
+        return self._exit_code is not None or time.monotonic() >= self._deadline
 
-    def wait(self, seconds: float) -> None:
-        self._process.join(seconds)
+    def wait(self) -> None:
+        """Wait until it is over."""
+        # A process that another thread forked meanwhile holds the pipe too, so look again now and then.
+        while not self.is_over:
+            multiprocessing.connection.wait([self.sentinel], LOOK_SECONDS)
+
+    def _collect(self, flags: int) -> None:
+        if self._exit_code is None:
+            pid, status = os.waitpid(self._pid, flags)
+            if pid:
+                self._exit_code = os.waitstatus_to_exitcode(status)
 
     def result(self) -> Any:
         """Return what the function returned, or raise what it raised, once it is over. Raises LimitExceeded and Killed too."""
-        code = self._process.exitcode
+        code = self._exit_code
         if code is None:
             raise LimitExceeded(f"This takes longer than {self._limits.clock_seconds:g} s.")
         if code == -signal.SIGXCPU:
@@ -123,13 +139,24 @@ class Child:
 
     def close(self) -> None:
         """Kill the process if it still runs."""
-        self._process.kill()
-        self._process.join()
-        self._process.close()
+        if self._exit_code is None:
+            os.kill(self._pid, signal.SIGKILL)
+            self._collect(0)
+        os.close(self.sentinel)
         self._answer.close()
 
+    def _run_and_exit(self, function: Callable[[], Any], parent: int) -> NoReturn:
+        """Run in the child. It never returns into the parent's code, and does not wait for the parent's threads as a usual end would."""
+        exit_code = 1
+        try:
+            self._run(function, parent)
+            exit_code = 0
+        except Exception:
+            traceback.print_exc()
+        finally:
+            os._exit(exit_code)
+
     def _run(self, function: Callable[[], Any], parent: int) -> None:
-        """Run in the child."""
         processes.follow(parent)
         processes.lower_priority()
         processes.leave_signals_to_parent()
@@ -140,8 +167,6 @@ class Child:
         self._answer.write(_answer_of(function, self._limits.megabytes))
         self._answer.flush()
         connection.close()
-        # The usual end would wait for the threads of the parent's executors, and a server forks in one of those.
-        os._exit(0)
 
 
 def _answer_of(function: Callable[[], Any], megabytes: int) -> bytes:

@@ -101,6 +101,7 @@ def test_a_statement_gets_the_shared_file_that_it_names(statement, others, besid
         (r"\input{words}", {"x/words.tex": "one", "y/words.tex": "other"}),
         (r"\input{notes}", {"day/b/problem_statement/notes.tex": "of another problem"}),
         (r"\input{../../../solutions/a}", {"solutions/a.tex": "spoiler"}),
+        (r"\includegraphics{fig}", {"editorial/fig.png": "spoiler"}),
         (r"\input{../../b/data/secret/1.ans}", {}),
         (r"% \input{words}", {"x/words.tex": "W"}),
         (r"\input{../../../../../../../../../etc/passwd}\input{" + "x" * 200 + "}\\input{\0}\\input{..}", {}),
@@ -108,3 +109,11 @@ def test_a_statement_gets_the_shared_file_that_it_names(statement, others, besid
 )
 def test_no_file_is_taken_that_is_ambiguous_or_secret(statement, others):
     assert taken(statement, others) == {}
+
+
+def test_two_shared_files_of_one_name_get_a_warning():
+    statement = r"\includegraphics{left/fig}\includegraphics{right/fig}"
+
+    [(package, _)] = prepared(under("a", OAK | {TEX: statement}) | {"left/fig.svg": "one", "right/fig.svg": "other"})
+
+    assert "warning: The statement shows another file of the same name in place of right/fig.svg" in package.notes[-1]

@@ -32,9 +32,9 @@ def test_a_limited_function_has_its_own_process_and_connection(transactional_db)
     assert Installation.read().reason == "after"
 
 
-def test_a_thread_of_a_server_can_call_it():
-    with ThreadPoolExecutor(1) as threads:
-        assert threads.submit(limited, os.getppid).result() == os.getpid()
+def test_threads_of_a_server_can_call_it_at_once():
+    with ThreadPoolExecutor(4) as threads:
+        assert list(threads.map(limited, [os.getppid] * 12)) == [os.getpid()] * 12
 
 
 def test_a_refusal_comes_back_as_it_was_raised():

@@ -10,7 +10,6 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
-from contests.importing.formats.source import listed
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.folders import copy_without_links, digests, pack
 from contests.importing.problems.listing import Entry
@@ -49,10 +48,10 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         _check_settings(given)
         folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)
-        shared = add_shared_files(folder, folder=found.folder, root=found.root)
-        notes += _notes_on_shared(shared)
+        on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
+        notes += on_shared_files
         files = digests(folder)
-        is_as_dropped = folder == given and not shared and _needs_no_repacking(found, files)
+        is_as_dropped = folder == given and not on_shared_files and _needs_no_repacking(found, files)
         as_dropped = found.archive if is_as_dropped else None
         with _opened(as_dropped or pack(folder, files, scratch / "package.zip")) as content:
             package = packages.read(content, name=name, title=found.entry.title, copies=folder)
@@ -61,10 +60,6 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
     digest = hashlib.sha256(json.dumps(files).encode()).hexdigest()
     letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
-
-
-def _notes_on_shared(shared: dict[str, str]) -> list[str]:
-    return [f"Taken from outside the problem's folder, for its statement: {listed(sorted(shared.values()))}."] if shared else []
 
 
 def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:

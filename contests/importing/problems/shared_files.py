@@ -9,7 +9,8 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import format_of
-from contests.importing.formats.plain import TEST_FOLDER
+from contests.importing.formats.plain import SECRET_TEXT, TEST_FOLDER
+from contests.importing.formats.source import listed
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.statements.converter.expansion import without_comments
 from contests.problems.statements.converter.source import PICTURE_ENDINGS, Source
@@ -25,16 +26,22 @@ REFERENCE = re.compile(
 TEXT_ENDINGS = (".tex",)
 
 
-def add_shared_files(package: Path, *, folder: Path, root: Path) -> dict[str, str]:
+def add_shared_files(package: Path, *, folder: Path, root: Path) -> list[str]:
     """Put the missing files beside the statements of `package`, which was made of `folder` below `root`.
 
-    Return the path of each in the repository, by its name in the package.
+    Return notes, which are empty if nothing was added.
     """
     search = _SharedFiles(package, folder, root)
     for text in texts_in(package):
         if text.kind == "tex":
             search.complete(package / text.name)
-    return search.added
+    if not search.added:
+        return []
+    notes = [f"Taken from outside the problem's folder, for its statement: {listed(sorted(search.added.values()))}."]
+    if search.clashes:
+        clashes = listed(sorted(set(search.clashes)))
+        notes.append(f"warning: The statement shows another file of the same name in place of {clashes}. Rename one of them.")
+    return notes
 
 
 @dataclass
@@ -45,6 +52,9 @@ class _SharedFiles:
     folder: Path
     root: Path
     added: dict[str, str] = field(default_factory=dict)
+    """The path of each file in the repository, by its name in the package."""
+
+    clashes: list[str] = field(default_factory=list)
 
     def complete(self, statement: Path) -> None:
         """Add what a statement lacks, and what the included files lack in turn."""
@@ -54,7 +64,9 @@ class _SharedFiles:
         seen = {statement}
         while unread and len(self.added) < MAX_SHARED_FILES:
             for name, endings in _references(unread.pop()):
-                path = own_files.find(name, endings) or self._add(name, endings, statement.parent, home)
+                path = own_files.find(name, endings)
+                if path is None or str(path.relative_to(self.package)) in self.added:
+                    path = self._add(name, endings, statement.parent, home) or path
                 if path and path.suffix in TEXT_ENDINGS and path not in seen:
                     seen.add(path)
                     unread.append(path)
@@ -65,9 +77,12 @@ class _SharedFiles:
             return None
         # The converter's last try is the bare name, beside the statement.
         target = beside / shared.name
+        origin = str(shared.relative_to(self.root))
         if not os.path.lexists(target):
             shutil.copyfile(shared, target)
-            self.added[str(target.relative_to(self.package))] = str(shared.relative_to(self.root))
+            self.added[str(target.relative_to(self.package))] = origin
+        elif not filecmp.cmp(shared, target, shallow=False):
+            self.clashes.append(origin)
         return target
 
     def _at_its_path(self, name: str, endings: tuple[str, ...], home: Path) -> Path | None:
@@ -80,12 +95,12 @@ class _SharedFiles:
         return None
 
     def _only_fit(self, name: str, endings: tuple[str, ...]) -> Path | None:
-        """Return the one file whose path ends with the name. Another problem's file of that name is not meant."""
+        """Return the one file whose path ends with the name."""
         tail = "/".join(part for part in PurePosixPath(name).parts if part not in {"..", "/"})
         for ending in ("", *endings):
             namesakes = self._files_by_name.get(PurePosixPath(tail + ending).name, [])
             fitting = [path for path in namesakes if str(path).endswith(f"/{tail}{ending}")]
-            usable = [path for path in fitting if self._is_usable(path) and not self._is_in_problem(path)]
+            usable = [path for path in fitting if self._is_usable(path) and self._is_shared(path)]
             if usable:
                 are_equal = all(filecmp.cmp(usable[0], other, shallow=False) for other in usable[1:])
                 return usable[0] if are_equal else None
@@ -109,9 +124,12 @@ class _SharedFiles:
             return False
         return path.stat().st_size <= MAX_FILE_MB << 20 and not _is_secret(path.relative_to(self.root))
 
-    def _is_in_problem(self, path: Path) -> bool:
+    def _is_shared(self, path: Path) -> bool:
+        """Return False for a file of another problem, or of an editorial."""
         others = [above for above in path.parents if not self.folder.is_relative_to(above)]
-        return any(format_of(above) for above in others)
+        if any(SECRET_TEXT.search(part.name) for part in (path, *others)):
+            return False
+        return not any(format_of(above) for above in others)
 
 
 def _is_secret(name: Path) -> bool:
