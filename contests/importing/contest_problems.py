@@ -51,6 +51,7 @@ class ContestProblems:
     ready: list[PreparedProblem] = field(default_factory=list)
     faults: list[str] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    passed_over: list[str] = field(default_factory=list)
 
 
 def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], None]) -> ContestProblems:
@@ -74,6 +75,8 @@ def prepare_problems(root: Path, folder: Path, *, report: Callable[[int, int], N
                 _add(problems, found, own.get(found.entry))
         others = [found.key for found in readings.candidates if not found.ticked]
 
+    copies = [path for found in present for path in found.passed_over]
+    problems.passed_over = list(dict.fromkeys([*others, *copies]))
     if others:
         problems.notes.append(f"Passed over: {', '.join(others)}. To choose among them, drop the ZIP in step 2.")
     present_entries = {found.entry for found in present}

@@ -20,6 +20,7 @@ from contests.tasks import limited
 from contests.visibility import organization_of
 from judging.files import open_file, remove_unattached, store
 from judging.models import StoredFile
+from judging.text import storable
 from judging.transactions import one_transaction
 
 MOST_FAULTS = 20
@@ -50,11 +51,12 @@ def read_contest_drop(drop: Drop, upload: Path) -> None:
         problems = prepare_problems(root, path.parent, report=report)
     refuse_faults(problems.faults)
 
+    skipped = [storable(path) for path in problems.passed_over]
     kept = _keep(ContestReading(package, problems))
     try:
         with one_transaction():
             states.lock_running(drop)
-            Drop.objects.filter(id=drop.id).update(state=DropState.ASKING, upload=None, kept_id=kept.id)
+            Drop.objects.filter(id=drop.id).update(state=DropState.ASKING, upload=None, kept_id=kept.id, skipped=skipped)
             # The list of problems no longer offers this ZIP.
             Drop.objects.filter(contest=drop.contest_id, kept_id=drop.upload_id).update(kept_id=None, contest_files=[])
     except states.DropEnded:
