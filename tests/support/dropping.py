@@ -58,5 +58,6 @@ def confirm(client, contest):
 
 def finish_import(page):
     """Do the worker's part, once a browser's page shows a drop that waits for it."""
-    page.get_by_text("Waiting for its turn").first.wait_for()
+    # The checklist says so too, but already while later files are still being sent.
+    page.locator(".az-drop-report, .az-reading").get_by_text("Waiting for its turn").first.wait_for()
     run_tasks()
