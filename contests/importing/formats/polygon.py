@@ -4,14 +4,13 @@ import math
 import re
 from collections.abc import Iterator
 from dataclasses import replace
-from graphlib import CycleError, TopologicalSorter
 from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.polygon_generating import LANGUAGES, PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner, placeholder
 from contests.importing.formats.polygon_statements import read_statements
-from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
+from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test, in_order_of_needs
 from contests.importing.formats.programs import HEADERS, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, limit, number
 from contests.importing.formats.statements import language_code
@@ -146,19 +145,7 @@ def _groups(testset: Element, tests: dict[Element, Test]) -> list[Group]:
         needs = tuple(one.get("group", "") for one in element.iterfind("dependencies/dependency"))
         if group.tests or points:
             groups[name] = replace(group, points=points if element.get("points-policy") == "complete-group" else None, needs=needs)
-    return _in_order(groups)
-
-
-def _in_order(groups: dict[str, Group]) -> list[Group]:
-    """Keep the order of the tests, unless a group depends on a later one."""
-    position = {name: at for at, name in enumerate(groups)}
-    if all(position.get(need, -1) < position[name] for name, group in groups.items() for need in group.needs):
-        return list(groups.values())
-    try:
-        order = TopologicalSorter({name: group.needs for name, group in groups.items()}).static_order()
-        return [groups[name] for name in order if name in groups]
-    except CycleError as error:
-        raise Unconvertible("Its groups depend on each other in a circle.") from error
+    return in_order_of_needs(list(groups.values()))
 
 
 def _checking(root: Element, judging: Element, source: Source) -> Checking | None:
