@@ -10,7 +10,9 @@ ENV PATH=/opt/assize/bin:/usr/local/bin:/usr/sbin:/usr/bin LANG=C.UTF-8 PYTHONUN
 
 FROM python AS runner
 ARG COMPILERS="default-jdk-headless g++ gcc nodejs"
-RUN apt-get update \
+# Java's package fails to install on a base without this folder.
+RUN mkdir -p /usr/share/man/man1 \
+    && apt-get update \
     && apt-get install -y --no-install-recommends bubblewrap libseccomp2 util-linux $COMPILERS \
     && rm -rf /var/lib/apt/lists/*
 COPY requirements-agent.txt /source/
