@@ -33,7 +33,16 @@ def parse(text: str, name: str) -> Any:
     try:
         return parse_yaml(content, name, as_text=True)
     except Invalid as error:
-        raise PackageRefused("; ".join(error.faults)) from error
+        raise PackageRefused(_without_quotes(error, name)) from error
+
+
+def _without_quotes(error: Invalid, name: str) -> str:
+    """Return where the YAML is wrong. PyYAML's own message quotes the line, which may hold a password."""
+    mark = getattr(error.__cause__, "problem_mark", None)
+    if mark is None:
+        return "; ".join(error.faults)
+    place = f"line {mark.line + 1}, column {mark.column + 1}"
+    return f"{name} is not valid YAML at {place}. Check the indentation, and put a value that begins with a sign such as @ in quotes."
 
 
 def records(document: Any, name: str) -> list[Record]:

@@ -4,6 +4,7 @@ import hashlib
 import json
 from collections.abc import Callable
 from dataclasses import dataclass
+from datetime import timedelta
 from enum import StrEnum
 from typing import Any
 
@@ -67,6 +68,13 @@ class Task:
         with django_errors():
             deferrer.defer(**arguments)
         transaction.on_commit(supervisor.hurry)
+
+    def defer_by(self, delay: timedelta, /, **arguments: Any) -> None:
+        """Do what `defer` does, for a later time. Until then, equal tasks that are deferred after it wait too."""
+        schedule_in = {"seconds": round(delay.total_seconds())}
+        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments), schedule_in=schedule_in)
+        with django_errors():
+            deferrer.defer(**arguments)
 
     def is_pending(self, **arguments: Any) -> bool:
         """Return True if it waits or runs with these arguments."""

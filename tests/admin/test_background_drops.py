@@ -324,6 +324,54 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
     assert not StoredFile.objects.filter(name__in=["forest.zip", "contest.json"]).exists(), "they may hold passwords"
 
 
+def test_a_task_finishes_what_a_killed_request_was_to_import(client, contest, monkeypatch):
+    with monkeypatch.context() as killed:
+        killed.setattr("contests.admin.problems.dropping.import_now", lambda drop: None)
+        drop(client, contest, elm=ELM, oak=OAK)
+    assert letters() == []
+
+    run_tasks()
+
+    assert letters() == ["A Elm", "B Oak"]
+
+
+@pytest.mark.slow
+def test_a_drop_that_was_corrected_while_it_waited_asks_nothing(client, contest):
+    drop_from_page(client, contest, {"tree.zip": archive(TWO_READINGS)})
+    drop_from_page(client, contest, {"tree.zip": archive(OAK)})
+
+    run_tasks()
+
+    assert letters() == ["A Oak"]
+    assert list(Drop.objects.values_list("state", flat=True)) == ["cancelled", "done"]
+    assert not elements(client.get(PAGE), "[data-guesses]")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("hours", "is_kept"), [(23, True), (24, False)])
+def test_an_unanswered_drop_with_a_contest_s_lists_is_kept_for_a_day(client, contest, hours, is_kept):
+    drop(client, contest, cup=TWO_READINGS | {"accounts.yaml": "[]"})
+    Drop.objects.update(created_at=timezone.now() - timedelta(hours=hours))
+
+    run_tasks()
+
+    assert StoredFile.objects.exists() is is_kept
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("password", ["@x9Secret", "*x9Secret", "!x9Secret"])
+def test_a_refusal_of_a_contest_s_list_quotes_no_password(client, contest, password):
+    files = {"contest.yaml": "name: Cup", "accounts.yaml": f"- username: owls\n  password: {password}\n"}
+    said = {"file": SimpleUploadedFile("cup.zip", archive(files)), "background": "True"}
+    client.post(f"/admin/contests/activity/{contest.id}/import-package/", said)
+
+    run_tasks()
+
+    (refusal,) = texts(client.get(PAGE), ".az-refused")
+    assert "accounts.yaml is not valid YAML at line 2, column 13" in refusal
+    assert "x9Secret" not in refusal
+
+
 def test_problems_can_be_copied_into_a_running_contest_of_one_part(client, contest):
     Activity.objects.update(opens_at=timezone.now())
 

@@ -122,7 +122,7 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
         if candidate := row.candidates.filter(state=CandidateState.WAITING).first():
             return candidate
         if row.candidates.filter(state=CandidateState.UNCONFIRMED).exists():
-            Drop.objects.filter(id=row.id).update(state=DropState.ASKING)
+            states.ask(row)
         else:
             states.end(row, DropState.DONE)
     return None

@@ -12,7 +12,7 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.importing.drops import states
-from contests.importing.drops.running import import_drops
+from contests.importing.drops.running import STALLED_AFTER, import_drops, resume_if_stalled
 from contests.importing.problems.finding import natural_order
 from contests.models import Activity, Drop, DropState
 from contests.problems import packages
@@ -85,6 +85,9 @@ def begin(drop: Drop, file: StoredFile, *, in_background: bool) -> Drop:
         drop.save(force_insert=True)
         if in_background:
             import_drops.defer(contest=str(drop.contest_id))
+        else:
+            # The request may be killed, or fail at an earlier file.
+            resume_if_stalled.defer_by(STALLED_AFTER, drop=str(drop.id), done=0)
     states.supersede_earlier(drop)
     return drop
 

@@ -3,6 +3,7 @@
 import shutil
 from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
+from datetime import timedelta
 from pathlib import Path
 
 from django.contrib.auth.models import User
@@ -18,6 +19,8 @@ from judging.files import blob_name, open_file
 from judging.files.blobs import local_path
 from judging.models import StoredFile
 from judging.transactions import one_transaction
+
+STALLED_AFTER = timedelta(minutes=1)
 
 
 def _show_failure(reason: str, *, contest: str) -> None:
@@ -38,6 +41,18 @@ def import_drops(*, contest: str) -> None:
     unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
     while drop := unfinished.first():
         _run(drop)
+
+
+@task(Queue.IMPORTS)
+def resume_if_stalled(*, drop: str, done: int) -> None:
+    """Take over a drop that a request was to import. While the request gets on, a task would only repeat its work."""
+    row = Drop.objects.filter(id=drop, state__in=IN_PROGRESS).first()
+    if row is None:
+        return
+    if row.done > done:
+        resume_if_stalled.defer_by(STALLED_AFTER, drop=drop, done=row.done)
+    else:
+        import_drops.defer(contest=str(row.contest_id))
 
 
 def import_now(drop: Drop) -> None:

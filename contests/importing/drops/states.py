@@ -4,13 +4,15 @@ from collections.abc import Collection, Iterable
 from datetime import timedelta
 from uuid import UUID
 
+from django.conf import settings
 from django.contrib.auth.models import User
-from django.db.models import F, Max
+from django.db.models import F, Max, QuerySet
 
 from contests.errors import DropDecided, PackageRefused
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
 from contests.problems.packages import identity
+from contests.tasks import Queue, task
 from judging.files import remove_unattached
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -104,12 +106,33 @@ def dismiss_refusals(contest: UUID, names: Iterable[str], *, before: Drop | None
     refused.filter(id__in=matching).update(state=CandidateState.DISMISSED)
 
 
+def _namesakes(drop: Drop) -> QuerySet[Drop]:
+    """Return the other drops that are meant for the same thing. The later of two is a correction."""
+    others = Drop.objects.filter(contest=drop.contest_id, purpose=drop.purpose, replaces_id=drop.replaces_id).exclude(id=drop.id)
+    return others.filter(name=drop.name) if drop.purpose == DropPurpose.PROBLEMS else others
+
+
+def ask(drop: Drop) -> None:
+    """Let a locked drop wait for the confirmation of its guesses, unless its correction has come meanwhile."""
+    if _namesakes(drop).filter(created_at__gt=drop.created_at).exists():
+        end(drop, DropState.CANCELLED)
+        Drop.objects.filter(id=drop.id).update(is_hidden=True, kept_id=None)
+        return
+    Drop.objects.filter(id=drop.id).update(state=DropState.ASKING)
+    if drop.contest_files:
+        expire.defer_by(settings.LIMITS.unattached, drop=str(drop.id))
+
+
+@task(Queue.IMPORTS)
+def expire(*, drop: str) -> None:
+    """Cancel an unanswered drop that holds a contest's lists, so that their passwords are not kept longer than a day."""
+    due = database_now() - settings.LIMITS.unattached
+    cancel_all(Drop.objects.filter(id=drop, state=DropState.ASKING, created_at__lte=due))
+
+
 def supersede_earlier(drop: Drop) -> None:
     """Withdraw the questions, refusals and reports of the drops that this one repeats."""
-    earlier = Drop.objects.filter(contest=drop.contest_id, created_at__lte=drop.created_at).exclude(id=drop.id)
-    earlier = earlier.filter(purpose=drop.purpose, replaces_id=drop.replaces_id)
-    if drop.purpose == DropPurpose.PROBLEMS:
-        earlier = earlier.filter(name=drop.name)
+    earlier = _namesakes(drop).filter(created_at__lte=drop.created_at)
     cancel_all(earlier.filter(state=DropState.ASKING))
     earlier.exclude(state__in=NOT_ENDED).update(is_hidden=True)
     dismiss_refusals(drop.contest_id, [drop.name], before=drop)
