@@ -42,7 +42,7 @@ def _without_quotes(error: Invalid, name: str) -> str:
     if mark is None:
         return "; ".join(error.faults)
     place = f"line {mark.line + 1}, column {mark.column + 1}"
-    return f"{name} is not valid YAML at {place}. Check the indentation, and put a value that begins with a sign such as @ in quotes."
+    return f"{name}: not readable YAML at {place}. Check the indentation, and put a value that begins with a sign such as @ in quotes."
 
 
 def records(document: Any, name: str) -> list[Record]:

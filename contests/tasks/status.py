@@ -13,8 +13,8 @@ START_TAKES = timedelta(seconds=15)
 
 _WORKERS = "SELECT count(*) FROM procrastinate_workers WHERE last_heartbeat > now() - %s"
 _WAITING = """
-SELECT queue_name, count(*), now() - min((SELECT max(at) FROM procrastinate_events WHERE job_id = job.id))
-FROM procrastinate_jobs job WHERE status = 'todo' GROUP BY queue_name
+SELECT queue_name, count(*), now() - min(greatest(scheduled_at, (SELECT max(at) FROM procrastinate_events WHERE job_id = job.id)))
+FROM procrastinate_jobs job WHERE status = 'todo' AND (scheduled_at IS NULL OR scheduled_at <= now()) GROUP BY queue_name
 """
 _FAILURES = """
 SELECT job.queue_name, coalesce(job.args ->> '_failure', '')
@@ -25,7 +25,7 @@ WHERE job.status = 'failed' AND event.at > now() - %s ORDER BY event.id DESC
 
 @dataclass(frozen=True, slots=True)
 class Backlog:
-    """The tasks that wait in one queue."""
+    """The tasks that are due in one queue."""
 
     queue: str
     tasks: int

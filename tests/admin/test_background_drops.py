@@ -17,6 +17,7 @@ from contests.importing.problems import adding
 from contests.models import Activity, Assignment, Drop, Round
 from contests.schedule import prepare
 from contests.tasks import LimitExceeded
+from contests.tasks.status import backlogs
 from judging.files import collect_unattached
 from judging.models import ProblemVersion, StoredFile
 from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
@@ -324,15 +325,30 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
     assert not StoredFile.objects.filter(name__in=["forest.zip", "contest.json"]).exists(), "they may hold passwords"
 
 
+@pytest.mark.slow
 def test_a_task_finishes_what_a_killed_request_was_to_import(client, contest, monkeypatch):
     with monkeypatch.context() as killed:
         killed.setattr("contests.admin.problems.dropping.import_now", lambda drop: None)
         drop(client, contest, elm=ELM, oak=OAK)
     assert letters() == []
+    assert backlogs() == [], "it is not due while the request may be at work"
 
     run_tasks()
 
     assert letters() == ["A Elm", "B Oak"]
+
+
+@pytest.mark.slow
+def test_a_list_that_lacks_the_last_problem_goes_on_refreshing(client, contest, monkeypatch):
+    drop_from_page(client, contest, {"oak.zip": archive(OAK)})
+
+    def import_after_reading(_contest):
+        run_tasks()
+        return []
+
+    monkeypatch.setattr("contests.admin.problems.list_view.rows_of", import_after_reading)
+
+    assert elements(client.get(f"{PAGE}polled"), "#problem-list[hx-get]")
 
 
 @pytest.mark.slow
@@ -368,7 +384,7 @@ def test_a_refusal_of_a_contest_s_list_quotes_no_password(client, contest, passw
     run_tasks()
 
     (refusal,) = texts(client.get(PAGE), ".az-refused")
-    assert "accounts.yaml is not valid YAML at line 2, column 13" in refusal
+    assert "accounts.yaml: not readable YAML at line 2, column 13" in refusal
     assert "x9Secret" not in refusal
 
 

@@ -13,7 +13,7 @@ from contests.admin.runners.pool_fields import ability
 from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
-from contests.models import ContestSubmission
+from contests.models import Assignment, ContestSubmission
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
@@ -30,6 +30,9 @@ MOST_VERSIONS = 20
 @contest_page("contests.view_assignment")
 def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     """Show a problem of this contest."""
+    task = Assignment.objects.filter(round__activity=viewer.contest, slug=letter).first()
+    # The drops come first. If one ended after the row was read, the page would stop refreshing with the old package.
+    drops = reports_of(viewer, request.user, replacing=task.id) if task else []
     row = next((row for row in problems.rows_of(viewer.contest) if row.balloon.letter == letter), None)
     if row is None:
         raise Http404
@@ -37,7 +40,6 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     sent = submissions_in(viewer.contest, author=None, evidence=True).filter(lane=row.task.lane_id)
     cells = [line.cells[row.balloon.id] for line in board.table.rows]
     judged, failing = failing_tests(row.task.lane_id)
-    drops = reports_of(viewer, request.user, replacing=row.task.id)
     is_importing = any(report.is_in_progress for report in drops)
     facts = {
         "drops": drops,

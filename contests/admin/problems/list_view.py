@@ -48,10 +48,11 @@ def polled(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return what the list of problems shows, here and among the steps of a new contest."""
+    # The drops come first. If one ended after the rows were read, the list would stop refreshing without its last problem.
+    drops = reports_of(viewer, request.user)
     rows = rows_of(viewer.contest)
     without_limit = [row for row in rows if row.needs_limit]
     parts = viewer.contest.rounds.select_related("window_length").annotate(started=Count("personal_times__started_at")).order_by("position")
-    drops = reports_of(viewer, request.user)
     is_importing = any(report.is_in_progress for report in drops)
     return {
         "drops": drops,
