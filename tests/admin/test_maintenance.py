@@ -173,7 +173,7 @@ def test_a_sweep_by_hand_brings_a_lapsed_job_back(client, held, clock):
     asked = words(client.get(f"{PAGE}sweep-now/"))
     switch(client, "sweep-now", reason="cron is dead")
 
-    assert "1 submission to be taken back now." in asked
+    assert "1 expired lease to end now." in asked
     assert Job.objects.get(id=held[1].row.id).state == "queued"
     assert "Done: 1 lease expired, 1 job returned to the queue" in " ".join(told(client))
 
