@@ -48,6 +48,13 @@ class Proposal:
     reason: str
 
 
+USUAL_SECONDS = 2
+WITHOUT_SOLUTIONS = Proposal(
+    USUAL_SECONDS,
+    f"It has no jury solution to time. Proposed: {USUAL_SECONDS} s, a usual limit. Check whether the statement names another.",
+)
+
+
 def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
     _stop_measuring(task, version, by=by)

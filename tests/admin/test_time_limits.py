@@ -192,3 +192,15 @@ def test_a_grader_that_always_accepts_lets_a_correct_solution_lose_points(client
     page = words(client.get(PAGE))
     assert ("Proposed: 4 s" in page) is is_expected
     assert ("accepted/a.py: the grader accepts it with only 70 of 100 points" in page) is is_expected
+
+
+def test_a_problem_without_solutions_is_proposed_a_usual_limit_and_waits_for_the_click(client):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = drop(client, contest, A=problem("Oak", ""))
+    assert "needs a time limit" in words(page)
+    assert "no jury solution to time. Proposed: 2 s" in words(page)
+
+    after = words(client.post(f"{PAGE}accept-limits", fields(page), follow=True))
+
+    assert "A Oak 2 s" in after
+    assert "no submissions of its own" not in after

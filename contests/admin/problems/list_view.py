@@ -128,7 +128,7 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             with one_transaction():
                 problem_packages.set_time_limit(row.task, row.proposal.seconds)
             note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
-            if request.user.has_perm(TRY):
+            if row.statement.solutions and request.user.has_perm(TRY):
                 _begin(request, row, trials.begin)
         elif seen:
             messages.warning(request, f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")

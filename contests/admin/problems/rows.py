@@ -117,7 +117,7 @@ class Row:
     def proposal(self) -> trials.Proposal:
         if self.timings:
             return trials.propose(self.timings, self.statement)
-        return trials.Proposal(None, "Not measured yet." if self.statement.solutions else "It has no jury solution to time.")
+        return trials.Proposal(None, "Not measured yet.") if self.statement.solutions else trials.WITHOUT_SOLUTIONS
 
     @property
     def limit(self) -> float | None:

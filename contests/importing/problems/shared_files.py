@@ -142,7 +142,7 @@ def _references(path: Path) -> list[tuple[str, tuple[str, ...]]]:
     """Return the names of the files that a LaTeX file uses, each with the endings that it may lack."""
     with path.open("rb") as file:
         text = file.read(MAX_TEXT_KB << 10).decode(errors="replace")
-    references = []
+    references: list[tuple[str, tuple[str, ...]]] = []
     for found in REFERENCE.finditer(without_comments(text)):
         endings = TEXT_ENDINGS if found["command"] in {"input", "include"} else PICTURE_ENDINGS
         references.append((found["name"].strip().strip('"'), endings))

@@ -111,6 +111,10 @@ def _columns_of_name(places: dict[str, int]) -> dict[int, str]:
     # "Name" is the whole name unless exactly one part is missing: "Vorname;Name", "Nome;Cognome".
     if any_name is not None and (first is None) == (last is None):
         return {any_name: "name"}
+    # Far from the other part, it is rather the team's name: "Name,Login,Password,First name".
+    other_part = last if first is None else first
+    if any_name is not None and other_part is not None and abs(any_name - other_part) > 1 + ("middle_name" in places):
+        return {any_name: "name"}
     if "full_name" in places:
         return {places["full_name"]: "name"}
     parts = [
