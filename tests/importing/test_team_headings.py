@@ -78,7 +78,7 @@ def test_a_full_width_comma_separates_below_headings():
         ("First name,Last name,Email\nAda,Lovelace,ada@example.org", "Ada Lovelace"),
         ("Surname,Given name\nLovelace,Ada", "Ada Lovelace"),
         ("Vorname;Name\nAda;Lovelace", "Ada Lovelace"),
-        ("Name,Login,First name\nOwls,owls,Ada", "Owls"),
+        ("Name,School,First name\nOwls,Elm,Ada", "Owls"),
         ("Nom;Prénom\nLovelace;Ada", "Ada Lovelace"),
         ("Cognome;Nome\nLovelace;Ada", "Ada Lovelace"),
         ("Ad;Soyad\nAda;Lovelace", "Ada Lovelace"),
