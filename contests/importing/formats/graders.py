@@ -49,7 +49,7 @@ class Streams:
     @property
     def links(self) -> dict[str, int]:
         """The descriptor that each file stands for."""
-        links = {}
+        links: dict[str, int] = {}
         for descriptor, name in enumerate((self.input, self.output)):
             if name:
                 links |= dict.fromkeys(_spellings(name) if self.any_case else [name], descriptor)

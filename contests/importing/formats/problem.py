@@ -165,7 +165,9 @@ def whole_shares(points: float, count: int) -> list[float]:
     if not count:
         return []
     share, left = divmod(int(points), count)
-    return [share] * (count - left) + [share + 1] * left
+    shares: list[float] = [share] * (count - left)
+    shares += [share + 1] * left
+    return shares
 
 
 def in_order_of_needs(groups: list[Group]) -> list[Group]:

@@ -9,7 +9,8 @@ from pathlib import Path, PurePosixPath
 from contests.importing.formats import plain
 from contests.importing.formats.source import listed
 from contests.importing.problems.places import Place
-from contests.problems.packages import identity, title_in
+from contests.problems.packages import identity
+from contests.problems.titles import title_in
 from runners.agent.errors import Invalid
 from runners.agent.packages.settings_files import check_settings
 
