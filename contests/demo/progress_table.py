@@ -11,7 +11,7 @@ from rich.table import Table
 from contests.admin.submissions.verdicts import SHORT
 from contests.demo.scenario import Entry, name_of
 
-COLUMNS = ("Submission", "Language", "Expected", "Got", "Attempt", "Deliveries", "Time")
+COLUMNS = ("Submission", "Language", "Expected", "Got", "Attempt", "Leases", "Time")
 
 
 class Output:

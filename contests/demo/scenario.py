@@ -126,7 +126,7 @@ class Recovery:
         who = f"{heir}, started afresh," if heir == self.killed else heir
         return (
             f"Recovery: {self.killed} was killed while it judged {what}. When the lease ran out the same job, "
-            f"attempt 1, went to {who} as delivery {self.entry.attempt['deliveries']}; nobody had to do anything."
+            f"attempt 1, went to {who} under lease {self.entry.attempt['deliveries']}; nobody had to do anything."
         )
 
 

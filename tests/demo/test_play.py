@@ -76,7 +76,7 @@ def test_a_recovery_is_the_same_job_handed_out_again(clock):
     seen = killing([held, held, held, done], clock)
 
     assert seen.happened
-    assert "went to demo-2 as delivery 2" in seen.told
+    assert "went to demo-2 under lease 2" in seen.told
 
 
 @pytest.mark.parametrize(
