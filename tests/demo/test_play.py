@@ -208,7 +208,7 @@ def test_a_pipe_gets_a_plain_line_for_each_change():
         "A/sum.py: back in the queue",
         "A/sum.py: Accepted",
     ]
-    assert lines[4].split() == ["Submission", "Language", "Expected", "Got", "Attempt", "Deliveries", "Time"]
+    assert lines[4].split() == ["Submission", "Language", "Expected", "Got", "Attempt", "Leases", "Time"]
     assert lines[5].split() == ["A/sum.py", "Python", "Accepted", "Accepted", "1", "2", "2.5", "s"]
 
 
