@@ -45,7 +45,7 @@ def import_drops(*, contest: str) -> None:
 
 @task(Queue.IMPORTS)
 def resume_if_stalled(*, drop: str, done: int) -> None:
-    """Take over a drop that a request was to import. While the request gets on, a task would only repeat its work."""
+    """Take over a drop whose request has stalled. While the request makes progress, a task would only repeat its work."""
     row = Drop.objects.filter(id=drop, state__in=IN_PROGRESS).first()
     if row is None:
         return

@@ -83,7 +83,8 @@ def drop(
             else:
                 yield _add(contest, found, after_start=after_start, part=part)
         keys = {found.key for found in readings.candidates}
-        copies = [path for found in readings.best() for path in found.passed_over if path not in keys]
+        passed_over = [path for found in readings.best() for path in found.passed_over]
+    copies = [path for path in passed_over if path not in keys]
     for skipped in dict.fromkeys([*search.skipped, *copies]):
         yield Outcome(skipped, State.SKIPPED)
     if search.contest_files:
