@@ -121,7 +121,7 @@ class DropReport:
     @property
     def has_content(self) -> bool:
         if self.drop.purpose == DropPurpose.CONTEST and self.drop.state == DropState.ASKING:
-            return StoredFile.objects.filter(id=self.drop.kept_id).exists()
+            return self.drop.kept_id is not None and StoredFile.objects.filter(id=self.drop.kept_id).exists()
         return bool(self.is_open or self.lines or self.whole_contest_address)
 
 

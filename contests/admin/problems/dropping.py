@@ -145,7 +145,7 @@ def _own_drop(request: HttpRequest, viewer: Viewer, drop: UUID) -> Drop:
 
 def _back(request: HttpRequest, viewer: Viewer, replaced: UUID | None) -> HttpResponse:
     """Return to the page that asked, which may be that of the replaced problem."""
-    problem = Assignment.objects.filter(id=replaced).first()
+    problem = Assignment.objects.filter(id=replaced).first() if replaced else None
     if problem and request.POST.get("back") == "problem":
         return HttpResponseRedirect(reverse("jury_problem", args=[viewer.contest.slug, problem.slug]))
     return back_to_list(request, viewer)

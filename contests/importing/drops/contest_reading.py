@@ -81,6 +81,7 @@ def _keep(reading: ContestReading) -> StoredFile:
 
 def reading_of(drop: Drop) -> ContestReading:
     """Return what was read from a drop that waits for the director. Raises PackageRefused once its files are collected."""
+    assert drop.kept_id is not None
     try:
         with open_file(StoredFile.objects.get(id=drop.kept_id)) as content:
             return msgspec.convert(json.load(content), ContestReading, dec_hook=_stored_file, str_keys=True)

@@ -43,8 +43,8 @@ def import_problems_of(drop: Drop, upload: Path) -> None:
     with search.readings_of(upload, name=drop.name) as readings:
         if drop.candidates.exists():
             # The last attempt may have been killed between adding a problem and measuring it.
-            for candidate in drop.candidates.exclude(assignment=None):
-                _measure(candidate)
+            for imported in drop.candidates.exclude(assignment=None):
+                _measure(imported)
         else:
             _record(drop, readings, search)
         by_key = {storable(found.key): found for found in readings.candidates}
@@ -179,6 +179,7 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
 
 
 def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:
+    assert drop.replaces_id is not None
     problem = Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
     if problem is None:
         raise PackageRefused("The problem that it was to replace has been removed.")

@@ -5,6 +5,7 @@ from collections.abc import Collection, Iterator
 from contextlib import contextmanager, suppress
 from datetime import timedelta
 from pathlib import Path
+from uuid import UUID
 
 from django.contrib.auth.models import User
 
@@ -25,7 +26,7 @@ STALLED_AFTER = timedelta(minutes=1)
 
 def _show_failure(reason: str, *, contest: str) -> None:
     """Refuse the problem at which the task stopped, or else its whole drop. A new task imports the rest."""
-    unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
+    unfinished = Drop.objects.filter(contest=UUID(contest), state__in=IN_PROGRESS)
     if drop := unfinished.select_for_update().first():
         if candidate := drop.candidates.filter(state=CandidateState.WAITING).first():
             mark(candidate, CandidateState.REFUSED, reason=f"Its import failed. {reason}")
@@ -38,7 +39,7 @@ def _show_failure(reason: str, *, contest: str) -> None:
 @task(Queue.IMPORTS, on_failure=_show_failure)
 def import_drops(*, contest: str) -> None:
     """Work off all drops of the contest. After a kill, it goes on with the first problem that was not added."""
-    unfinished = Drop.objects.filter(contest=contest, state__in=IN_PROGRESS)
+    unfinished = Drop.objects.filter(contest=UUID(contest), state__in=IN_PROGRESS)
     while drop := unfinished.first():
         _run(drop)
 
