@@ -44,7 +44,7 @@ def warnings(notes):
         *[(files, kind) for kind, files in SYSTEMS.items()],
         (hydro(None), Format.HYDRO),
         (PLAIN | {"config.yml": "subtasks:\n- cases: [{input: 1.in, output: 1.out}]"}, Format.HYDRO),
-        (pairs("data/{}.in", "data/{}.out") | {"data/config.yaml": "time: 1s"}, Format.HYDRO),
+        (pairs("data/{}.in", "data/{}.out") | {"data/config.yaml": "checker_type: default"}, Format.HYDRO),
         (sinol() | {"config.yml": None}, Format.SINOL),
         (pairs("in/{}.in", "out/{}.out"), Format.PLAIN),
         ({"config.yml": "groups: []\ntime: 1s"}, Format.NATIVE),

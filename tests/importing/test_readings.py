@@ -53,7 +53,17 @@ CERTAIN = {
     "named folders for each test": (single_tests("tests/star{}", "input.txt", "output.txt"), "cup"),
     "one named folder": (under("tests/sum", SUM), "cup"),
     "descriptive names": (numbered("a", "star{}") | numbered("b", "small{}"), "cup"),
-    "descriptive names and a solution": (numbered("a", "star{}") | numbered("b", "path{}") | {"solution.py": ""}, "cup"),
+    "descriptive names and a solution": (numbered("a", "star{}") | numbered("b", "path{}", count=1) | {"solution.py": ""}, "cup"),
+    "usual groups and a statement": (numbered("a", "small{}") | numbered("b", "large{}") | {"statement.pdf": PDF}, "cup"),
+    "difficulties and a statement": (numbered("a", "easy{}") | numbered("b", "hard{}") | {"statement.pdf": PDF}, "cup"),
+    "another tool's limits above problems": ({"config.yaml": "time: 2s"} | under("A", SUM) | under("B", MAX), "A B"),
+    "a test in a solution of rime": (rime() | under("ann", SAMPLES), "cup"),
+    "folders that the settings name": (
+        {"init.yml": "test_cases: [{in: star/1.in, out: star/1.out}, {in: path/1.in, out: path/1.out}]"}
+        | under("star", SUM)
+        | under("path", MAX),
+        "cup",
+    ),
     "old tests": (under("cases", SUM) | under("io_old", MAX), "cup"),
     "themis": (under("Week 3/test/SUM", themis("SUM")) | under("Week 3/test/MAX", themis("MAX")), "MAX SUM"),
     "themis without a folder of tests": (under("SUM", themis("SUM")) | under("MAX", themis("MAX")), "MAX SUM"),
@@ -77,6 +87,23 @@ GUESSED = {
     ),
     "letters in one folder": (numbered("a", "A{}") | numbered("b", "B{}"), "[cup?] A? B?"),
     "namesakes in one folder": (numbered("a", "sum.{}") | numbered("b", "max.{}") | {"sum.pdf": PDF, "max.pdf": PDF}, "[cup?] max? sum?"),
+    "letters and a sample": (numbered("a", "A{}") | numbered("b", "B{}") | numbered("c", "sample{}", count=1), "[cup?] A? B?"),
+    "letters and a folder of samples": (numbered("a", "A{}") | numbered("b", "B{}") | under("samples", SAMPLES), "[cup?] A? B?"),
+    "names and the contest's statement": (numbered("a", "sum{}") | numbered("b", "max{}") | {"statement.pdf": PDF}, "cup? [max?] [sum?]"),
+    "only samples": (under("A/sample", SAMPLES) | {"A/statement.md": "Add."} | under("judge/A_full", MAX), "A? A_full"),
+    "examples beside an archive": (under("examples", SAMPLES) | {"tests.7z": "x"}, "cup?"),
+    "tests beside an archive": (SAMPLES | {"data/all.rar": "x"}, "cup?"),
+    "a zip in a folder of tests": (SAMPLES | {"data/tests.zip": archive(SUM)}, "[cup?] tests?"),
+    "secret tests apart from their problems": (
+        under("src/p1", SAMPLES | {"Sum.java": ""}) | under("src/p2", numbered("max", count=1) | {"Max.java": ""}) | under("tests", MAX),
+        "[cup?] [p1?] [p2?]",
+    ),
+    "settings above folders of tests": ({"config.yaml": "checker_type: default"} | under("A", SUM) | under("B", MAX), "[cup?] A? B?"),
+    "settings above problems deep in a repository": (
+        {"day1/problem.conf": "n_tests 3"} | under("day1/set/A", SUM) | under("day1/set/B", MAX) | under("oak", problem("Oak")),
+        "[day1?] A? B? oak",
+    ),
+    "a package with two drafts": (package("Sum", SUM) | under("first", SAMPLES) | under("second", SAMPLES), "cup? [first?] [second?]"),
     "a tool's tests at the top": (under("tests", SAMPLES) | under("set/oak", problem("Oak")), "[cup?] oak?"),
     "a tool's tests and no built tests": (under("tests", SAMPLES) | under("set/sum", {"problem.xml": "<problem/>"}), "cup? [sum?]"),
     "settings above packages": ({"problem.yaml": ""} | under("oak", problem("Oak")) | under("elm", problem("Elm")), "[cup?] elm? oak?"),
@@ -143,6 +170,14 @@ def test_whatever_may_hold_tests_and_is_not_imported_is_named():
     assert (names, sorted(search.skipped)) == (["set-sum"], ["later", "public/sum", "set/more.7z"])
 
 
+def test_without_a_best_reading_the_question_is_the_reason_for_a_refusal():
+    files, _ = GUESSED["secret tests apart from their problems"]
+
+    (found,) = Search().problems_in(io.BytesIO(archive(files)))
+
+    assert "move each one's tests into its folder" in found.fault
+
+
 def test_two_readings_of_one_folder_cannot_both_be_chosen():
     with Search().readings_of(io.BytesIO(archive(GUESSED["examples"][0]))) as readings:
         assert [found.name for found in readings.chosen(["examples/sum"])] == ["sum"]
@@ -155,6 +190,26 @@ def test_two_readings_of_one_folder_cannot_both_be_chosen():
 @pytest.mark.parametrize("kind", ["inputs apart from answers", "namesakes in one folder"])
 def test_a_problem_among_others_gets_only_its_own_tests(kind):
     assert [(one.tests, one.fault) for one in summaries(GUESSED[kind][0])] == [(3, ""), (3, "")]
+
+
+@pytest.mark.parametrize(
+    ("documents", "taken"),
+    [
+        (["sum.pdf", "tijie/sum.pdf", "notes/sum.pdf", "notes/sum.md"], ["sum.pdf"]),
+        (["pdf/sum.pdf", "题解/sum.pdf"], ["pdf/sum.pdf"]),
+        (["a/sum.pdf", "b/sum.pdf"], []),
+        (["题解/sum.pdf"], []),
+    ],
+)
+def test_a_problem_among_others_gets_the_highest_document_of_its_name_or_none(documents, taken):
+    files = numbered("a", "sum{}") | numbered("b", "max{}") | {name: name for name in ("max.pdf", *documents)}
+
+    with Search().readings_of(io.BytesIO(archive(files))) as readings:
+        (found,) = readings.chosen(["sum"])
+        statements = [path.read_text() for path in found.folder.rglob("*") if path.suffix in (".pdf", ".md")]
+
+    assert statements == taken
+    assert all(name in found.doubt for name in documents)
 
 
 @pytest.mark.parametrize("place", ["{}/src/test/resources", "{}/app/src/test/resources", "{}/grading", "{}/judge"])

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from contests.importing.formats import boca, cms, dmoj, domjudge, fps, hydro, plain, polygon, rime, sinol, themis, tps, uoj
+from contests.importing.formats.leftovers import warn_of_leftovers
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.recognition import Format, foreign_settings, format_of
 from contests.importing.formats.source import Source
@@ -31,6 +32,8 @@ IMPORTERS = {
     Format.THEMIS: themis.read,
     Format.PLAIN: plain.read,
 }
+WITHOUT_SPARE_FILES = frozenset({Format.HYDRO, Format.SINOL, Format.BOCA, Format.UOJ, Format.FPS, Format.RIME, Format.THEMIS})
+"""An unused test or checker is suspicious in these. The tools of other formats leave examples and public graders."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +65,8 @@ def run_conversion(folder: Path, target: Path) -> Conversion:
                 domjudge.rewrite(source, target)
             else:
                 write(IMPORTERS[found](source), source, target)
+            if found in WITHOUT_SPARE_FILES:
+                warn_of_leftovers(source)
         read_package(target)
     except Invalid as error:
         raise Invalid("package", [f"{found}: {fault}" for fault in error.faults]) from error

@@ -6,7 +6,7 @@ from pathlib import Path
 
 from contests.importing.formats.graders import STANDARD_STREAMS, Streams, include
 from contests.importing.formats.hydro_statements import add_statements
-from contests.importing.formats.hydro_tests import Settings, read_groups
+from contests.importing.formats.hydro_tests import Settings, read_groups, read_ini
 from contests.importing.formats.limits import use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
@@ -16,11 +16,17 @@ from contests.importing.formats.testlib import compare_lines_exactly, use_standa
 from runners.agent.packages.icpc.validators import TEAM_SOURCE
 
 CONFIG_FILES = ("testdata/config.yaml", "testdata/config.yml", "config.yaml", "config.yml", "data/config.yaml", "data/config.yml")
+INI_FILES = ("testdata/config.ini", "testdata/Config.ini")
+HYDRO_TITLE = re.compile(r"(?m)^title\s*:")
 HYDRO_SETTING = re.compile(
-    r"""(?mi)^(?:checker_type\s*:|time\s*:\s*["']?[0-9.]+m?s\b|memory\s*:\s*["']?[0-9.]+[kmg]"""
-    r"|type\s*:\s*(?:default|submit_answer|objective|remote_judge)\b)"
+    r"(?mi)^(?:(?:checker_type|(?:user|judge)_extra_files|(?:time|memory)_limit_rate)\s*:"
+    r"|type\s*:\s*(?:default|interactive|submit_answer|objective|remote_judge)\b)"
 )
-LISTS_TESTS = (re.compile(r"(?m)^(?:subtasks|cases)\s*:"), re.compile(r"\b(?:input|cases)\s*:|\btype\s*:\s*(?:min|sum|max)\b"))
+LIMIT = re.compile(r"""(?mi)^(?:time\s*:\s*["']?[0-9.]+m?s\b|memory\s*:\s*["']?[0-9.]+[kmg])""")
+"""Hydro writes its limits like this, but so do many other tools."""
+
+LIST_OF_TESTS = re.compile(r"(?m)^(?:subtasks|cases)\s*:")
+KEY_IN_LIST = re.compile(r"\b(?:input|cases)\s*:|\btype\s*:\s*(?:min|sum|max)\b")
 
 TEST_FOLDERS = ("testdata", "data", "tests")
 KEYS = frozenset(
@@ -51,18 +57,25 @@ def config_of(folder: Path) -> str | None:
     """Return the name of the file that has Hydro's settings for judging, if there is one."""
     for name in CONFIG_FILES:
         text = beginning(folder / name)
-        if HYDRO_SETTING.search(text) or all(pattern.search(text) for pattern in LISTS_TESTS):
+        has_list = bool(LIST_OF_TESTS.search(text))
+        if HYDRO_SETTING.search(text) or (has_list and KEY_IN_LIST.search(text)):
+            return name
+        if LIMIT.search(text) and (has_list or _has_layout(folder)):
             return name
     return None
 
 
+def _has_layout(folder: Path) -> bool:
+    return (folder / "testdata").is_dir() or bool(HYDRO_TITLE.search(beginning(folder / "problem.yaml")))
+
+
 def read(source: Source) -> Problem:
     record = _settings("problem.yaml", source)
-    config_name = config_of(source.root) or CONFIG_FILES[0]
-    config = _settings(config_name, source)
+    config_name = config_of(source.root) or _config_in_testdata(source)
+    files = _test_data(Path(config_name).parent, source)
+    config = read_ini(config_name, files, source) if config_name in INI_FILES else _settings(config_name, source)
     _check_type(config)
     source.note_ignored(config_name, config.keys() - KEYS)
-    files = _test_data(Path(config_name).parent, source)
     groups = read_groups(config, files, source)
     problem = Problem(name=str(record.get("title") or source.root.name), groups=groups, text_tests=True)
     use_largest(problem, source)
@@ -78,6 +91,12 @@ def read(source: Source) -> Problem:
     problem.solutions = as_on_online_judge(solutions, source)
     source.notes.append("Hydro keeps the samples in the statement, so no test is shown to teams.")
     return problem
+
+
+def _config_in_testdata(source: Source) -> str:
+    """Return the first file that Hydro looks for and finds, or else the usual name."""
+    names = [name for name in (*CONFIG_FILES, *INI_FILES) if name.startswith("testdata/")]
+    return next(filter(source.find, names), names[0])
 
 
 def _settings(name: str, source: Source) -> Settings:

@@ -8,7 +8,7 @@ from urllib.parse import quote, unquote
 
 from contests.importing.formats.problem import Files, Problem
 from contests.importing.formats.source import Source, listed
-from contests.importing.formats.statements import guessed_language, heading, language_code, statement
+from contests.importing.formats.statements import EDITORIAL, guessed_language, heading, language_code, statement
 
 PUBLIC_FOLDER = "additional_file"
 STATEMENT_NAME = re.compile(r"problem(?:[_.](?P<language>[A-Za-z_]+))?\.(?:md|pdf)")
@@ -16,7 +16,7 @@ FILE_NAME = r"file://(?:\./)?(?P<name>[^\s\"'()<>?/\\]{1,255})(?:\?[^\s\"'()<>]{
 EMBEDDED_PDF = re.compile(rf"@\[pdf\]\({FILE_NAME}\)", re.IGNORECASE)
 LINK = re.compile(rf"(?<!!)@?\[(?P<label>[^\[\]\n]{{0,200}})\]\({FILE_NAME}\)")
 SAMPLE_BLOCK = re.compile(r"(?m)^```[ \t]*(input|output)([0-9]{1,3})[ \t]*$")
-SECRET_NAME = re.compile(r"solu|editorial|tutorial|题解|題解|标程|^(?:std|sol)\b", re.IGNORECASE)
+SECRET_NAME = re.compile(rf"{EDITORIAL}|^(?:std|sol)\b", re.IGNORECASE)
 
 
 def add_statements(problem: Problem, content: object, source: Source) -> None:

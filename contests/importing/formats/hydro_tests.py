@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.limits import by_family, family_called
+from contests.importing.formats.limits import by_family, family_called, note_default_time
 from contests.importing.formats.problem import Group, Limits, Test, TestLimits, in_order_of_needs, whole_shares
 from contests.importing.formats.source import Source, Unconvertible, listed, mapping, natural, number, sequence
 
@@ -40,10 +40,33 @@ def read_groups(config: Settings, files: dict[str, Path], source: Source) -> lis
         of_subtask = _limits_in(subtask, general)
         tests = []
         for case in cases:
+            if not any(settings.get("time") for settings in (config, subtask, case)):
+                note_default_time("Hydro", DEFAULT_LIMITS, source)
             limits = _with_rates(_limits_in(case, of_subtask), rates)
             tests.append(Test(_file(case.get("input"), files), _file(case.get("output"), files), limits=limits))
         groups.append(_group(subtask, cases, tests, points))
     return in_order_of_needs(groups)
+
+
+def read_ini(name: str, files: dict[str, Path], source: Source) -> Settings:
+    """Return the settings that Hydro makes of Vijos's `config.ini`: the number of tests, then a line for each. Each is a subtask."""
+    first, *lines = source.text(source.file(name)).strip().split("\n")
+    count = int(number(first, f"The first line of {name}"))
+    if not 0 < count <= len(lines):
+        raise Unconvertible(f"The first line of {name} says {count} tests, but {len(lines)} lines follow.")
+    by_lower_name = {file.lower(): file for file in files}
+    subtasks = []
+    for line in lines[:count]:
+        fields = [field.strip() for field in line.split("|")]
+        if len(fields) < 4:
+            raise Unconvertible(f"A test in {name} must be like 1.in|1.out|seconds|points, not {line!r:.100}.")
+        given, answer = (by_lower_name.get(file.lower(), file) for file in fields[:2])
+        subtask = {"cases": [{"input": given, "output": answer}], "time": f"{fields[2]}s", "score": fields[3]}
+        if len(fields) > 4 and fields[4]:
+            kilobytes = number(fields[4], f"The memory in {name}")
+            subtask["memory"] = f"{kilobytes // 1024:.0f}m"
+        subtasks.append(subtask)
+    return {"subtasks": subtasks}
 
 
 def _rates(config: Settings) -> dict[str, tuple[float, float]]:

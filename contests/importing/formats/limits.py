@@ -30,6 +30,10 @@ def family_called(name: str) -> str:
     return language.family if language else ""
 
 
+def note_default_time(system: str, default: Limits, source: Source) -> None:
+    source.notes.append(f"Where the problem gives no time limit, {system}'s default of {default.seconds:g} s applies.")
+
+
 def use_largest(problem: Problem, source: Source) -> None:
     """Give the problem the largest general limits of its secret tests, and note the limits that teams do not see."""
     samples = set(problem.samples)

@@ -8,7 +8,7 @@ from pathlib import Path
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, is_visible, listed, natural
-from contests.importing.formats.statements import KINDS, USUAL_NAMES, named_statements, statement
+from contests.importing.formats.statements import EDITORIAL, KINDS, STATEMENT_WORD, USUAL_NAMES, named_statements, statement
 
 ROLE = re.compile(r"(?<![a-z])(?:(?P<input>inputs?|in|inp)|outputs?|out|answers?|ans|expected)(?![a-z])|(?<=\.)(?:a|ok|sol)$")
 """The word in a file's path that makes it an input or an answer."""
@@ -29,7 +29,7 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 """A folder with earlier tests, or with a tool's copy of them."""
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
-SECRET_TEXT = re.compile(r"\bsol\b|solu|editorial|tutorial|analys|answer|l(?:ö|o\u0308|oe?)sung|разбор|решени", re.IGNORECASE)
+SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
@@ -97,13 +97,18 @@ def pairs_among(files: Iterable[Path], root: Path) -> list[tuple[Path, Path]]:
     return [(given[0], answers[key][0]) for key, given in inputs.items() if key in answers]
 
 
+def is_sample(test: Path, root: Path) -> bool:
+    """Return True if a test's name or its folder below `root` calls it a sample."""
+    return bool(SAMPLE.search(str(test.relative_to(root))))
+
+
 def current_files(files: list[Path], root: Path) -> list[Path]:
     """Return the files that a problem's tests are taken from: no attachments, and no folders like `old/` beside the real tests."""
     files = [path for path in files if path.relative_to(root).parts[0] != "attachments"]
     current = [path for path in files if not any(map(STALE_FOLDER.fullmatch, path.relative_to(root).parts[:-1]))]
     if len(current) == len(files):
         return files
-    has_real_tests = any(not SAMPLE.search(str(given.relative_to(root))) for given, _ in pairs_among(current, root))
+    has_real_tests = any(not is_sample(given, root) for given, _ in pairs_among(current, root))
     return current if has_real_tests else files
 
 
@@ -186,6 +191,8 @@ def _checking(files: list[Path], source: Source) -> Checking | None:
 def guessed_statements(files: list[Path], source: Source) -> Files:
     """Return the files that are named as statements, or else the only PDF that is not named as a solution, or the folder's namesake."""
     public = [path for path in files if not SECRET_TEXT.search(source.name(path))]
+    # Of two files with one name, the one in a subfolder is more likely a draft or an editorial.
+    public.sort(key=lambda path: len(path.parts))
     if named := named_statements(public, source):
         return named
     documents = [path for path in public if path.suffix.lower() == ".pdf"]
@@ -194,8 +201,20 @@ def guessed_statements(files: list[Path], source: Source) -> Files:
         source.notes.append("There are several PDF files, so none is shown. Call the statement statement.pdf.")
     if len(documents) != 1:
         return {}
-    source.notes.append(f"{source.name(documents[0])} is taken as the statement.")
+    note = f"{source.name(documents[0])} is taken as the statement."
+    if not _is_named_for_teams(documents[0], source.root.name):
+        note = f"warning: {note} It is the only PDF, but its name does not say what it is. Check that teams may see it."
+    source.notes.append(note)
     return statement(documents[0], None, source)
+
+
+def _is_named_for_teams(document: Path, problem: str) -> bool:
+    """Return True if a document is named as a statement, or with nothing but words of the problem's name."""
+    return bool(STATEMENT_WORD.search(document.stem)) or set(words_of(document.stem)) <= set(words_of(problem))
+
+
+def words_of(name: str) -> list[str]:
+    return re.split(r"[-_. ]+", name.casefold())
 
 
 def _text_statement(files: list[Path], tests: list[Test], source: Source) -> Files:

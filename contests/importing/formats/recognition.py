@@ -10,7 +10,7 @@ from pathlib import Path
 
 from contests.importing.formats import domjudge, plain, rime, themis
 from contests.importing.formats.fps_files import ITEM_FILE
-from contests.importing.formats.hydro import config_of
+from contests.importing.formats.hydro import CONFIG_FILES, HYDRO_TITLE, INI_FILES, config_of
 from contests.importing.formats.sinol import is_sinol
 from contests.importing.formats.source import beginning, is_visible
 
@@ -52,7 +52,10 @@ MARKERS = {
 }
 ICPC_FOLDERS = ("data", "problem_statement", "statement", "submissions", "generators", "input_validators", "input_format_validators")
 OWN_CONFIG_KEY = re.compile(r"""(?m)(?:^|[{,]\s*)["']?(?:groups|limits|overrideLimits|modelSolutions?)["']?\s*:|-(?:io|only)@|image@""")
-HYDRO_TITLE = re.compile(r"(?m)^title\s*:")
+OTHER_CONFIG_KEY = re.compile(r"(?mi)^(?:time|memory)(?:[-_]?limits?)?\s*:")
+UNREAD_SETTINGS = (*CONFIG_FILES, *INI_FILES, "config.ini")
+"""Beside a plain folder's tests, these probably hold limits."""
+
 HYDRO_RECORD = re.compile(r"(?m)^(?:pid|owner|nSubmit)\s*:")
 UOJ_KEY = re.compile(r"(?m)^\s*(?:n_tests|use_builtin_judger|use_builtin_checker)\s")
 FIRST_ELEMENT = re.compile(r"<([A-Za-z][\w.-]*)")
@@ -73,9 +76,13 @@ def format_of(folder: Path) -> Format | None:
 
 def foreign_settings(folder: Path) -> list[str]:
     """Return the files that have the name of a known format's settings, but belong to a system that is not known."""
-    if _marked_format(folder) in {Format.HYDRO, Format.SINOL}:
+    marked = _marked_format(folder)
+    if marked in {Format.HYDRO, Format.SINOL}:
         return []
-    return [name for name in _markers_in(folder) if _is_foreign(folder, name)]
+    foreign = [name for name in _markers_in(folder) if _is_foreign(folder, name)]
+    if marked is None:
+        foreign += [name for name in UNREAD_SETTINGS if name not in foreign and (folder / name).is_file()]
+    return foreign
 
 
 def _marked_format(folder: Path) -> Format | None:
@@ -110,8 +117,9 @@ def _is_foreign(folder: Path, name: str) -> bool:
     """Return True if a file has only the name of its format's settings. A damaged file of that format keeps its own refusal."""
     match name:
         case "config.yml":
-            is_own = OWN_CONFIG_KEY.search(beginning(folder / name)) or (folder / "tests").exists()
-            return not is_own
+            text = beginning(folder / name)
+            could_be_own = (folder / "tests").exists() and not OTHER_CONFIG_KEY.search(text)
+            return not (OWN_CONFIG_KEY.search(text) or could_be_own)
         case "problem.yaml":
             return not any((folder / part).exists() for part in ICPC_FOLDERS) and plain.is_problem(folder)
         case "problem.json":

@@ -5,7 +5,8 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.limits import by_family, family_called, use_largest
+from contests.importing.formats import plain
+from contests.importing.formats.limits import by_family, family_called, note_default_time, use_largest
 from contests.importing.formats.problem import Checking, Files, Group, Limits, Problem, Solution, Test, whole_shares
 from contests.importing.formats.programs import HEADERS, LINES_IGNORED, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, mapping, natural, number, sequence
@@ -32,16 +33,23 @@ TEX_MEMORY = re.compile(r"(?m)^[^%\n]*\\RAM\{([0-9]{1,6})\}")
 
 
 def is_sinol(folder: Path) -> bool:
-    """Return True for a folder with Sinol's settings and folders, or with its names for both the tests and a program or the statement."""
+    """Return True if the tests have Sinol's names, and so have the settings, a program or the statement."""
     if (folder / "problem.yaml").exists() or not any((folder / part).is_dir() for part in ("in", "prog")):
         return False
+    named = [INPUT_NAME.fullmatch(path.name) for path in sorted(folder.glob("in/[!.]*.in"))]
     if SINOL_SETTING.search(beginning(folder / "config.yml")):
-        return True
-    first = next(folder.glob("in/[!.]*.in"), None)
-    named = INPUT_NAME.fullmatch(first.name) if first else None
-    if named is None:
+        # A package whose tests are not generated yet gets Sinol's refusal.
+        return any(named) or not plain.is_problem(folder)
+    if not named or named[0] is None or not all(named):
         return False
-    return any(folder.glob(f"prog/{named['task']}*")) or any(folder.glob(f"doc/{named['task']}zad*"))
+    task = named[0]["task"]
+    at_top = plain.entries_of(folder)[0]
+    if any(plain.JURY_PROGRAM.fullmatch(path.stem) and family_of(path) for path in at_top):
+        return False
+    if any(map(plain.is_document, at_top)):
+        # A plain folder would be judged without these.
+        return any(folder.glob(f"prog/{task}chk.*")) or any(folder.glob(f"prog/{task}soc.*"))
+    return any(folder.glob(f"prog/{task}*")) or any(folder.glob(f"doc/{task}zad*"))
 
 
 def read(source: Source) -> Problem:
@@ -53,14 +61,14 @@ def read(source: Source) -> Problem:
     tex = source.text(tex_path, "iso-8859-2") if tex_path else ""
     checking = _checking(task, config, source)
     tests = _tests(task, source, needs_answers=not (checking and checking.interactor))
-    tests = _with_limits(tests, config, _general_limits(config, tex, source))
+    tests = _with_limits(tests, config, _general_limits(tex), source)
     problem = Problem(
         name=_titles(config, tex) or task,
         groups=_groups(tests, config, source),
         samples=[test for test in tests if _group_of(test) == SAMPLES],
         checking=checking,
         text_tests=True,
-        statements=_statements(task, source),
+        statements=_statements(task, source) or plain.guessed_statements(source.files("."), source),
         attachments=source.tree("dlazaw") | source.tree("attachments"),
     )
     if checking and checking.interactor:
@@ -156,14 +164,12 @@ def _scores(scored: list[str], config: Settings) -> dict[str, float]:
     return {name: number(said.get(name), f"The score of subtask {name}") for name in scored}
 
 
-def _general_limits(config: Settings, tex: str, source: Source) -> Limits:
+def _general_limits(tex: str) -> Limits:
     memory_kb = DEFAULT_MEMORY_KB
     if in_statement := TEX_MEMORY.search(tex):
         # SIO2 adds one megabyte for every 32 that the statement promises.
         megabytes = int(in_statement[1])
         memory_kb = (megabytes + (megabytes + 31) // 32) * 1000
-    if not config.keys() & {"time_limit", "time_limits"}:
-        source.notes.append(f"No time limit came with the problem, so SIO2's default of {DEFAULT_TIME_MS // 1000} s applies.")
     return Limits(DEFAULT_TIME_MS / 1000, memory_kb / 1024)
 
 
@@ -182,11 +188,13 @@ def _limits_of(test: Test, settings: Settings, inherited: Limits) -> Limits:
     return Limits(most_exact("time_limit", 1000, inherited.seconds), most_exact("memory_limit", 1024, inherited.memory_mib))
 
 
-def _with_limits(tests: list[Test], config: Settings, general: Limits) -> list[Test]:
+def _with_limits(tests: list[Test], config: Settings, general: Limits, source: Source) -> list[Test]:
     said = mapping(config.get("override_limits") or {}, "override_limits")
     overrides = {family_called(language): mapping(settings, "override_limits") for language, settings in said.items()}
     limited = []
     for test in tests:
+        if not _limits_of(test, config, Limits(0, 0)).seconds:
+            note_default_time("SIO2", general, source)
         own = _limits_of(test, config, general)
         of_families = {family: _limits_of(test, settings, own) for family, settings in overrides.items()}
         limited.append(replace(test, limits=by_family(own, of_families)))

@@ -1,6 +1,7 @@
 """Name statements by their language, and find the pictures that they show."""
 
 import re
+import unicodedata
 from collections.abc import Iterable
 from pathlib import Path
 from urllib.parse import unquote
@@ -19,6 +20,24 @@ LANGUAGE_TABLE = """
 LANGUAGES: dict[str, str] = dict(re.findall(r"(\w+):(\w+)", LANGUAGE_TABLE))
 KINDS = frozenset({".pdf", ".md", ".tex", ".html"})
 USUAL_NAMES = frozenset({"statement", "problem", "task", "testo", "index"})
+STATEMENT_WORD = re.compile(
+    r"statement|problem|task|descri|testo|enunciado|aufgabe|zad|tre(?:ść|sc)|^(?:de|đề)[-_ ]?(?:b[aà]i|thi)?$"
+    r"|услови|题面|题目|題目|問題|문제",
+    re.IGNORECASE,
+)
+"""A file with one of these in its name is probably a statement."""
+
+EDITORIAL_WORDS = """
+    solu editorial tutorial lösung loesung losung gabarito разбор решени розбір
+    题解 題解 标程 標程 解题 解題 解析 讲评 講評 tijie 解説 解说 解說 解答 kaisetsu 풀이 해설
+    lời_giải loi_giai bài_giải bai_giai hướng_dẫn huong_dan đáp_án dap_an
+    omówieni omowieni opracowani rozwiązani rozwiazani
+"""
+"""The names of editorials and solutions, in the languages of the systems that are read. `_` stands for any separator, or none."""
+
+# macOS writes an accent apart from its letter, and a Korean syllable as its letters.
+EDITORIAL_SPELLINGS = " ".join(unicodedata.normalize(form, EDITORIAL_WORDS) for form in ("NFC", "NFD"))
+EDITORIAL = "|".join(EDITORIAL_SPELLINGS.split()).replace("_", "[-_ ]?")
 PICTURES = (".png", ".jpg", ".jpeg", ".svg", ".gif", ".webp", ".pdf")
 REFERENCE = re.compile(
     r"(?P<before>\\includegraphics\*?\s*(?:\[[^\]]{0,300}\]\s*)?\{|<img\b[^<>]{0,500}?\bsrc=[\"']?|!\[[^\]]{0,500}\]\()"

@@ -6,7 +6,7 @@ from itertools import count, takewhile
 from pathlib import Path
 
 from contests.importing.formats.graders import include
-from contests.importing.formats.limits import by_family, use_largest
+from contests.importing.formats.limits import by_family, note_default_time, use_largest
 from contests.importing.formats.plain import guessed_statements, named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test
 from contests.importing.formats.programs import HEADERS, as_on_online_judge, family_of, headers_beside
@@ -123,14 +123,17 @@ def _add_groups(problem: Problem, tests: list[Test], conf: Conf, source: Source)
         raise Unconvertible(f"It has more than the limit of {MAX_SUBTASKS} subtasks.")
     if subtasks == 0:
         each = TOTAL_POINTS // len(tests)
-        scored = [replace(_limited(tests, at, 0, conf), points=conf.numbered("point_score", at, each)) for at in range(1, len(tests) + 1)]
+        scored = []
+        for at in range(1, len(tests) + 1):
+            test = _limited(tests, at, 0, conf, source)
+            scored.append(replace(test, points=conf.numbered("point_score", at, each)))
         problem.groups = [Group("1", scored)]
     start = 0
     for subtask in range(1, subtasks + 1):
         end = len(tests) if subtasks == 1 else int(conf.number(f"subtask_end_{subtask}", 0))
         if not start < end <= len(tests):
             raise Unconvertible(f"subtask_end_{subtask} must be a test from {start + 1} to {len(tests)}.")
-        own = [_limited(tests, at, subtask, conf) for at in range(start + 1, end + 1)]
+        own = [_limited(tests, at, subtask, conf, source) for at in range(start + 1, end + 1)]
         problem.groups.append(_subtask(subtask, subtasks, own, problem.groups, conf))
         source.count_tests(len(problem.groups[-1].tests) - (end - start))
         start = end
@@ -141,13 +144,15 @@ def _add_groups(problem: Problem, tests: list[Test], conf: Conf, source: Source)
         _make_up_total(problem, source)
 
 
-def _limited(tests: list[Test], position: int, subtask: int, conf: Conf) -> Test:
+def _limited(tests: list[Test], position: int, subtask: int, conf: Conf, source: Source) -> Test:
     """Return a test with its limits. Its own wins over its subtask's, and that over the general one."""
 
     def most_exact(key: str, default: float) -> float:
         of_subtask = conf.number(f"subtask_{key}_{subtask}", conf.number(key, default))
         return conf.number(f"test_{key}_{position}", conf.number(f"{key}_{position}", of_subtask))
 
+    if not most_exact("time_limit", 0) and not conf.is_on("submit_answer"):
+        note_default_time("UOJ", DEFAULT_LIMITS, source)
     limits = Limits(most_exact("time_limit", DEFAULT_LIMITS.seconds), most_exact("memory_limit", DEFAULT_LIMITS.memory_mib))
     return replace(tests[position - 1], limits=by_family(limits))
 

@@ -57,6 +57,7 @@ def mark_copies(places: list[Place]) -> list[Place]:
         else:
             _doubt_few_tests(place, originals.namesake(place))
             originals.add(place)
+    _doubt_only_samples([place for place in places if place.ticked])
     for original, found in copies.items():
         original.passed_over += [copy.key for copy in found if not copy.ticked]
         original.add_doubt(f"It seems to be the original of {listed([copy.key for copy in found], 5)}.")
@@ -199,6 +200,25 @@ def _doubt_few_tests(place: Place, namesake: Place | None) -> None:
     """Ask about a folder that could hold the samples of its namesake. With other tests it stays ticked: it can be another round's."""
     if namesake and _is_guess(place) and len(place.tests) <= MAX_SAMPLES and 2 * len(place.tests) < len(namesake.tests):
         place.add_doubt(f"It has the name of {namesake.key} and far fewer tests. They could be that problem's samples.")
+
+
+def _doubt_only_samples(places: list[Place]) -> None:
+    """Ask about the folders whose tests are all named as samples. For `A`, point to a folder such as `A_full`."""
+    suspects = set(filter(_has_only_samples, places))
+    by_word: dict[str, Place] = {}
+    for place in places:
+        if place not in suspects:
+            by_word |= dict.fromkeys(plain.words_of(place.path.name), place)
+    for place in suspects:
+        place.add_doubt("All its tests are named as samples. The real tests may lie elsewhere.")
+        if fuller := by_word.get(place.path.name.casefold()):
+            place.add_doubt(f"They could be those in {fuller.key}.")
+
+
+def _has_only_samples(place: Place) -> bool:
+    if place.is_package or place.entry.file or not place.tests:
+        return False
+    return all(plain.is_sample(given, place.folder) for given, _ in place.tests)
 
 
 def _may_be_more(place: Place, original: Place) -> bool:

@@ -55,6 +55,10 @@ class Search:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
         with self.readings_of(source, name=name) as readings:
             self.skipped += [found.key for found in readings.candidates if not found.ticked]
+            if not readings.best():
+                # Without a best reading only the director can choose, so the question is the reason for a refusal.
+                first = readings.candidates[0]
+                yield Found(first.name, fault=first.doubt, key=first.key)
             yield from readings.best()
 
     @contextmanager
@@ -164,6 +168,7 @@ def _stand_for_zip(place: Place, name: str, path: PurePosixPath, archive: Source
 
 def _inherit(inner: Place, file: Place) -> None:
     """Pass on what is known about a ZIP to a place in it."""
+    inner.ticked = inner.ticked and file.ticked
     if inner.rival_of:
         return
     inner.rival_of = file.rival_of

@@ -9,6 +9,7 @@ from contests.importing.problems.unpacking import is_ignored, target_within
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 PACKAGE_SETTINGS = frozenset({"problem.yaml", "domjudge-problem.ini", "problem.xml"})
+OTHER_ARCHIVES = frozenset({".7z", ".rar", ".tar", ".gz", ".tgz", ".xz"})
 ZIP_FOLDERS = (".", "dist", "build", "export", "package", "packages", "zips")
 """A working folder keeps its finished ZIPs in these."""
 
@@ -22,6 +23,8 @@ def zip_beside(folder: Path, root: Path) -> list[Path]:
 def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
     """Return the ZIPs that are packages or have more tests than the place in `folder`, each with its number of tests."""
     inside = [path for name in ZIP_FOLDERS for path in sorted(folder.glob(f"{name}/*.zip"))]
+    if not place.is_package:
+        inside += [path for path in _in_test_folders(folder) if path.suffix.lower() == ".zip"]
     finished = {}
     for path in inside + zip_beside(folder, root):
         if not (target_within(path, root) and path.is_file()):
@@ -32,6 +35,17 @@ def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
         if count and (is_package or (not place.is_package and count > len(place.tests))):
             finished[path] = count
     return finished
+
+
+def unreadable_archives(folder: Path) -> list[Path]:
+    """Return the archives such as `tests.7z`, which cannot be opened here and seem to hold tests."""
+    named = [path for path in plain.entries_of(folder)[0] if plain.TEST_FOLDER.fullmatch(path.name.partition(".")[0])]
+    return [path for path in named + _in_test_folders(folder) if path.suffix.lower() in OTHER_ARCHIVES]
+
+
+def _in_test_folders(folder: Path) -> list[Path]:
+    folders = [path for path in plain.entries_of(folder)[1] if plain.TEST_FOLDER.fullmatch(path.name) and not path.is_symlink()]
+    return [path for below in sorted(folders) for path in plain.files_below(below)]
 
 
 def _names_in(archive: Path) -> list[Path]:

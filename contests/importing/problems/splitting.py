@@ -1,4 +1,4 @@
-"""Tell one problem with groups of tests from several problems in one folder. Only the names of files and folders are looked at."""
+"""Tell one problem with groups of tests from several problems in one folder. No test is read."""
 
 import re
 from collections import defaultdict
@@ -6,8 +6,10 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from contests.importing.formats import plain
+from contests.importing.formats import Format, plain
 from contests.importing.formats.programs import family_of
+from contests.importing.formats.recognition import MARKERS
+from contests.importing.formats.source import beginning
 from contests.importing.formats.statements import USUAL_NAMES
 from contests.importing.problems.places import Pair, Place
 
@@ -23,7 +25,16 @@ LIKELY_GROUP = re.compile(r"[0-9]{1,2}|easy|medium|hard|(?:set|test|part)[-_ ]?[
 """Names that are more often those of groups than of problems."""
 
 LIKELY_PROBLEM = re.compile(r"[a-z]|(?:prob|problem|task|bai|cau)[-_ ]?(?:[0-9]+|[a-z])", re.IGNORECASE)
+PART_OF_PACKAGE = re.compile(
+    r"(?:problem_)?statements?(?:-sections)?|testo|description|docs?|att|attachments|additional_file|downloads?|dlazaw|ocen|files"
+    r"|submissions|sol|solutions?|std|prog|gen|generators?|\w*(?:validator|visualizer|checker|grader)s?|include|require|scripts|logs"
+    r"|sandbox|cache|build|rime-out",
+    re.IGNORECASE,
+)
+"""Folders that the known formats and their tools keep in one problem. Some hold examples or copies of tests."""
+
 WRAPPERS = frozenset({"src", "resources"})
+NAMED_FOLDER = re.compile(r"(?<![\w.-])([\w.-]+)/")
 FIRST_WORD = re.compile(r"[^-_. ]*")
 FIRST_LETTERS = re.compile(r"[^\W\d_]*")
 
@@ -40,6 +51,10 @@ class Part:
     """False if its files lie among others, or in several folders."""
 
     files: list[Path] = field(default_factory=list)
+    """Its tests, and the programs with its name."""
+
+    documents: list[Path] = field(default_factory=list)
+    """The possible statements with its name."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,6 +74,26 @@ def split(place: Place) -> Split:
     if by_folder.parts:
         return by_folder
     return _by_label(place, _first_word) or _by_label(place, _first_letters) or Split([], has_own_tests=True)
+
+
+def foreign_folders(package: Place) -> list[Path]:
+    """Return the subfolders of a package that neither their names nor its settings show to be its own."""
+    folders = [path for path in plain.entries_of(package.folder)[1] if not _is_usual_in_package(path.name)]
+    if not folders:
+        return []
+    if package.format is Format.THEMIS:
+        # Each of its tests has a folder of any name.
+        return [path for path in folders if len(plain.pairs_among(plain.files_below(path), path)) > 1]
+    if package.format is Format.RIME:
+        return [path for path in folders if not (path / "SOLUTION").exists() and not (path / "TESTSET").exists()]
+    settings = "\n".join(beginning(package.folder / name) for name in (*MARKERS, "config.yaml"))
+    named = set(NAMED_FOLDER.findall(settings))
+    return [path for path in folders if path.name not in named]
+
+
+def _is_usual_in_package(name: str) -> bool:
+    patterns = (PART_OF_PACKAGE, KIND_OF_TEST, plain.TEST_FOLDER, plain.GROUP_FOLDER, plain.CASE_FOLDER, plain.STALE_FOLDER)
+    return any(pattern.fullmatch(name) for pattern in patterns)
 
 
 def _by_folder(place: Place) -> Split:
@@ -150,25 +185,37 @@ def _by_label(place: Place, label_of: Callable[[str], str]) -> Split | None:
     labelled: defaultdict[str, list[Pair]] = defaultdict(list)
     for pair in place.tests:
         labelled[label_of(pair[0].name).casefold()].append(pair)
-    labels = {label for label in labelled if label and not KIND_OF_TEST.fullmatch(label)}
+    # Samples lie beside one problem and beside several, so their names count only if all tests are samples.
+    telling = {label for label, pairs in labelled.items() if not _are_samples(pairs, place)} or set(labelled)
+    labels = {label for label in telling if label and not KIND_OF_TEST.fullmatch(label)}
     if len(labels) < 2:
         return None
     namesakes = _namesakes(place, labels)
     is_one = _describes_one_problem(place)
     # Any label that is a number or a kind of test shows that the names describe tests.
-    are_all_names = len(labels) == len(labelled) and not any(label[0].isdecimal() for label in labels)
+    are_all_names = labels == telling and not any(label[0].isdecimal() for label in labels)
     have_several_tests = 2 * sum(len(labelled[label]) > 1 for label in labels) > len(labels)
     are_numbered_tests = len({_first_letters(label) for label in labels}) < len(labels) and not have_several_tests
-    if len(namesakes) < 2 and (is_one or not are_all_names or are_numbered_tests):
+    # A statement can be the whole contest's, so it settles nothing if each label has enough tests for a problem.
+    could_be_problems = all(len(labelled[label]) > 1 and not LIKELY_GROUP.fullmatch(label) for label in labels)
+    is_certainly_one = is_one and not could_be_problems
+    if len(namesakes) < 2 and (is_certainly_one or not are_all_names or are_numbered_tests):
         return None
     parts = []
     for label in labels:
         name = label_of(labelled[label][0][0].name)
         files = [path for pair in labelled[label] for path in pair]
-        parts.append(Part(name, place.folder / name, is_folder=False, files=files + namesakes.get(label, [])))
+        named = namesakes.get(label, [])
+        programs = [path for path in named if not plain.is_document(path)]
+        documents = [path for path in named if plain.is_document(path)]
+        parts.append(Part(name, place.folder / name, is_folder=False, files=files + programs, documents=documents))
     are_problems = have_several_tests and any(map(LIKELY_PROBLEM.fullmatch, labels))
     several = not is_one and (len(namesakes) > 1 or are_problems)
     return Split(parts, len(labels) < len(labelled), several)
+
+
+def _are_samples(pairs: list[Pair], place: Place) -> bool:
+    return all(plain.is_sample(given, place.folder) for given, _ in pairs)
 
 
 def _namesakes(place: Place, labels: set[str]) -> dict[str, list[Path]]:

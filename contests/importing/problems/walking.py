@@ -10,10 +10,10 @@ from contests.importing.formats import Format, format_of, plain, themis
 from contests.importing.formats.fps_files import is_fps
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import listed
-from contests.importing.problems.finished_zips import finished_zips, zip_beside
+from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
 from contests.importing.problems.places import Place, Workspace, by_name
-from contests.importing.problems.splitting import Part, split
+from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.packages import identity
 
@@ -27,7 +27,7 @@ SUPPORT_FOLDER = re.compile(
 TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
 """Many olympiads keep these scripts beside their problems. They come with example packages."""
 
-ARCHIVES = frozenset({".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".xz"})
+ARCHIVES = OTHER_ARCHIVES | {".zip"}
 
 
 @dataclass
@@ -120,7 +120,7 @@ class Walk:
         place = self._place(folder)
         if place.format is Format.PLAIN and (certain := self._one_or_several(place)):
             return certain
-        if place.format is not Format.PLAIN and self._is_alone(folder):
+        if place.format is not Format.PLAIN:
             self._package_or_collection(place)
         if not place.rivals:
             self._folder_or_zips(place)
@@ -150,7 +150,11 @@ class Walk:
                 question += " Some tests belong to none of those, and would then be left out."
             several = len(inner) > 1 and (found.looks_like_several or len(inner) > len(parts))
             has_whole_package = any(one.is_package and one.tests for one in inner)
-            _ask(place, inner, question, prefers_rivals=several or has_whole_package)
+            prefers_rivals = several or has_whole_package
+            if prefers_rivals and not has_whole_package and _leave_out_half(inner, place):
+                _ask_without_advice(place, inner, question)
+            else:
+                _ask(place, inner, question, prefers_rivals=prefers_rivals)
         return []
 
     def _rest(self, place: Place, problems: list[Place]) -> list[Place]:
@@ -170,8 +174,15 @@ class Walk:
     def _places_of(self, part: Part, whole: Place) -> list[Place]:
         if part.is_folder and (below := self._below(part.path)):
             return below
-        folder = self.workspace.assemble(part.name, _as_one_problem(part, whole.folder))
-        return [Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)]
+        statements = _statements_of(part, whole.folder)
+        folder = self.workspace.assemble(part.name, _tests_and_programs(part, whole.folder) | statements)
+        place = Place(part.name, self._path(part.path), folder, folder, Format.PLAIN)
+        for path in statements.values():
+            place.add_doubt(f"{self._path(path)} is taken as its statement.")
+        left_out = [str(self._path(path)) for path in part.documents if path not in statements.values()]
+        if left_out:
+            place.add_doubt(f"Not taken as its statement: {listed(left_out, 5)}.")
+        return [place]
 
     def _packages_without_tests(self, place: Place) -> list[Place]:
         """Return the packages below a folder of tests that have no tests to make them a part, such as Polygon's standard ones."""
@@ -198,11 +209,34 @@ class Walk:
             place.format = Format.THEMIS
 
     def _package_or_collection(self, place: Place) -> None:
-        """Ask if settings at the top of a repository would hide the packages below them."""
-        inner = self._packages_in(plain.entries_of(place.folder)[1])
-        if len(inner) > 1:
-            question = f"{_shown(place)} has the settings of one problem, but also holds {len(inner)} packages."
-            _ask(place, inner, question, prefers_rivals=True)
+        """Ask if a folder's settings would hide the problems below them. A single one beside its own tests is just named."""
+        is_top = self._is_alone(place.folder)
+        packages = self._packages_in(plain.entries_of(place.folder)[1]) if is_top else []
+        folders = {package.folder for package in packages}
+        for folder in foreign_folders(place):
+            folders.update(self._problem_folders(folder))
+        if not folders:
+            return
+        own_tests = sum(folders.isdisjoint(given.parents) for given, _ in place.tests)
+        # These formats can have tests without any file that is named like one.
+        lacks_tests = not own_tests and place.format not in (Format.POLYGON, Format.DMOJ, Format.FPS)
+        if len(folders) == 1 and not lacks_tests:
+            self._skip(*folders)
+            return
+        inner = []
+        for folder in sorted(folders, key=lambda path: natural_order(str(path))):
+            inner += self._problem(folder)
+        question = f"{_shown(place)} has the settings of one problem, but also holds {listed([one.name for one in inner], 5)}."
+        are_most_tests_below = 2 * own_tests < len(place.tests)
+        _ask(place, inner, question, prefers_rivals=lacks_tests or len(packages) > 1 or (is_top and are_most_tests_below))
+
+    def _problem_folders(self, folder: Path) -> list[Path]:
+        """Return the highest folders at or below a folder that have a format."""
+        if folder.is_symlink() or not folder.is_dir() or TOOLS.fullmatch(folder.name):
+            return []
+        if self._format(folder):
+            return [folder]
+        return [found for path in _children(folder) for found in self._problem_folders(path)]
 
     def _folder_or_zips(self, place: Place) -> None:
         """Offer the finished ZIPs of a working folder. A package's only ZIP is its own export, and is just named."""
@@ -214,6 +248,9 @@ class Walk:
             if not divide_it:
                 self._skip(*finished)
                 return
+        elif archives := unreadable_archives(folder):
+            names = listed([str(self._path(path)) for path in archives], 5)
+            place.add_doubt(f"Its real tests may be in {names}. Only ZIP files are opened.")
         if finished:
             names = listed([path.name for path in finished], 5)
             question = f"{_shown(place)} looks like a working folder. What was used in the contest is more likely in {names}."
@@ -285,19 +322,42 @@ def _ask(place: Place, rivals: list[Place], question: str, *, prefers_rivals: bo
         one.add_doubt(question)
 
 
+def _leave_out_half(parts: list[Place], whole: Place) -> bool:
+    """Return True if at least half of a folder's secret tests are in none of its parts. Those may then have only samples."""
+    if not all(part.format for part in parts):
+        return False  # The tests of a ZIP are not known yet.
+    secret = [given for given, _ in whole.tests if not plain.is_sample(given, whole.folder)]
+    return 2 * sum(len(part.tests) for part in parts) <= len(secret)
+
+
+def _ask_without_advice(place: Place, rivals: list[Place], question: str) -> None:
+    """Tick neither a folder that looks like several problems, nor those problems, which lack most of its tests."""
+    advice = "Neither reading is ticked. If they are several problems, move each one's tests into its folder and drop them again."
+    _ask(place, rivals, f"{question} {advice}", prefers_rivals=True)
+    waiting = list(rivals)
+    while waiting:
+        rival = waiting.pop()
+        rival.ticked = False
+        waiting += rival.rivals
+
+
 def _shown(place: Place) -> str:
     return place.path.name or place.name
 
 
-def _as_one_problem(part: Part, top: Path) -> dict[str, Path]:
-    """Return a part's files by their names in a folder of its own, where a statement with its name becomes the statement."""
-    files = {}
-    for name, path in by_name(part.files, top).items():
-        if plain.is_document(path) and not plain.SECRET_TEXT.search(name):
-            files[f"statement{path.suffix.lower()}"] = path
-        else:
-            files[name if family_of(path) else f"tests/{name}"] = path
-    return files
+def _tests_and_programs(part: Part, top: Path) -> dict[str, Path]:
+    """Return a part's files by their names in a folder of its own."""
+    return {name if family_of(path) else f"tests/{name}": path for name, path in by_name(part.files, top).items()}
+
+
+def _statements_of(part: Part, top: Path) -> dict[str, Path]:
+    """Return the documents with a part's name that lie highest, by their new names. Return none if two folders have such."""
+    public = [path for name, path in by_name(part.documents, top).items() if not plain.SECRET_TEXT.search(name)]
+    depth = min((len(path.parts) for path in public), default=0)
+    highest = [path for path in public if len(path.parts) == depth]
+    if len({path.parent for path in highest}) > 1:
+        return {}
+    return {f"statement{path.suffix.lower()}": path for path in highest}
 
 
 def _has_inputs(folder: Path) -> bool:
