@@ -13,6 +13,7 @@ from contests.importing.problems.finding import Search
 from contests.importing.problems.summaries import Summary, summary_of
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import polygon, write_files
+from tests.support.other_systems import hydro
 from tests.support.repositories import PDF, numbered, rime, themis
 
 SUM, MAX = numbered("sum"), numbered("max")
@@ -58,6 +59,7 @@ CERTAIN = {
     "difficulties and a statement": (numbered("a", "easy{}") | numbered("b", "hard{}") | {"statement.pdf": PDF}, "cup"),
     "another tool's limits above problems": ({"config.yaml": "time: 2s"} | under("A", SUM) | under("B", MAX), "A B"),
     "a test in a solution of rime": (rime() | under("ann", SAMPLES), "cup"),
+    "hydro with settings beside its tests": (hydro("checker_type: default"), "cup"),
     "folders that the settings name": (
         {"init.yml": "test_cases: [{in: star/1.in, out: star/1.out}, {in: path/1.in, out: path/1.out}]"}
         | under("star", SUM)

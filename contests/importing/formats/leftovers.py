@@ -8,7 +8,7 @@ from contests.importing.formats import plain
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import Source, listed
 
-LIKE_CHECKER = re.compile(r"check(?!ers)|chk|spj|interactor|^(?:judge|grader|manager)$", re.IGNORECASE)
+LIKE_CHECKER = re.compile(r"check(?!ers)|chk(?![a-z])|spj|interactor|^(?:judge|grader|manager)$", re.IGNORECASE)
 WINDOWS_PROGRAMS = frozenset({".exe", ".dll"})
 
 

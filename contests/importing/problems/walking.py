@@ -212,6 +212,8 @@ class Walk:
         """Ask if a folder's settings would hide the problems below them. A single one beside its own tests is just named."""
         is_top = self._is_alone(place.folder)
         packages = self._packages_in(plain.entries_of(place.folder)[1]) if is_top else []
+        # Hydro's testdata/ has settings too, and so looks like a package.
+        packages = [package for package in packages if not plain.TEST_FOLDER.fullmatch(package.name)]
         folders = {package.folder for package in packages}
         for folder in foreign_folders(place):
             folders.update(self._problem_folders(folder))
