@@ -249,3 +249,17 @@ def test_a_first_heading_does_not_repeat_the_title(drop, heading, headings):
     Problem.objects.update(title="Salt & Pepper")
 
     assert texts(team.get(PAGE), ".text h1") == headings
+
+
+@pytest.mark.parametrize(
+    ("text", "formulas"),
+    [
+        ("<script>MathJax.Hub.Config({tex2jax: {inlineMath: [['$','$']]}})</script><p>Read $N$, for $5 or $6.</p>", 1),
+        (r"<p>Read $N$, with $0 \leq N < 9$.</p><pre>$a_1$</pre>", 2),
+        (r"<p>It costs 5$ or 6$.</p><code>$a_1$</code>", 0),
+    ],
+)
+def test_single_dollars_in_html_are_formulas_only_where_the_page_means_that(drop, text, formulas):
+    page = drop({"statement/problem.en.html": text}).get(PAGE)
+
+    assert len(elements(page, ".text math")) == formulas

@@ -15,11 +15,25 @@ FORMULA = re.compile(
 )
 """Comments, code and tags are matched so that they stay as they are."""
 
+WITH_DOLLARS = re.compile(rf"{FORMULA.pattern}|(?<!\\)\$(?P<dollar>(?:[^<$]|<(?![A-Za-z/!])){{1,1000}})\$(?![0-9])", FORMULA.flags)
+DOLLARS_DECLARED = re.compile(r"""inlineMath.{0,100}?["']\$["']|left["']?\s*:\s*["']\$["']""", re.DOTALL)
+"""How a page asks MathJax or KaTeX for formulas between single dollar signs."""
+SIGN_OF_TEX = re.compile(r"\\[A-Za-z]{2}|[\w}][_^][\w{]")
+
 
 def to_html(source: Source) -> str:
     def drawn(found: re.Match[str]) -> str:
-        tex = found["kattis"] or found["inline"] or found["block"] or found["fenced"]
+        tex = found["kattis"] or found["inline"] or found["block"] or found["fenced"] or found.groupdict().get("dollar")
         block = bool(found["block"]) or found["fence"] in ("$$", "$$$$$$")
         return to_mathml(unescape(tex), source, block=block) if tex else found[0]
 
-    return FORMULA.sub(drawn, source.read(source.path))
+    text = source.read(source.path)
+    pattern = WITH_DOLLARS if _has_dollar_formulas(text) else FORMULA
+    return pattern.sub(drawn, text)
+
+
+def _has_dollar_formulas(text: str) -> bool:
+    """Return True if a single dollar sign begins a formula here. Otherwise it is money."""
+    if DOLLARS_DECLARED.search(text):
+        return True
+    return any(SIGN_OF_TEX.search(found["dollar"] or "") for found in WITH_DOLLARS.finditer(text))
