@@ -20,7 +20,7 @@ from contests.tasks import LimitExceeded
 from contests.tasks.status import backlogs
 from judging.files import collect_unattached
 from judging.models import ProblemVersion, StoredFile
-from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
+from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dropping import archive, confirm, drop, drop_from_page, problem, under
 from tests.support.foreign_problems import pairs, write_files
 from tests.support.reading import attributes, elements, links, texts, words
@@ -106,7 +106,7 @@ def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, mon
 
     page = client.get(PAGE)
     assert letters() == ["A Oak"]
-    assert "The import was cancelled. Left out: p2, p3." in words(page)
+    assert "The import was cancelled. The contest keeps 1 problem of it. Left out: p2, p3." in words(page)
     assert not StoredFile.objects.filter(name="cup.zip").exists()
     assert "cup.zip" not in words(client.post(attributes(page, "form[action$=hide]", "action")[0], follow=True))
 
@@ -395,3 +395,14 @@ def test_problems_can_be_copied_into_a_running_contest_of_one_part(client, conte
 
     assert links(page, "Copy from another contest")
     assert links(page, "Download an example problem")
+
+
+def test_the_overview_of_a_running_contest_names_a_drop_that_waits(client):
+    contest = ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
+    ParticipantFactory(activity=contest)
+    drop(client, contest, oak=OAK, trees=TWO_READINGS)
+    assert "trees.zip waits for your confirmation" in words(client.get(DESK))
+
+    confirm(client, contest)
+
+    assert "waits for your confirmation" not in words(client.get(DESK))

@@ -12,6 +12,7 @@ from django.utils.html import conditional_escape
 
 from contests.access import has_ended
 from contests.admin.overview.conversions import conversion_matters
+from contests.admin.overview.drops import drop_matters
 from contests.admin.overview.matter import Line
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.points import points_matters
@@ -57,6 +58,7 @@ def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     found = [*_silent(contest, now), *stuck, *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
     found += [*_packages(contest, versions), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
+    found += drop_matters(contest)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
         found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
     return sorted(found, key=lambda line: not line.red)

@@ -16,7 +16,7 @@ from contests.models import Activity, CandidateState, Drop, DropCandidate, DropP
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
 from contests.site.viewer import Viewer
 from judging.models import StoredFile
-from judging.text import cut
+from judging.text import cut, many
 
 MOST_REFUSED = 200
 MOST_ENDED = 50
@@ -90,7 +90,11 @@ class DropReport:
         ended_at: datetime = self.drop.ended_at or self.viewer.now
         if self.viewer.now - ended_at > NEWS_LAST:
             return []
-        lines = ["The import was cancelled."] if self.drop.state == DropState.CANCELLED else []
+        lines = []
+        if self.drop.state == DropState.CANCELLED:
+            added = len(self._in_state(CandidateState.ADDED))
+            staying = f" The contest keeps {many(added, 'problem')} of it." if added else ""
+            lines.append(f"The import was cancelled.{staying}")
         for state in (CandidateState.REPLACED, CandidateState.UNCHANGED):
             problems = [candidate.assignment for candidate in self._in_state(state) if candidate.assignment]
             if problems and self.drop.purpose == DropPurpose.REPLACEMENT:

@@ -1,6 +1,7 @@
 """The part that contests and their parts share: which pools judge them, and what stays once queues were made."""
 
-from collections.abc import Iterable, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
 from typing import Any
 
 from django import forms
@@ -18,7 +19,7 @@ from judging.health import queries
 from judging.health.why_waiting import Need, Squad, stranded, strength
 from judging.models import Lane
 from judging.text import many
-from runners.models import pools_of
+from runners.models import Runner, pools_of
 from runners.registration import note_pools
 
 
@@ -103,3 +104,13 @@ class Settled(Page):
             obj.organization_id = organization
         super().save_model(request, obj, form, change)
         note_pools(obj.pools)
+
+
+def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:
+    """Return each runner's id, with its name and pools. Runners of one name also show the beginning of their fingerprints."""
+    names = Counter(runner.name for runner in runners)
+    choices = []
+    for runner in runners:
+        name = runner.name if names[runner.name] == 1 else str(runner)
+        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))}"))
+    return choices

@@ -6,6 +6,7 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldBooleanSwitchWidget
 
+from contests.admin.runners.pool_fields import runner_choices
 from contests.admin.runners.runner_dialogs import alone, newly_stranded
 from contests.admin.shared.actions import Note
 from contests.admin.shared.bulk_actions import mark_of
@@ -34,7 +35,7 @@ class Members(Seen, Note):
         self.fields["seen"].required = True
         self.initial["runners"] = self.members
         field: Any = self.fields["runners"]
-        field.choices = [(str(runner.id), f"{runner.name}: {', '.join(sorted(runner.pools))}") for runner in self.offered]
+        field.choices = runner_choices(self.offered)
 
     @property
     def named(self) -> str:

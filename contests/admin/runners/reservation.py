@@ -8,6 +8,7 @@ from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
 from contests.access import ended_now
+from contests.admin.runners.pool_fields import runner_choices
 from contests.admin.runners.runner_dialogs import alone
 from contests.admin.shared.actions import Note
 from contests.admin.shared.pool_choice import pool_name
@@ -53,7 +54,7 @@ class Room(Note):
         free = Runner.objects.filter(state=RunnerState.APPROVED).exclude(id__in=taken).order_by("name", "id")
         self.machines = {row.id: row for row in free[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
-        field.choices = [(str(row.id), f"{row.name}: {', '.join(sorted(row.pools))}") for row in self.machines.values()]
+        field.choices = runner_choices(self.machines.values())
 
     def effects(self) -> Iterable[object]:
         own = self.row.rounds.exclude(pools=[]).count()

@@ -95,6 +95,7 @@ def _candidate(drop: Drop, position: int, found: Found, *, doubt: str = "") -> D
         candidate.tests = summary.tests
         candidate.seconds = summary.seconds
         candidate.reason = storable(summary.fault)
+        candidate.is_ticked = found.ticked and not summary.fault
     return candidate
 
 
