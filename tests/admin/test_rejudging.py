@@ -9,7 +9,7 @@ from judging import queue
 from judging.models import Job, Rejudging
 from judging.queue import Report
 from tests import factories
-from tests.support.reading import texts, told, words
+from tests.support.reading import attributes, texts, told, words
 
 pytestmark = pytest.mark.django_db
 LISTED = "/admin/judging/submission/rejudge-listed/"
@@ -145,7 +145,7 @@ def test_progress_matrix_and_scores_are_shown(client, box):
     assert "<i>Partial</i>" in words(page)
     assert "<i>Partial</i>" not in page.content.decode()
     assert "not judged yet" in words(page)
-    assert str(first)[-12:] in words(page)
+    assert any(str(first) in address for address in attributes(page, "a[href]", "href"))
 
 
 @pytest.mark.slow

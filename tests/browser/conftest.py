@@ -8,23 +8,11 @@ import pytest
 
 from config import launch
 from tests.factories import UserFactory
-from tests.support import needs
 from tests.support import scene as scenes
 from tests.support.browser import LAPTOP
+from tests.support.chromium import chromium
 
-FLAGS = [
-    "--no-sandbox",
-    "--disable-gpu",
-    "--disable-quic",
-    "--no-first-run",
-    "--disable-background-networking",
-    "--disable-component-update",
-    "--disable-sync",
-    "--no-proxy-server",
-    "--host-resolver-rules=MAP hall.test 127.0.0.2",
-]
-
-
+__all__ = ["chromium"]
 QUICK = {"test_logging_in_shows_what_needs_a_person"}
 """All other journeys are for `manage.py test --all`."""
 
@@ -35,21 +23,6 @@ def pytest_collection_modifyitems(items):
     for item in items:
         if item.get_closest_marker("browser") and item.originalname not in QUICK:
             item.add_marker("slow")
-
-
-@pytest.fixture(scope="module")
-def chromium():
-    """The browser. Its event loop runs in this thread, where Django would otherwise refuse to reach the database."""
-    from playwright.sync_api import sync_playwright
-
-    before = os.environ.get("DJANGO_ALLOW_ASYNC_UNSAFE")
-    os.environ["DJANGO_ALLOW_ASYNC_UNSAFE"] = "1"
-    with sync_playwright() as playwright:
-        browser = playwright.chromium.launch(executable_path=needs.browser(), args=FLAGS)
-        yield browser
-        browser.close()
-    if before is None:
-        del os.environ["DJANGO_ALLOW_ASYNC_UNSAFE"]
 
 
 @pytest.fixture

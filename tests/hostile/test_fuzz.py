@@ -19,7 +19,8 @@ from config.launch import PROJECT
 from contests.api.icpc.archives import unzipped
 from contests.errors import PackageRefused
 from contests.importing import contest_package, import_contest, participant_import
-from contests.importing.problems import State, drop
+from contests.importing.contest_problems import prepare_problems
+from contests.importing.problems import State, drop, unpacked
 from contests.importing.teams.files import read_files
 from judging.errors import Refusal
 from judging.files import package_check
@@ -82,11 +83,16 @@ def read_teams(name, content, folder):
 
 def import_whole_contest(name, content, folder):
     contest = new_contest()
-    with contest_package.opened(io.BytesIO(content)) as package:
+    with unpacked(io.BytesIO(content), name="contest.zip") as root:
+        path = contest_package.contest_file(root)
+        package = contest_package.read_contest(root, path)
         lines, _ = import_contest.teams_in(package, contest, only=None)
         if faults := [fault for line in lines for fault in line.faults]:
             raise PackageRefused(f"A line is wrong: {faults[0]}")
-        import_contest.take_over(contest, package, lines, only=None)
+        problems = prepare_problems(root, path.parent, report=lambda done, total: None)
+    if problems.faults:
+        raise PackageRefused(problems.faults[0])
+    import_contest.take_over(contest, package, problems, lines, only=None)
 
 
 def follow_feed(name, content, folder):

@@ -5,9 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from tests.browser.conftest import chromium  # noqa: F401 - a fixture
+from tests.support.chromium import chromium
 from tests.tutorials.terminal import new_terminal
 
+__all__ = ["chromium"]
 WINDOW = {"width": 1280, "height": 1000}
 PATIENCE_MS = 90_000
 
@@ -27,7 +28,7 @@ def pictures(tmp_path):
 
 
 @pytest.fixture
-def open_window(chromium, terminal):  # noqa: F811
+def open_window(chromium, terminal):
     """Opens a private window. An error in one of its scripts fails the test."""
     pages, errors = [], []
 
