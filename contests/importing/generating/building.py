@@ -3,6 +3,7 @@
 import shutil
 from dataclasses import dataclass
 from pathlib import Path
+from uuid import UUID
 
 from contests.errors import PackageRefused
 from contests.importing.generating.filling import fill_in_tests
@@ -58,7 +59,7 @@ def build_version(*, version: str, job: str) -> None:
 
 
 def _building(version: str, job: str) -> GeneratorRun | None:
-    return GeneratorRun.objects.select_related("version__package").filter(version=version, job=job, state=GeneratorState.BUILDING).first()
+    return GeneratorRun.objects.select_related("version__package").filter(version=UUID(version), job=job, state=GeneratorState.BUILDING).first()
 
 
 def _complete(run: GeneratorRun, folder: Path) -> CompletePackage:
