@@ -59,7 +59,11 @@ def build_version(*, version: str, job: str) -> None:
 
 
 def _building(version: str, job: str) -> GeneratorRun | None:
-    return GeneratorRun.objects.select_related("version__package").filter(version=UUID(version), job=job, state=GeneratorState.BUILDING).first()
+    return (
+        GeneratorRun.objects.select_related("version__package")
+        .filter(version=UUID(version), job=job, state=GeneratorState.BUILDING)
+        .first()
+    )
 
 
 def _complete(run: GeneratorRun, folder: Path) -> CompletePackage:
