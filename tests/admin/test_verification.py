@@ -274,9 +274,10 @@ def test_an_icpc_package_without_a_time_limit_needs_one_in_the_configuration(cli
 
 
 def test_a_submission_of_several_files_travels_whole(client):
+    box = factories.box(problem_types=("icpc@1",))
     begun(client, version(ICPC, "icpc@1"))
 
-    job = factories.claimed(factories.box(problem_types=("icpc@1",)))
+    job = factories.claimed(box)
 
     assert [(file["name"], file["fileName"]) for file in job.files] == [
         ("source", "main.py"),
@@ -286,8 +287,8 @@ def test_a_submission_of_several_files_travels_whole(client):
 
 
 def test_the_verdict_of_each_test_decides_where_the_promise_is_about_tests(client):
-    batch = begun(client, version(ICPC, "icpc@1"))
     box = factories.box(problem_types=("icpc@1",))
+    batch = begun(client, version(ICPC, "icpc@1"))
     while isinstance(job := queue.claim(box.id), queue.ClaimedJob):
         tests = [{"no": n, "group": "secret", "status": each, "timeMs": 1, "note": f"secret/{n}"} for n, each in enumerate(VERDICTS, 1)]
         document = {"type": "icpc@1", "verdict": "Wrong answer", "maxScore": 1, "tests": tests}

@@ -54,7 +54,7 @@ def test_a_red_line_leads_to_the_page_that_mends_it(visit, log_in, scene):
     page.wait_for_url("**/admin/runners/runner/**")
 
 
-@pytest.mark.parametrize(("address", "link"), [("/admin/health/", "waiting for approval"), ("/admin/judging/installation/", "judging")])
+@pytest.mark.parametrize(("address", "link"), [("/admin/health/", "waiting for approval"), ("/admin/judging/installation/", "job")])
 def test_a_part_that_keeps_itself_fresh_leaves_the_keyboard_where_it_is(visit, log_in, scene, address, link):
     page = visit()
     log_in(page)
