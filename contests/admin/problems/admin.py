@@ -141,7 +141,7 @@ class AssignmentPages(WithJuryPage):
     @act(
         "Replace ZIP",
         permission="judging.add_problemversion",
-        text="What teams send from now on is judged with the new package. Earlier verdicts stay until you rejudge the problem.",
+        text="Once the new package is read, it judges what teams send. Earlier verdicts stay until you rejudge the problem.",
         submit="Replace it",
         form=Replacing,
         icon="upload",

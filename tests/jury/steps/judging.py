@@ -11,6 +11,7 @@ from tests.jury.model import Judging, Rejudging, Submission
 from tests.jury.packages import edited, zipped
 from tests.jury.runner import draw_report
 from tests.jury.session import UUID, Rule, Session
+from tests.support.tasks import run_tasks
 
 
 def submit(session: Session) -> None:
@@ -71,6 +72,7 @@ def replace_package(session: Session) -> None:
     session.note(f"Replace ZIP of {problem.letter}: {package}")
     content = zipped(package, title=f"Riddle {problem.letter}", edition=len(problem.versions))
     session.do(f"contests/assignment/{problem.id}/replace/", package=SimpleUploadedFile("new.zip", content))
+    run_tasks()
     problem.replace(package)
 
 
