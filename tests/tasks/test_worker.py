@@ -8,6 +8,7 @@ from pathlib import Path
 
 import httpx
 import pytest
+from django.db import connection
 
 from contests.tasks.library import rows
 from judging.models import Installation, Maintenance
@@ -50,6 +51,7 @@ def server(tmp_path):
 def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server, tmp_path):
     folder = str(tmp_path)
     wait_for_file.defer(folder=folder)
+    ((before_server,),) = rows("SELECT clock_timestamp()")
     server.start()
     worker, process = attempt(folder, 1)
 
@@ -60,8 +62,11 @@ def test_a_task_outlasts_a_kill_a_lost_connection_maintenance_and_a_stop(server,
     worker, process = attempt(folder, 2)
     assert jobs() == [("doing", 1)]
 
-    others = "datname = current_database() AND pid <> pg_backend_pid()"
-    rows(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}")
+    # Older connections are idle ones of this process, which a later test would find dead.
+    others = f"datname = current_database() AND pid <> pg_backend_pid() AND backend_start > '{before_server}'"
+    assert rows(f"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE {others}")
+    connection.close()
+    connection.close_pool()
     note_priority.defer(folder=folder)
     fail.defer(folder=folder, how="memory")
     until(lambda: lines(folder, "priority") and lines(folder, "failures"))
