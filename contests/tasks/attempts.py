@@ -16,7 +16,7 @@ from judging.errors import Refusal, StorageBusy, StorageUnavailable
 log = structlog.get_logger()
 
 PAUSES = (timedelta(seconds=3), timedelta(seconds=30))
-"""Before the second and the third attempt. There is no fourth."""
+"""The pauses before the second attempt and before the third, which is the last."""
 ATTEMPTS = len(PAUSES) + 1
 
 _LOCK_IF_HELD = "SELECT now() FROM procrastinate_jobs WHERE id = %s AND status = 'doing' AND worker_id IS NOT DISTINCT FROM %s FOR UPDATE"

@@ -1,4 +1,4 @@
-"""What a child process does first: it ties its life to its parent's, gives way to the server, and lets go of what it inherited."""
+"""Set up a child process: end it with its parent, lower its priority, and release the connections that it inherited."""
 
 import ctypes
 import os

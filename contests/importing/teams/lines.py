@@ -45,7 +45,7 @@ class Line:
     api: dict[str, str] = field(default_factory=dict)
     """The cells of API_TITLES."""
     warnings: list[str] = field(default_factory=list)
-    """What looks wrong, but can be meant: a team can call itself #REF!."""
+    """Warnings about cells that look wrong but may be meant. A team can call itself #REF!."""
 
     @property
     def details(self) -> list[str]:

@@ -22,12 +22,12 @@ POLL_SECONDS = 0.1
 
 @dataclass(frozen=True, slots=True)
 class Result:
-    """What a conversion gave. If the machine may be to blame for a loss, it is provisional, and `retry_at` is a Unix time."""
+    """The result of a conversion. If the machine may be to blame for a loss, it is provisional, and `retry_at` is a Unix time."""
 
     pages: Pages
     retry_at: float = inf
     failure: str = ""
-    """Why there are no pages at all."""
+    """The reason why the whole conversion failed."""
 
     @property
     def is_current(self) -> bool:
