@@ -2,11 +2,12 @@
 
 import signal
 import threading
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager
 from functools import lru_cache
 from pathlib import PurePosixPath
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, NoReturn
 
 from pygments.lexer import Lexer
 from pygments.lexers import find_lexer_class_for_filename, get_lexer_by_name
@@ -18,6 +19,8 @@ from runners.agent.judging.source_text import as_utf8
 MAX_SOURCE_KB = 512
 MAX_LEXING_SECONDS = 3
 """Of processor time. A few thousand odd lines can keep Pygments busy for minutes."""
+REMINDER_SECONDS = 0.1
+"""Python drops an exception that is raised while it collects garbage, so the limit's signal is repeated."""
 
 NAME, STRING = "<name>", "<string>"
 IMPORT_WORDS = frozenset({"import", "from", "package", "using", "use", "uses", "require", "open"})
@@ -64,7 +67,7 @@ def _reduced(lexer: Lexer, text: str) -> list[Token]:
     line = 1
     previous = Token("", "", 0)
     is_in_import = False
-    for kind, value in lexer.get_tokens(text):
+    for kind, value in _lexed_in_time(lexer, text):
         word = value.strip()
         if word and kind not in Comment and kind not in String.Doc:
             begins_statement = line > previous.line or previous.text == ";"
@@ -83,6 +86,19 @@ def _reduced(lexer: Lexer, text: str) -> list[Token]:
     return tokens
 
 
+def _lexed_in_time(lexer: Lexer, text: str) -> Iterator[tuple[Any, str]]:
+    """Yield the lexer's words. Raises NotComparable when the time is up, also in a thread that gets no signals."""
+    deadline = time.thread_time() + MAX_LEXING_SECONDS
+    for word in lexer.get_tokens(text):
+        if time.thread_time() > deadline:
+            _give_up()
+        yield word
+
+
+def _give_up(*_: object) -> NoReturn:
+    raise NotComparable(f"reading it takes more than {MAX_LEXING_SECONDS} s")
+
+
 def _pieces(kind: Any, word: str) -> list[str]:
     """Return the tokens for a word of the lexer."""
     if kind in Name:
@@ -97,18 +113,18 @@ def _pieces(kind: Any, word: str) -> list[str]:
 
 @contextmanager
 def _time_limit() -> Iterator[None]:
-    """Raise NotComparable in a block that takes too long. Only the main thread gets signals, so others have no limit."""
+    """Raise NotComparable in a block that takes too long, even in the middle of a word. Only the main thread gets signals."""
     if threading.current_thread() is not threading.main_thread():
         yield
         return
 
-    def give_up(*_: object) -> None:
-        raise NotComparable(f"reading it takes more than {MAX_LEXING_SECONDS} s")
-
-    earlier_handler = signal.signal(signal.SIGVTALRM, give_up)
-    signal.setitimer(signal.ITIMER_VIRTUAL, MAX_LEXING_SECONDS)
+    earlier_handler = signal.signal(signal.SIGVTALRM, _give_up)
+    # A process inherits the signals that its parent had blocked.
+    earlier_mask = signal.pthread_sigmask(signal.SIG_UNBLOCK, {signal.SIGVTALRM})
+    signal.setitimer(signal.ITIMER_VIRTUAL, MAX_LEXING_SECONDS, REMINDER_SECONDS)
     try:
         yield
     finally:
         signal.setitimer(signal.ITIMER_VIRTUAL, 0)
+        signal.pthread_sigmask(signal.SIG_SETMASK, earlier_mask)
         signal.signal(signal.SIGVTALRM, earlier_handler)

@@ -6,6 +6,7 @@ import json
 import random
 import subprocess
 import sys
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from django.core.management import CommandError, call_command
@@ -144,6 +145,13 @@ def test_a_file_that_keeps_the_lexer_busy_is_left_out(tmp_path, monkeypatch):
     _, errors = similar(tmp_path, {"p/slow.c": "int a " * 80_000, "p/empty.c": ""})
 
     assert "p/slow.c is left out: reading it takes more than" in errors
+
+
+def test_the_limit_on_time_holds_in_a_thread_that_gets_no_signals(monkeypatch):
+    monkeypatch.setattr(tokens, "MAX_LEXING_SECONDS", 0.05)
+
+    with ThreadPoolExecutor(1) as threads, pytest.raises(tokens.NotComparable, match="reading it takes more than"):
+        threads.submit(tokens.tokens_of, b"int a " * 80_000, "slow.c").result()
 
 
 @pytest.mark.parametrize(("arguments", "message"), [((), "has no programs"), (("--min-score", "50"), "between 0 and 1")])
