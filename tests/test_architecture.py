@@ -34,14 +34,14 @@ CONTESTS = [
     *("errors", "standings", "access", "models", "tasks"),
     *("audited", "visibility", "clarifications", "scoreboard", "pools", "accounts"),
     *("apps", "login", "onsite", "problems"),
-    *("submissions", "schedule", "similarity"),
-    *("publishing", "importing"),
+    *("runs", "comments", "submissions", "schedule", "similarity"),
+    *("publishing", "importing", "writing"),
     *("api", "site", "shadow", "admin"),
     *("templatetags", "demo", "upgrade", "management"),
 ]
 ADMIN = [
-    *("shared", "menu", "search", "users", "runners", "submissions", "rejudgings", "queue"),
-    *("problems", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls", "registry"),
+    *("shared", "menu", "search", "users", "runners", "comments", "submissions", "similarity", "rejudgings", "queue"),
+    *("problems", "writing", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls", "registry"),
 ]
 ORDERS = {"judging": JUDGING, "contests": CONTESTS, "contests.admin": ADMIN}
 MOST_LOOSE_FILES = 10

@@ -4,6 +4,7 @@ from django.urls import path
 
 from contests.admin import balloons
 from contests.admin.clarifications import views as clarifications
+from contests.admin.comments import urls as comments
 from contests.admin.contest import api_keys, settings
 from contests.admin.overview import views as overview
 from contests.admin.problems import detail_view as problem
@@ -12,13 +13,18 @@ from contests.admin.problems import list_view as problems
 from contests.admin.rejudgings import views as rejudgings
 from contests.admin.results import ceremony, everything, package, scoreboard, shadow, tables
 from contests.admin.shared import taken
+from contests.admin.similarity import urls as similarity
 from contests.admin.submissions import detail_view as submission
 from contests.admin.submissions import list_view as submissions
 from contests.admin.teams import detail_view as team
 from contests.admin.teams import list_view as teams
+from contests.admin.writing import urls as writing
 
 ONE = "<slug:slug>/submissions/<uuid:submission>/"
 urlpatterns = [
+    *writing.ROUTES,
+    *comments.ROUTES,
+    *similarity.ROUTES,
     path("<slug:slug>/", overview.page, name="jury_overview"),
     path("<slug:slug>/colors.css", overview.colors, name="jury_colors"),
     path("<slug:slug>/submissions/", submissions.listed, name="jury_submissions"),

@@ -1,6 +1,7 @@
 """Contests: who organises, what is on, who takes part."""
 
 from contests.access import Feedback
+from contests.models import comments, logins, runs, similarity, writing
 from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy
 from contests.models.clarifications import Clarification, TakenMatter
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of

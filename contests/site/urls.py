@@ -4,7 +4,9 @@ from django.urls import include, path
 
 from contests.site import clarifications, contest, contests, printing, problem, proof, scoreboard, submission, theme
 from contests.site.accounts import joining, openid, passwords, registration
+from contests.site.comments import urls as comments
 from contests.site.login import Login, Logout
+from contests.site.runs import urls as runs
 
 OF_A_CONTEST = [
     path("", joining.contest_or_join, name="contest"),
@@ -35,6 +37,8 @@ OF_A_CONTEST = [
     path("/submissions", submission.listed, name="submissions"),
     path("/submissions/<uuid:submission>", submission.page, name="submission_page"),
     path("/submissions/<uuid:submission>/source", submission.download, name="source"),
+    *comments.ROUTES,
+    *runs.ROUTES,
 ]
 
 urlpatterns = [

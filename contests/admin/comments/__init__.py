@@ -1,0 +1,1 @@
+"""The jury comments on lines of a program."""

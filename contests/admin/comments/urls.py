@@ -1,0 +1,5 @@
+"""The addresses of comments, below /admin/contest/."""
+
+from django.urls import URLPattern
+
+ROUTES: list[URLPattern] = []

@@ -1,0 +1,5 @@
+"""The addresses of the report, below /admin/contest/."""
+
+from django.urls import URLPattern
+
+ROUTES: list[URLPattern] = []

@@ -1,0 +1,1 @@
+"""Write a problem on the site, and edit one."""

@@ -1,0 +1,5 @@
+"""The addresses for writing problems, below /admin/contest/."""
+
+from django.urls import URLPattern
+
+ROUTES: list[URLPattern] = []

@@ -1,0 +1,1 @@
+"""Comments on the lines of a program."""

@@ -1,0 +1,1 @@
+"""Runs of a program that count for nothing."""

@@ -1,0 +1,1 @@
+"""Problems that are being written on the site."""

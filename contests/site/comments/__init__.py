@@ -1,0 +1,1 @@
+"""A team reads and answers the comments on its programs."""

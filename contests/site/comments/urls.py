@@ -1,0 +1,5 @@
+"""The addresses of comments, below a contest's."""
+
+from django.urls import URLPattern
+
+ROUTES: list[URLPattern] = []

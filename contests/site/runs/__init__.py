@@ -1,0 +1,1 @@
+"""A team runs a program on the samples or on its own input."""

@@ -1,0 +1,5 @@
+"""The addresses of runs, below a contest's."""
+
+from django.urls import URLPattern
+
+ROUTES: list[URLPattern] = []
