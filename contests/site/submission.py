@@ -1,7 +1,6 @@
 """One submission of a team with what the judging machine said about it, and the list of all."""
 
-from dataclasses import dataclass, replace
-from typing import Any
+from dataclasses import dataclass
 from uuid import UUID
 
 from django.http import Http404, HttpRequest, HttpResponse
@@ -9,30 +8,22 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
-from contests.access import feedback_for
-from contests.models import Activity, ContestSubmission, options_of
+from contests.models import ContestSubmission
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.offered import ANSWERS
 from contests.scoreboard.board import board_of
 from contests.site.clarifications import unread
+from contests.site.feedback import feedback_of
 from contests.site.refusals import LoginNeeded
-from contests.site.sample_runs import sample_runs
 from contests.site.submissions import entries, refresh_every
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.standings.compute import ACCEPTED
-from contests.standings.points import Problem
-from contests.submissions.details import Details, Test, details_of
-from contests.submissions.simplified import team_verdict
-from contests.submissions.subtask_points import in_points
-from contests.visibility import PAGE, counting_job, one_of, page_before, shows_verdict, submissions_in
+from contests.visibility import PAGE, one_of, page_before, submissions_in
 from judging import files
 from judging.files.file_responses import saved
 from judging.files.source_text import decode, is_binary
-from judging.json_documents import read_object
 from judging.models import SubmissionFile
 
 MOST = 256 * 1024
-SKIPPED = "Skipped"
 
 
 @dataclass(frozen=True, slots=True)
@@ -74,7 +65,7 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
     if not shown:
         raise Http404
     problem = own_board(viewer, board).problems[str(found.lane_id)] if board.has_points else None
-    feedback = _feedback(viewer, found, problem)
+    feedback = feedback_of(viewer, found, problem)
     context = {"entry": shown[0], "programs": _programs(found), "tab": "contest", **feedback, **unread(viewer)}
     return render(request, "site/submission.html", context)
 
@@ -87,37 +78,6 @@ def by_number(request: HttpRequest, number: int) -> HttpResponse:
     own = ContestSubmission.objects.filter(team__user=request.user.pk).select_related("contest").only("contest__slug")
     found = get_object_or_404(own, number=number)
     return redirect("submission_page", found.contest.slug, found.id)
-
-
-def _feedback(viewer: Viewer, sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
-    """Return as much of the runner's report as the team may read. `problem` is None where points do not decide."""
-    allowed = feedback_for(options_of(viewer.contest).feedback, viewer.role)
-    job = None if sent.voided else counting_job(sent)
-    result = getattr(job, "result", None)
-    report = read_object(result.props) if result else {}
-    details = _for_team(viewer.contest, details_of(job)) if job and result else Details()
-    compilation = report.get("compilation")
-    readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
-    tests = _shown(readable, None if problem else report.get("failedTest"))
-    failed = [test for test in tests if test.status != ACCEPTED]
-    runs = sample_runs(job, sent.lane.config) if job and failed else {}
-    with_points = in_points(details.subtasks, sent, problem) if problem and shows_verdict(sent) else ()
-    subtasks = with_points or details.subtasks
-    # Without points the list of tests says all, and a single subtask only repeats the verdict.
-    shows_subtasks = allowed.subtasks and len(subtasks) > 1 and (problem is not None or not allowed.tests)
-    return {
-        "compiler": str(compilation.get("log") or "") if isinstance(compilation, dict) else "",
-        "subtasks": subtasks if shows_subtasks else (),
-        "has_points": bool(with_points),
-        "tests": tests,
-        "tests_by_subtask": shows_subtasks and allowed.tests and len(details.subtasks) > 1,
-        "runs": [(test, runs[test.no]) for test in failed if test.no in runs],
-    }
-
-
-def _for_team(contest: Activity, details: Details) -> Details:
-    tests = (replace(test, status=team_verdict(contest, test.status)) for test in details.tests)
-    return Details(tuple(tests), tuple(replace(one, status=team_verdict(contest, one.status)) for one in details.subtasks))
 
 
 @require_safe
@@ -174,9 +134,3 @@ def _id(text: str | None) -> UUID | None:
         return UUID(text) if text else None
     except ValueError:
         raise Http404 from None
-
-
-def _shown(tests: list[Test], deciding: Any) -> list[Test]:
-    """Leave out what did not run, and what happened to run beside the test that decided: another team would not see it."""
-    ran = [test for test in tests if test.status != SKIPPED]
-    return [test for test in ran if test.no <= deciding] if isinstance(deciding, int) else ran
