@@ -7,10 +7,22 @@ from contests.access import Feedback
 from contests.models.contests import Activity
 
 
+class ContestKind(models.TextChoices):
+    """What a contest is. It sets the defaults of a new one, and the words of its pages. It decides no result."""
+
+    UNSTATED = "", "Contest"
+    ICPC = "icpc", "ICPC contest"
+    OLYMPIAD = "olympiad", "Olympiad"
+    CLASS = "class", "Class"
+
+
 class ContestOptions(models.Model):
     """The options of one contest. A contest without this row has the defaults."""
 
     activity = models.OneToOneField(Activity, on_delete=models.CASCADE, primary_key=True, related_name="options")
+    kind = models.CharField(max_length=16, choices=ContestKind.choices, blank=True, default="", db_default="")
+    runs = models.BooleanField(default=False, db_default=False)
+    """Teams can run a program on the samples or on their own input."""
     feedback = models.CharField(max_length=16, choices=Feedback.choices, default=Feedback.EVERYTHING)
     simplified_verdicts = models.BooleanField(default=False)
     languages = ArrayField(models.TextField(), default=list, blank=True)
@@ -39,3 +51,8 @@ def options_of(activity: Activity) -> ContestOptions:
         return activity.options
     except ContestOptions.DoesNotExist:
         return ContestOptions(activity=activity)
+
+
+def is_class(activity: Activity | None) -> bool:
+    """Return True for a class: it has pupils and a teacher, and no balloons, medals or ceremony."""
+    return activity is not None and options_of(activity).kind == ContestKind.CLASS

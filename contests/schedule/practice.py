@@ -19,6 +19,8 @@ from judging.text import cut
 from judging.transactions import one_transaction
 
 PACKAGE = Path(__file__).parent / "practice_problem"
+FOLLOWED_OPTIONS = ("kind", "runs", "feedback", "languages", "simplified_verdicts")
+"""The options that a practice contest always shares with the real one."""
 
 
 def enter(team: Participant) -> Activity:
@@ -42,9 +44,8 @@ def _make(contest: UUID) -> Activity:
         practice = Activity(practice_for=real, title=title, slug=free_slug(title), priority=Priority.PRACTICE, **same)
         create_contest(practice, FollowTimes(None, real.opens_at))
         options = options_of(real)
-        ContestOptions.objects.create(
-            activity=practice, feedback=options.feedback, languages=options.languages, simplified_verdicts=options.simplified_verdicts
-        )
+        followed = {name: getattr(options, name) for name in FOLLOWED_OPTIONS}
+        ContestOptions.objects.create(activity=practice, **followed)
         slug = sharing.free_slug(real.organization_id, practice.slug)
         problem = library_problem(real.organization_id, package, slug=slug, title="Practice")
         assign(Round.objects.create(activity=practice, title="Practice"), problem, slug="A")

@@ -32,7 +32,7 @@ class NewContest(ContestTimes):
         initial="icpc",
         required=False,
         widget=UnfoldAdminRadioSelectWidget,
-        help_text="This only sets defaults. You can change each under Settings.",
+        help_text="This only sets defaults and words. You can change each under Settings.",
     )
     field_order = ("title", "kind")
 

@@ -14,7 +14,9 @@ from contests.accounts.codes import new_code
 from contests.admin.results.cut_offs import cut_offs
 from contests.admin.results.publishing import medals_field
 from contests.models import Activity, ContestOptions, Feedback
+from contests.models.options import ContestKind
 from contests.publishing.medals import USUAL_SHARES, proposed_medals, read_shares
+from contests.schedule.practice import FOLLOWED_OPTIONS
 from runners.agent.judging.language_table import languages
 
 MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
@@ -27,6 +29,14 @@ def _switch(label: str, help_text: str) -> forms.BooleanField:
 class OptionsForm(forms.Form):
     """Fields for `ContestOptions`, to be mixed into another form."""
 
+    kind = forms.ChoiceField(
+        label="What is it?",
+        choices=ContestKind.choices,
+        required=False,
+        widget=UnfoldAdminSelectWidget,
+        help_text="A class speaks of pupils, shows dates, and has no balloons, medals or ceremony. The settings below stay as they are.",
+    )
+    runs = _switch("Teams can run programs", "On the samples or on their own input. A run counts for nothing.")
     joining_code = _switch(
         "Teams join with a code",
         "The page Teams shows the code. It also creates an account. Switch this off and on again for a new code.",
@@ -67,8 +77,17 @@ class OptionsForm(forms.Form):
         self.initial.update({name: getattr(options, name) for name in OPTIONS})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
         if self.is_bound:
-            for name in ({*MEDALS, "medal_shares"} if "feedback" in self.data else OPTIONS).difference(self.data):
+            for name in self._unknown_to_client().difference(self.data):
                 self.fields[name].disabled = True
+
+    def _unknown_to_client(self) -> frozenset[str]:
+        """Return the options that keep their values if the POST lacks them. A browser leaves out a switch that is off."""
+        if "feedback" not in self.data:
+            return OPTIONS
+        numbers = MEDALS | {"medal_shares"}
+        if "kind" not in self.data:
+            return numbers | {"kind", "runs"}
+        return numbers
 
     def clean_medal_shares(self) -> str:
         """Refuse what is not three shares, and new numbers that the stored shares would leave without effect."""
@@ -101,7 +120,7 @@ class OptionsForm(forms.Form):
             changed["languages"] = []
         if changed:
             ContestOptions.objects.update_or_create(activity_id=self.options.activity_id, defaults=changed)
-        if shared := {name: changed[name] for name in ("feedback", "simplified_verdicts", "languages") if name in changed}:
+        if shared := {name: changed[name] for name in FOLLOWED_OPTIONS if name in changed}:
             ContestOptions.objects.filter(activity__practice_for=self.options.activity_id).update(**shared)
 
 

@@ -46,7 +46,17 @@ class SettingsForm(forms.ModelForm, OptionsForm):
     reason = forms.CharField(
         max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
     )
-    field_order = ("title", "public", "scoreboard_hidden", "enrolment_open", "joining_code", "feedback", "simplified_verdicts")
+    field_order = (
+        "title",
+        "kind",
+        "public",
+        "scoreboard_hidden",
+        "enrolment_open",
+        "joining_code",
+        "feedback",
+        "runs",
+        "simplified_verdicts",
+    )
 
     class Meta:
         model = Activity

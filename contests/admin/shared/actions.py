@@ -5,7 +5,7 @@ An Unfold action without a dialog runs on GET, so acts are made by nothing but `
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import wraps
+from functools import cached_property, wraps
 from typing import Any, TypeVar
 from urllib.parse import quote, urlsplit
 
@@ -20,6 +20,9 @@ from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget
 
+from contests.admin.shared.row_contest import contest_of
+from contests.models import Activity
+from contests.models.options import is_class
 from judging.errors import Refusal
 from judging.text import REASON_LENGTH
 from judging.transactions import signed
@@ -62,6 +65,11 @@ class Dialog(forms.Form):
         self.row = row
         super().__init__(data, files)
 
+    @cached_property
+    def own_contest(self) -> Activity | None:
+        """Return the contest that the dialog is about, whose kind chooses the words."""
+        return contest_of(self.row)
+
     def effects(self) -> Iterable[object]:
         """Return what the act will do, a line each, shown before it is confirmed."""
         return ()
@@ -71,8 +79,12 @@ class Dialog(forms.Form):
         return ""
 
 
+NO_REASON = "No reason given."
+"""Stored for a reason that was left empty, because records and pages always show one."""
+
+
 class Reason(Dialog):
-    """Why it is done. `readers` says who reads the reason besides operators."""
+    """Why it is done. `readers` says who reads the reason besides operators. In a class it is optional: a teacher decides alone."""
 
     readers = ""
     reason = forms.CharField(
@@ -86,6 +98,17 @@ class Reason(Dialog):
         if self.readers:
             self.fields["reason"].help_text = self.readers
             del self.fields["reason"].widget.attrs["placeholder"]
+        self.is_reason_optional = is_class(self.own_contest)
+        if self.is_reason_optional:
+            self.fields["reason"].required = False
+            self.fields["reason"].label = "Reason (optional)"
+
+    def clean_reason(self) -> str:
+        """Return the reason, or a sentence in place of one that a teacher left out."""
+        reason: str = self.cleaned_data["reason"]
+        if not reason and self.is_reason_optional:
+            return NO_REASON
+        return reason
 
 
 class Note(Dialog):

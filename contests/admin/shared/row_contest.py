@@ -1,0 +1,35 @@
+"""The contest that a dialog is about."""
+
+from typing import Any
+
+from contests.models import Activity, Assignment
+from judging.models import Lane, Rejudging, Submission
+
+
+def contest_of(row: Any) -> Activity | None:
+    """Return the contest of a dialog's row, or of its list of rows. None if there is none, or more than one."""
+    if isinstance(row, Activity):
+        return row
+    if isinstance(row, Assignment):
+        return row.round.activity
+    if hasattr(row, "activity_id"):
+        contest: Activity = row.activity
+        return contest
+    lanes = _lanes_of(row)
+    if lanes is None:
+        return None
+    contests = Activity.objects.filter(rounds__assignments__lane__in=lanes).select_related("options")
+    found = list(contests.distinct()[:2])
+    return found[0] if len(found) == 1 else None
+
+
+def _lanes_of(row: Any) -> Any:
+    """Return the ids of the lanes of rows that know no contest, as a list or a subquery."""
+    if isinstance(row, Rejudging):
+        return row.items.values("submission__lane")
+    if isinstance(row, Lane):
+        return [row.id]
+    rows = row if isinstance(row, list) else [row]
+    if all(isinstance(one, Submission) for one in rows):
+        return [one.lane_id for one in rows]
+    return None
