@@ -33,6 +33,8 @@ class Feedback(TextChoices):
     FIRST_FAILED = "first failed", "The verdict and the number of the first failed test"
     SUBTASKS = "subtasks", "The result of each subtask"
     EVERYTHING = "everything", "The result, time and memory of each test"
+    FAILED_TEST = "failed test", "The result of each test, and the input and output of the first failed one"
+    EXAM = "exam", "Exam: only the samples' results, until everybody has finished"
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,13 +48,29 @@ class FeedbackAccess:
     """Also a score that the ranking does not count: it tells which subtasks passed."""
     tests: bool = False
     """The result, time and memory of each secret test."""
+    failed_test_data: bool = False
+    """The input and the outputs of the first failed test, even if it is secret."""
+
+
+SAMPLES_ONLY = FeedbackAccess(samples=True)
+"""What a team learns of a judgement while `withheld_parts` has its part."""
 
 
 def feedback_for(level: str, role: Role) -> FeedbackAccess:
     """Return what this role learns, at a contest's level of feedback, of a judgement whose verdict it may see."""
-    if role is Role.JURY or level == Feedback.EVERYTHING:
-        return FeedbackAccess(samples=True, first_failed=True, subtasks=True, tests=True)
+    if role is Role.JURY or level in (Feedback.EVERYTHING, Feedback.FAILED_TEST, Feedback.EXAM):
+        return FeedbackAccess(samples=True, first_failed=True, subtasks=True, tests=True, failed_test_data=level == Feedback.FAILED_TEST)
     return FeedbackAccess(level != Feedback.VERDICT, first_failed=level == Feedback.FIRST_FAILED, subtasks=level == Feedback.SUBTASKS)
+
+
+def withheld_parts(level: str, timetable: Timetable, *, at: datetime) -> frozenset[str]:
+    """Return the parts whose verdicts and points only the jury's own pages show: in an exam, those in which any team can still work.
+
+    A team that has finished waits too, because it could tell the others what is right.
+    """
+    if level != Feedback.EXAM:
+        return frozenset()
+    return frozenset(part.id for part in timetable.parts if not timetable.whole(part).has_ended(at))
 
 
 class Scheduled(Protocol):
@@ -106,6 +124,9 @@ class Times(Timed, Protocol):
     public: bool
     scoreboard_hidden: bool
 
+    @property
+    def feedback_level(self) -> str: ...
+
 
 @dataclass(frozen=True, slots=True)
 class Access:
@@ -125,6 +146,8 @@ class Access:
     """The rounds that have begun, but only for teams that started their windows. This reader learns nothing of them."""
     cancelled: frozenset[str] = frozenset()
     """The rounds that never open, because the contest ends first."""
+    withheld: frozenset[str] = frozenset()
+    """The rounds of an exam whose results are not shown yet, not even to the team that sent the submission."""
 
     @property
     def statements(self) -> bool:
@@ -134,7 +157,11 @@ class Access:
     @property
     def ranking(self) -> bool:
         """Return True when no result is hidden: only then published results may be read."""
-        return self.scoreboard and self.frozen_since is None and not self.sealed
+        return self.scoreboard and self.frozen_since is None and not self.sealed and not self.withheld
+
+    def shows_results(self, part: UUID | str) -> bool:
+        """Return True if a team may learn the verdicts and points of its own submissions in this part."""
+        return str(part) not in self.withheld
 
     def shows(self, round_: Scheduled, *, at: datetime) -> bool:
         """Return True when the problems of this round may be read."""
@@ -146,7 +173,7 @@ class Access:
         return replace(self, early=False)
 
     def to_own_results(self) -> Self:
-        """Return the access that a team has to its own results: neither a freeze nor a hidden scoreboard hides them."""
+        """Return the access that a team has to its own results: neither a freeze nor a hidden scoreboard hides them, only an exam."""
         return replace(self, scoreboard=True, frozen_since=None)
 
 
@@ -172,6 +199,7 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
         early=role is Role.JURY,
         sealed=sealed,
         cancelled=frozenset(part.id for part in times.parts if part.is_cancelled),
+        withheld=withheld_parts(contest.feedback_level, times, at=at),
     )
 
 

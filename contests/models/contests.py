@@ -10,7 +10,7 @@ from django.db import models
 from django.db.models import Exists, F, Q
 from django.db.models.functions import Now
 
-from contests.access import part_of
+from contests.access import Feedback, part_of
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.timetable import Timetable
 from judging.models import Lane, Problem, ProblemVersion
@@ -122,6 +122,12 @@ class Activity(models.Model):
 
     def __str__(self) -> str:
         return self.title
+
+    @property
+    def feedback_level(self) -> str:
+        """Return what teams learn about their submissions. `select_related("options")` saves the query."""
+        options = getattr(self, "options", None)
+        return options.feedback if options else Feedback.EVERYTHING
 
     def interruption_at(self, at: datetime) -> "Interruption | None":
         """Return the interruption that stops the contest's clock at this moment; None while the clock runs."""

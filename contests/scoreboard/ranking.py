@@ -23,6 +23,8 @@ class View:
     hidden_from: timedelta | None
     group: str | None
     has_teams: bool
+    withheld: frozenset[str] = frozenset()
+    """The problems of an exam whose submissions all stand as pending."""
 
     def shows(self, stored: StoredTeam) -> bool:
         return self.has_teams and (self.group is None or self.group in stored.team.groups)
@@ -57,7 +59,8 @@ class Entry(NamedTuple):
 def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, earlier: timedelta) -> Entry:
     """Compute one team. `earlier` is the moment that the arrows look back to."""
     team, shown = stored.team, {problem.id for problem in view.problems}
-    sent = [(one, one.timed(rules, start)) for one in stored.submissions if one.problem in shown]
+    known = (one.unjudged() if one.problem in view.withheld else one for one in stored.submissions)
+    sent = [(one, one.timed(rules, start)) for one in known if one.problem in shown]
     tries = counted(rules, (timed for _, timed in sent), {team.id}, None)
     old = [one for one in tries if one.at <= earlier]
     row = team_row(rules, view.problems, team, tries, view.hidden_from)

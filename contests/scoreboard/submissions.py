@@ -54,6 +54,10 @@ class StoredSubmission(NamedTuple):
         # Beside a maximum the score tells nothing more. Leaving it out makes most reports equal.
         return ReportedScore(self.score if self.max_score is None else 0, self.max_score)
 
+    def unjudged(self) -> "StoredSubmission":
+        """Return it without its verdict and points."""
+        return StoredSubmission(self.id, self.team, self.problem, self.created_at, self.late)
+
     def timed(self, rules: Rules, start: datetime) -> Submission:
         """Return it on the contest's clock."""
         at = self.created_at - start
@@ -125,7 +129,7 @@ def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUI
     for sent in submissions:
         if sent.id not in jobs or sent.by_hand:
             continue
-        unjudged = StoredSubmission(sent.id, sent.team, sent.problem, sent.created_at, sent.late)
+        unjudged = sent.unjudged()
         job = jobs[sent.id]
         result = by_job.get(job) if job else None
         if result is None:
