@@ -5,11 +5,9 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from contests.similarity.fingerprints import Fingerprint, fingerprint_of
-from contests.similarity.scores import count_programs, similar_pairs, weights_of
+from contests.similarity.scores import MAX_PROGRAMS, count_programs, similar_pairs, weights_of
 from contests.similarity.tokens import MAX_SOURCE_KB, NotComparable, tokens_of
 
-MAX_PROGRAMS = 10_000
-"""For one problem. The number of pairs grows with its square."""
 CLUTTER = frozenset({"__macosx", "__pycache__", "thumbs.db", "desktop.ini"})
 
 Warn = Callable[[str], object]

@@ -15,6 +15,8 @@ from typing import NamedTuple
 from contests.similarity.fingerprints import Fingerprint
 
 DEFAULT_MIN_SCORE = 0.3
+MAX_PROGRAMS = 10_000
+"""For one problem. The number of pairs grows with its square."""
 SHARE_OF_WORDS = 0.1
 """Of a score. A rare name or string in common is a sign of copying, but renaming all of them costs only this much."""
 WEIGHT_UNIT = 1 << 20
@@ -44,9 +46,14 @@ def weights_of(fingerprints: Sequence[Fingerprint], in_all_problems: Mapping[int
     weights = {}
     for fragment, here in count_programs(fingerprints).items():
         elsewhere = in_all_problems[fragment] - here
-        rarity = math.log((len(fingerprints) + 1) / max(here, 2))
-        weights[fragment] = max(round(WEIGHT_UNIT * rarity / (1 + elsewhere)), 1)
+        weights[fragment] = weight_of(programs=len(fingerprints), here=here, elsewhere=elsewhere)
     return weights
+
+
+def weight_of(*, programs: int, here: int, elsewhere: int) -> int:
+    """Return the weight of a fragment that so many of the problem's programs have, and so many for other problems."""
+    rarity = math.log((programs + 1) / max(here, 2))
+    return max(round(WEIGHT_UNIT * rarity / (1 + elsewhere)), 1)
 
 
 def similar_pairs(fingerprints: Sequence[Fingerprint], weights: Mapping[int, int], *, min_score: float) -> list[Pair]:

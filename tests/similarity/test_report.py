@@ -1,0 +1,132 @@
+"""The report on similar programs, through the jury's pages."""
+
+import pytest
+
+from contests.access import Role
+from contests.models import Assignment
+from contests.models.similarity import SimilarityReport
+from contests.similarity.matches import closest_pairs, groups_of
+from contests.similarity.scores import Pair
+from contests.submissions.erase import erase_participant
+from contests.submissions.submit import submit
+from judging.models import LedgerRecord
+from judging.queue import SourceFile
+from tests import factories
+from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, logged_in
+from tests.similarity.programs import DISGUISED, HONEST, ORIGINAL
+from tests.support.reading import attributes, texts, words
+from tests.support.tasks import run_tasks
+
+REPORT = "/admin/contest/cup/similar/"
+
+
+@pytest.fixture
+def jury(cup):
+    cup.at("running")
+    return cup.browser(Role.JURY)
+
+
+def send(cup, team, source, verdict="Accepted"):
+    if isinstance(team, str):
+        team = ParticipantFactory(activity=cup.activity, name=team)
+    sent = cup.sent(team, source.encode())
+    cup.judge(verdict)
+    return sent
+
+
+def compared(jury):
+    jury.post(f"{REPORT}compare")
+    run_tasks()
+    return jury.get(REPORT)
+
+
+def pairs_on(page):
+    return attributes(page, "table a", "href")
+
+
+def test_a_renamed_copy_is_listed_with_who_sent_first_and_its_lines(cup, jury):
+    original = send(cup, cup.ravens, ORIGINAL)
+    send(cup, "Herons", HONEST)
+    copy = send(cup, cup.otters, DISGUISED + "assert '<b>' not in {1: 2}, [0] * 99\n")
+    records = LedgerRecord.objects.count()
+
+    page = compared(jury)
+    pair = jury.get(pairs_on(page)[0])
+
+    assert pairs_on(page) == [f"{REPORT}{original.id}/{copy.id}/"]
+    assert texts(page, "table bdi") == ["Ravens", "Otters"]
+    assert "Ravens sent first" in words(pair)
+    assert attributes(pair, "li.az-match-rare", "data-line") == [*map(str, range(2, 11)), "5", *map(str, range(7, 14))]
+    assert "assert '<b>' not in" in words(pair)
+    assert LedgerRecord.objects.count() == records
+
+
+def test_neither_a_later_disguise_nor_a_later_failure_hides_a_copy(cup, jury):
+    send(cup, cup.ravens, "print(", "Compilation error")
+    original = send(cup, cup.ravens, ORIGINAL)
+    copy = send(cup, cup.otters, DISGUISED)
+    send(cup, cup.otters, HONEST)
+    send(cup, cup.otters, "print(0)", "Wrong answer")
+
+    assert pairs_on(compared(jury)) == [f"{REPORT}{original.id}/{copy.id}/"]
+
+
+def test_a_copy_in_a_second_file_is_found_and_marked_there(cup, jury):
+    send(cup, cup.ravens, ORIGINAL)
+    files = []
+    for role, name, text in (("source", "main.py", "import helper\n"), ("source-1", "helper.py", ORIGINAL)):
+        stored = factories.stored_file(text.encode())
+        files.append(SourceFile(role, name, stored.id, stored.sha256))
+    submit(cup.otters, Assignment.objects.get(), files=tuple(files), props='{"language": "python3"}', key=None)
+
+    pair = jury.get(pairs_on(compared(jury))[0])
+
+    assert len(texts(pair, "[aria-label^='helper.py'] .az-match-rare")) == 9
+    assert texts(pair, "[aria-label^='main.py'] .az-match-rare") == []
+
+
+def test_groups_left_out_programs_and_newer_submissions_are_named(cup, jury):
+    for team in (cup.ravens, cup.otters, "Herons"):
+        send(cup, team, ORIGINAL)
+    send(cup, "Voles", "# nothing yet", "Wrong answer")
+    compared(jury)
+    send(cup, "Stoats", HONEST)
+
+    page = jury.get(REPORT)
+
+    assert texts(page, "[data-group] bdi") == ["Ravens", "Otters", "Herons"]
+    assert "of Voles is left out: it has no code." in words(page)
+    assert "1 submission for A came since." in words(page)
+
+
+def test_an_erased_team_leaves_the_report(cup, jury):
+    send(cup, cup.ravens, ORIGINAL)
+    send(cup, cup.otters, ORIGINAL)
+    (address,) = pairs_on(compared(jury))
+
+    erase_participant(cup.otters.id, by="user:1", reason="asked for it")
+
+    assert pairs_on(jury.get(REPORT)) == []
+    assert jury.get(address).status_code == 404
+
+
+def test_an_observer_reads_but_does_not_compare_and_another_organizer_sees_nothing(cup, jury):
+    send(cup, cup.ravens, ORIGINAL)
+    send(cup, cup.otters, ORIGINAL)
+    observer = logged_in(StaffFactory(role="observer"))
+    stranger = logged_in(OperatorFactory(user=StaffFactory(role="judge")).user)
+
+    assert observer.post(f"{REPORT}compare").status_code == 403
+    assert jury.get(f"{REPORT}compare").status_code == 405
+    run_tasks()
+    assert not SimilarityReport.objects.exists()
+    (address,) = pairs_on(compared(jury))
+    assert [reader.get(address).status_code for reader in (observer, stranger, cup.browser(Role.TEAM))] == [200, 404, 302]
+
+
+def test_many_equal_programs_do_not_hide_another_pair():
+    equal = [Pair(first, second, 1.0) for first in range(100) for second in range(first + 1, 100)]
+    pairs = [*equal, Pair(100, 101, 0.8)]
+
+    assert closest_pairs(pairs, most=1000)[-1] == Pair(100, 101, 0.8)
+    assert groups_of(pairs) == [list(range(100))]
