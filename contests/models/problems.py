@@ -21,6 +21,8 @@ class VersionOrigin(models.Model):
 
     `revision` is that of the conversion. For an older one, `mistakes` names what it got wrong here, and `refusal` says why the
     original can no longer be converted. `mistakes` is None until the original was examined.
+
+    `judges_like` is set if an edit changed only what teams read. It is the digest of the first package that judged the same.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
@@ -30,6 +32,7 @@ class VersionOrigin(models.Model):
     revision = models.PositiveSmallIntegerField(default=CONVERSION_REVISION, db_default=1)
     mistakes = ArrayField(models.CharField(max_length=40), null=True)
     refusal = models.TextField(default="", db_default="")
+    judges_like = models.CharField(max_length=64, null=True)  # noqa: DJ001 - queries fall back from NULL to the package's digest
 
     class Meta:
         default_permissions = ()

@@ -72,7 +72,7 @@ class Verify(PoolChoice):
         self.initial["config"] = lane.config if lane else ""
 
     def _used_last(self) -> Lane | None:
-        return Lane.objects.filter(problem=self.row.problem_id, verification=None).order_by("-id").first()
+        return Lane.objects.filter(problem=self.row.problem_id, assignment__isnull=False).order_by("-id").first()
 
     def worn(self) -> list[str]:
         lane = self._used_last()
