@@ -16,6 +16,7 @@ from django.db import OperationalError, connection, transaction
 from django.test import TransactionTestCase
 from psycopg.errors import DeadlockDetected
 
+from config.__main__ import OBJECTS_BETWEEN_COLLECTIONS
 from db_backend.base import lives
 from db_backend.call import Call, begin
 from tests.support import needs, own_site
@@ -28,6 +29,7 @@ def _set_up() -> None:
     """Settle the environment, then load the settings: nothing may have read them before."""
     if django.conf.settings.configured:
         raise pytest.UsageError("Django's settings were loaded too early. Leave out --ds.")
+    gc.set_threshold(OBJECTS_BETWEEN_COLLECTIONS)
     run = own_site.enter()
     own_site.start_database(run)
     os.environ |= {

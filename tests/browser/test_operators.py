@@ -58,10 +58,12 @@ def test_a_red_line_leads_to_the_page_that_mends_it(visit, log_in, scene):
 def test_a_part_that_keeps_itself_fresh_leaves_the_keyboard_where_it_is(visit, log_in, scene, address, link):
     page = visit()
     log_in(page)
+    page.clock.install()
     page.goto(address)
 
     page.locator("[hx-trigger^=every] a", has_text=link).first.focus()
     page.evaluate("window.walked = document.activeElement")
+    page.clock.fast_forward(60_000)
 
     page.wait_for_function("() => !window.walked.isConnected && document.activeElement.href === window.walked.href")
 

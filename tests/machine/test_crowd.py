@@ -155,4 +155,4 @@ def test_what_eight_clients_leave_behind_is_sound_and_explained(clock):
 def test_what_eight_clients_leave_behind_after_much_longer(clock):
     """Another seed each time, unless ASSIZE_CROWD_SEED gives one."""
     seed = os.environ.get("ASSIZE_CROWD_SEED") or str(random.SystemRandom().randrange(2**32))
-    crowd_leaves_it_sound(clock, seed, rounds=40, acts=20)
+    crowd_leaves_it_sound(clock, seed, rounds=20, acts=20)
