@@ -123,6 +123,7 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
         hidden_from=None if access.frozen_since is None else access.frozen_since - live.start,
         group=group,
         has_teams=access.scoreboard,
+        withheld=frozenset(str(task.lane_id) for task in tasks if not access.shows_results(task.round_id)),
     )
     rows = live.ranking(view, earlier=now.replace(second=0, microsecond=0) - RECENTLY - live.start)
     groups = tuple(sorted(+live.groups)) if access.scoreboard else ()

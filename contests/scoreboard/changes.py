@@ -12,7 +12,7 @@ from runners.database import prepared_cursor
 
 MOST_RECORDS = 50_000
 """After so many new records it is no slower to read the contest again."""
-OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length", "configuration"})
+OF_THE_SETUP = frozenset({"activity", "interruption", "round", "assignment", "window_length", "late_period", "configuration"})
 WITHOUT_EFFECT = frozenset({"publication", "withdrawal"})
 
 # After a restart of the database, the last snapshot says nothing. A dump can be restored without a restart. It has lost the
