@@ -14,8 +14,10 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from contests.errors import ActivityClosed
-from contests.models import Assignment
+from contests.models import Assignment, options_of
+from contests.models.options import ContestKind
 from contests.problems.offered import ANSWERS, offered, offered_by_problem
+from contests.problems.starter_code import starter_code
 from contests.scoreboard.board import assignments_of
 from contests.site.languages import ANOTHER, endings, guessed, name_of
 from contests.site.parts import PartState
@@ -24,6 +26,7 @@ from contests.submissions.sources import MAX_FILES, Source, main_first, store_so
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
+from judging.models import present_version
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
@@ -59,6 +62,7 @@ class SubmitForm(forms.Form):
         super().__init__(data, files, initial=start)
         assert viewer.team is not None
         self.team = viewer.team
+        self.contest = viewer.contest
         self.tasks = {task.slug: task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)}
         self.languages = offered(viewer.contest)
         if len(self.tasks) == 1:
@@ -87,6 +91,27 @@ class SubmitForm(forms.Form):
     def most_bytes(self) -> int:
         """Return the size of the largest file that is taken."""
         return settings.LIMITS.submission_bytes
+
+    @property
+    def opens_editor(self) -> bool:
+        """Return True if the page loads the editor at once. Teams of other contests mostly send files, and get it on a click."""
+        return options_of(self.contest).kind in (ContestKind.CLASS, ContestKind.OLYMPIAD)
+
+    @property
+    def starters_json(self) -> str:
+        """Return the starter code of the problem that the form begins with, by the id of each language that it takes."""
+        assignment = self.tasks.get(self.initial["problem"])
+        return json.dumps(self._starters(assignment) if assignment else {})
+
+    def _starters(self, assignment: Assignment) -> dict[str, str]:
+        code = starter_code(present_version(assignment))
+        return {language.id: code[language.id] for language in self.taken[assignment.slug] if language.id in code}
+
+    @property
+    def code_in_html(self) -> str:
+        """Return the content of the textarea. Browsers drop its first line break, which would change every line's number."""
+        code: str = self["code"].value() or ""
+        return f"\n{code}" if code.startswith(("\n", "\r")) else code
 
     def clean(self) -> dict[str, Any]:
         """Find out what is sent, to which problem, in which language. What is refused stays in the form, a file as its text."""
@@ -131,6 +156,8 @@ class SubmitForm(forms.Form):
         if meant and meant != task.slug:
             words = _("The file is named for %(meant)s. To send it to %(chosen)s, submit once more.")
             self.add_error(None, words % {"meant": meant, "chosen": task.slug})
+        elif not given.get("file") and text in self._starters(task).values():
+            self.add_error(None, _("You have not changed the starter code. To send it as it is, submit once more."))
         elif before := self._sent_before(task, sources):
             at = format_html('<time data-time="{}">{}</time>', before.isoformat(), before.strftime("%H:%M"))
             self.add_error(None, format_html(_("You sent this program to {} at {}. To send it again, submit once more."), task.slug, at))

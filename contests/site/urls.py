@@ -2,7 +2,7 @@
 
 from django.urls import include, path
 
-from contests.site import clarifications, contest, contests, printing, problem, proof, scoreboard, submission, theme
+from contests.site import clarifications, contest, contests, drafts, printing, problem, proof, scoreboard, submission, theme
 from contests.site.accounts import joining, openid, passwords, registration
 from contests.site.comments import urls as comments
 from contests.site.login import Login, Logout
@@ -34,6 +34,7 @@ OF_A_CONTEST = [
     path("/clarifications/<uuid:clarification>/read", clarifications.read, name="read"),
     path("/printing", printing.page, name="printing"),
     path("/submit", contest.send, name="send"),
+    path("/draft-key", drafts.key, name="draft_key"),
     path("/submissions", submission.listed, name="submissions"),
     path("/submissions/<uuid:submission>", submission.page, name="submission_page"),
     path("/submissions/<uuid:submission>/source", submission.download, name="source"),

@@ -83,7 +83,7 @@ def assert_copy_works(page):
     assert page.evaluate("isSecureContext") is False
     page.get_by_role("button", name="Copy").first.click()
     page.get_by_label("Code").press("Control+V")
-    assert page.get_by_label("Code").input_value() == page.locator(".sample pre").first.text_content() != ""
+    assert page.locator("#id_code").input_value() == page.locator(".sample pre").first.text_content() != ""
 
 
 def publish(page, site):

@@ -144,7 +144,9 @@ def test_a_whole_contest_by_keyboard_alone(visit, contest):
     page.keyboard.press("Enter")
     page.get_by_role("heading", name="Zebra crossing").wait_for()
     tab_to(page, "id_code")
+    page.locator(".cm-content:focus").wait_for()
     page.keyboard.type(PROGRAM)
+    page.keyboard.press("Escape")
     tab_to(page, "id_language")
     page.keyboard.type("Python")
     page.keyboard.press("Control+Enter")
@@ -203,7 +205,7 @@ def test_a_lost_connection_is_said_until_it_is_back(visit, contest):
 
     page.context.set_offline(True)
     page.get_by_text("No connection since").wait_for()
-    assert page.get_by_label("Code").input_value() == PROGRAM
+    assert page.locator("#id_code").input_value() == PROGRAM
 
     page.context.set_offline(False)
     page.get_by_text("No connection since").wait_for(state="hidden")
@@ -239,59 +241,6 @@ def test_who_logs_in_again_in_another_tab_goes_on_in_the_first(visit, contest):
     log_in(page.context.new_page())
     page.get_by_role("button", name="Submit to A").click()
     page.get_by_text("Queued").first.wait_for()
-
-
-def test_a_draft_belongs_to_its_team_and_page_until_it_is_sent_or_the_team_logs_out(visit, contest):
-    contest.at("running")
-    page = visit(refused="422")
-    log_in(page)
-    page.wait_for_url("**/contests/cup")
-    code = page.get_by_label("Code")
-
-    code.fill(PROGRAM)
-    page.goto("/contests/cup/problems/A")
-    assert code.input_value() == ""
-    page.goto("/contests/cup")
-    assert code.input_value() == PROGRAM
-
-    page.get_by_role("button", name="Submit").click()  # refused: the language is missing
-    page.get_by_text("Choose the language.").wait_for()
-    page.locator("#id_language").select_option("python3")
-    page.get_by_role("button", name="Submit to A").click()
-    page.get_by_text("Queued").first.wait_for()
-    assert code.input_value() == ""
-
-    code.fill("print('secret')")
-    page.once("dialog", lambda dialog: dialog.dismiss())
-    page.get_by_role("banner").get_by_role("button", name="Log out").click()
-    assert code.input_value() == "print('secret')"
-
-    page.once("dialog", lambda dialog: dialog.accept())
-    page.get_by_role("banner").get_by_role("button", name="Log out").click()
-    page.wait_for_url("**/")
-    assert page.evaluate("JSON.stringify(localStorage)") == "{}"
-
-
-def test_an_edited_old_program_has_a_draft_of_its_own(visit, contest):
-    contest.at("running")
-    sent = contest.sent(contest.ravens, PROGRAM.encode())
-    page = visit()
-    log_in(page)
-    page.wait_for_url("**/contests/cup")
-    code = page.get_by_label("Code")
-    page.goto("/contests/cup/problems/A")
-    code.fill("print('new idea')")
-
-    page.goto(f"/contests/cup/submissions/{sent.id}")
-    page.get_by_role("link", name="Edit and send again").click()
-    page.wait_for_url("**edit=*")
-    assert code.input_value() == PROGRAM
-    code.fill(f"{PROGRAM}  # faster")
-    page.goto(page.url)
-    assert code.input_value() == f"{PROGRAM}  # faster"
-
-    page.goto("/contests/cup/problems/A")
-    assert code.input_value() == "print('new idea')"
 
 
 def test_a_file_that_was_refused_leaves_no_text_behind_and_the_language_is_remembered(visit, contest):

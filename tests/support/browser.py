@@ -9,9 +9,9 @@ PHONE = {"width": 390, "height": 844}
 PASSWORD = "seven otters swim"
 
 
-def log_in(page):
+def log_in(page, name="ravens"):
     page.goto("/login")
-    page.get_by_label("Team or user name").fill("ravens")
+    page.get_by_label("Team or user name").fill(name)
     page.get_by_label("Password").fill(PASSWORD)
     page.get_by_role("main").get_by_role("button", name="Log in").click()
 

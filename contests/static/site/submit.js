@@ -1,47 +1,102 @@
 "use strict";
-// The submit form: the file's name says problem and language, its button names the target, and what was typed survives a
-// lost connection.
-(() => {
-  // Each page of each team has its own draft, and so has each old program that is edited.
-  const DRAFT = "assize-draft-";
-  const edited = new URLSearchParams(location.search).get("edit");
-  const kept = (form) => DRAFT + form.dataset.draft + (edited ? `:${edited}` : "");
+// The submit form: a file's name says problem and language, the button names the target, and what was typed is kept as a draft.
+// It waits for the scripts that the form itself loads: editor.js and drafts.js.
+document.addEventListener("DOMContentLoaded", () => {
+  const FORM = "form[data-draft]";
+  const TALL_ROWS = 16;
+  // Changes when somebody logs out, or opens a form, in any tab of this browser.
+  const PRESENT = "assize-present";
+
+  function remember(name, value) {
+    try {
+      localStorage.setItem(name, value);
+    } catch {
+      // The storage is full. The form works without it.
+    }
+  }
+
+  document.addEventListener("submit", ({ target }) => {
+    if (target.getAttribute("action")?.endsWith("/logout")) remember(PRESENT, "");
+  });
+
+  const form = document.querySelector(FORM);
+  if (!form) return;
+  const { code, file, problem, language } = form.elements;
+  const button = form.querySelector("button.main");
+  const chooser = form.querySelector("[data-another]");
+  const fileNote = form.querySelector("[data-file]");
+  const firstLabels = { button: button.textContent, chooser: chooser.textContent };
+  const endings = JSON.parse(language.dataset.endings);
+  const starters = JSON.parse(form.dataset.starters);
+  const query = new URLSearchParams(location.search);
+  const { team } = form.dataset;
+  // A number in the place of the team's name, which should not stay in the browser.
+  const teamTag = String([...team].reduce((hash, letter) => (hash * 31 + letter.codePointAt(0)) % 1000003, 0));
+  // Each page has its own draft, and so has each old program that is edited.
+  const pageDraft = form.dataset.draft;
+  const ownDraft = query.has("edit") ? `${pageDraft}:${query.get("edit")}` : pageDraft;
   // Most teams write in one language: the one used last is chosen on all their pages.
-  const usual = (form) => `${kept(form).replace(/[^/]*$/, "")}*language`;
-  const size = (bytes) =>
-    bytes < 1000 ? `${bytes} B` : bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
-  function named(form) {
-    const files = [...form.elements.file.files];
-    const [file] = files;
+  const usualLanguage = `assize-language:${pageDraft.split("/")[0]}:${teamTag}`;
+
+  // Files
+
+  function sizeInWords(bytes) {
+    if (bytes < 1000) return `${bytes} B`;
+    return bytes < 1e6 ? `${(bytes / 1000).toFixed(1)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+  }
+
+  function showFiles() {
+    const files = [...file.files];
+    const hasFile = files.length > 0;
     const bytes = files.reduce((sum, one) => sum + one.size, 0);
-    const told = form.querySelector("[data-file]");
-    told.textContent = file ? `${files.map((one) => one.name).join(", ")}, ${size(bytes)}` : told.dataset.empty;
-    const choose = form.querySelector("[data-another]");
-    choose.dataset.first ??= choose.textContent;
-    choose.textContent = file ? choose.dataset.another : choose.dataset.first;
+    const names = files.map((one) => one.name).join(", ");
+    fileNote.textContent = hasFile ? `${names}, ${sizeInWords(bytes)}` : fileNote.dataset.empty;
+    chooser.textContent = hasFile ? chooser.dataset.another : firstLabels.chooser;
     // The server would not even receive it, and the browser would only say that the connection was lost.
-    form.elements.file.setCustomValidity(bytes > Number(form.dataset.most) ? told.dataset.large : "");
-    form.elements.file.reportValidity();
+    file.setCustomValidity(bytes > Number(form.dataset.most) ? fileNote.dataset.large : "");
+    file.reportValidity();
     // One of both is sent, so only that one is shown.
-    form.elements.code.hidden = Boolean(file);
-    form.querySelector("[data-paste]").hidden = !file;
-    target(form);
+    form.querySelector("[data-code]").hidden = hasFile;
+    for (const node of form.querySelectorAll("[data-with-file]")) node.hidden = !hasFile;
+    showTarget();
   }
-  // Another file is guessed anew. What the team has chosen stays: a problem always, a language if it fits the file.
-  function guess(form, name) {
-    const { problem, language } = form.elements;
+
+  function problemNamedBy(name) {
+    const firstWord = (text) => text.toLowerCase().match(/\p{L}+/u)?.[0] ?? "";
     const options = [...problem.options].filter((one) => one.value);
-    const first = (text) => text.toLowerCase().match(/\p{L}+/u)?.[0] ?? "";
-    const titled = options.filter((one) => first(name).length > 2 && first(one.text.slice(one.value.length)) === first(name));
-    const letter = options.find((one) => new RegExp(`^${one.value}(?![a-z])`, "i").test(name)) ?? (titled.length === 1 && titled[0]);
-    if (letter && (!problem.value || problem.value === problem.dataset.guess)) problem.value = problem.dataset.guess = letter.value;
-    offerLanguages(form);
-    const fitting = JSON.parse(language.dataset.endings)[name.slice(name.lastIndexOf(".")).toLowerCase()];
-    if (!fitting?.includes(language.value)) language.value = [...language.options].find((one) => fitting?.includes(one.value))?.value ?? "";
+    const byLetter = options.find((one) => new RegExp(`^${one.value}(?![a-z])`, "i").test(name));
+    if (byLetter) return byLetter.value;
+    const byTitle = options.filter((one) => firstWord(one.text.slice(one.value.length)) === firstWord(name));
+    return firstWord(name).length > 2 && byTitle.length === 1 ? byTitle[0].value : "";
   }
+
+  // Another file is guessed anew. What the team has chosen stays: a problem always, a language if it fits the file.
+  function guess(name) {
+    const letter = problemNamedBy(name);
+    if (letter && (!problem.value || problem.value === problem.dataset.guess)) problem.value = problem.dataset.guess = letter;
+    offerLanguages();
+    const fitting = endings[name.slice(name.lastIndexOf(".")).toLowerCase()] ?? [];
+    if (!fitting.includes(language.value)) language.value = offeredLanguages().find((id) => fitting.includes(id)) ?? "";
+  }
+
+  function takeFiles() {
+    const names = [...file.files].map((one) => one.name);
+    const isSource = (name) => Object.keys(endings).some((ending) => name.toLowerCase().endsWith(ending));
+    const sources = names.filter(isSource);
+    for (const name of sources.length ? sources : names) guess(name);
+    showFiles();
+  }
+
+  // Problem and language
+
+  const offeredLanguages = () => [...language.options].map((one) => one.value).filter(Boolean);
+
+  function chooseLanguage(id) {
+    if (offeredLanguages().includes(id)) language.value = id;
+  }
+
   // The list is written anew because Safari shows hidden options.
-  function offerLanguages(form) {
-    const { problem, language } = form.elements;
+  function offerLanguages() {
     if (!language.dataset.taken) return;
     const { titles, byProblem } = JSON.parse(language.dataset.taken);
     const ids = byProblem[problem.value] ?? Object.keys(titles);
@@ -49,128 +104,255 @@
     language.replaceChildren(language.options[0], ...ids.map((id) => new Option(titles[id], id)));
     language.value = chosen;
   }
-  function taken(form) {
-    const names = [...form.elements.file.files].map((file) => file.name);
-    const endings = Object.keys(JSON.parse(form.elements.language.dataset.endings));
-    const sources = names.filter((name) => endings.some((ending) => name.toLowerCase().endsWith(ending)));
-    for (const name of sources.length ? sources : names) guess(form, name);
-    named(form);
+
+  function showTarget() {
+    offerLanguages();
+    button.textContent = problem.value ? `${button.dataset.to} ${problem.value}` : firstLabels.button;
+    colour();
   }
-  function target(form) {
-    offerLanguages(form);
-    const button = form.querySelector("button.main");
-    button.dataset.plain ??= button.textContent;
-    button.textContent = form.elements.problem.value ? `${button.dataset.to} ${form.elements.problem.value}` : button.dataset.plain;
+
+  // The editor and its draft
+
+  // Until a language is chosen, the look of the code decides about colours and indentation.
+  function colour() {
+    const looksLikeC = /^#include|[;{]$/m.test(code.value);
+    codeEditor.setLanguage(code, language.value || (looksLikeC ? "cpp" : "python3"));
   }
-  function prepare(form) {
-    if (form.dataset.ready) return;
-    form.dataset.ready = "1";
-    const told = form.querySelector("[data-file]");
-    // Nothing can be dropped on a phone.
-    if (matchMedia("(hover: none)").matches) told.textContent = told.dataset.empty = told.dataset.touch;
-    if (new URLSearchParams(location.search).has("sent")) {
-      localStorage.removeItem(sessionStorage.getItem("assize-sent"));
-      history.replaceState(null, "", location.pathname);
-      document.querySelector("#sent .said")?.scrollIntoView({ block: "nearest" });
+
+  function openEditor() {
+    code.rows = TALL_ROWS;
+    codeEditor.mount(code);
+    unlock();
+  }
+
+  const isUntouched = (text) => !text.trim() || Object.values(starters).includes(text);
+
+  // What the page itself puts into the editor is not a change of the draft.
+  let isFilling = false;
+  function fill(text) {
+    isFilling = true;
+    codeEditor.setText(code, text);
+    isFilling = false;
+  }
+
+  function offerStarter() {
+    if (isUntouched(code.value)) fill(starters[language.value] ?? "");
+  }
+
+  // Null until the server has given the key.
+  let drafts = null;
+  let asking = null;
+  let isUnkept = false;
+  // True while a stored draft could not be opened. What is typed meanwhile must not replace it.
+  let isUnread = false;
+
+  async function unlock() {
+    if (drafts) return;
+    asking ??= Drafts.open(form.dataset.keyAddress, team);
+    drafts = await asking;
+    asking = null;
+    if (!drafts || !isUnread) return;
+    isUnread = false;
+    const typed = isUnkept && !isUntouched(code.value) ? code.value : "";
+    showDraft();
+    if (typed && typed !== code.value) fill(`${code.value}\n${typed}`);
+  }
+
+  async function keepDraft() {
+    isUnkept = true;
+    if (!drafts) await unlock();
+    if (drafts && isUntouched(code.value)) {
+      drafts.remove(ownDraft);
+      isUnkept = false;
+    } else if (drafts) {
+      isUnkept = !drafts.write(ownDraft, { code: code.value, language: language.value });
     }
-    const { code } = form.elements;
-    const draft = localStorage.getItem(kept(form)) ?? "";
-    // The server gives an old program as it was sent.
-    code.value = (edited && draft) || code.value || draft;
-    form.elements.language.value ||= localStorage.getItem(usual(form)) ?? "";
-    form.addEventListener("input", () => localStorage.setItem(kept(form), form.elements.code.value));
-    form.addEventListener("change", ({ target: field }) => {
-      (field.type === "file" ? taken : target)(form);
-      localStorage.setItem(usual(form), form.elements.language.value);
-    });
-    form.addEventListener("keydown", (event) => event.key === "Enter" && (event.ctrlKey || event.metaKey) && form.requestSubmit());
-    form.addEventListener("submit", (event) => {
-      event.preventDefault();
-      if (!form.dataset.sent) send(form);
-    });
-    form.querySelector("[data-paste]").addEventListener("click", () => {
-      form.elements.file.value = "";
-      named(form);
-      form.elements.code.focus();
-    });
-    target(form);
+    form.querySelector("[data-unkept]").hidden = !isUnkept;
   }
+
+  function showDraft() {
+    const draft = drafts?.read(ownDraft);
+    if (!draft) return;
+    if (!file.files.length) chooseLanguage(draft.language);
+    fill(draft.code);
+  }
+
+  async function restore() {
+    if (!language.value) chooseLanguage(localStorage.getItem(usualLanguage));
+    // The server gives an old program as it was sent, and a refused one back. The latter is newer than a draft, and so is
+    // what somebody typed before the scripts arrived.
+    if (code.value && !query.has("edit")) keepDraft();
+    else if (Drafts.mayExist(ownDraft)) {
+      isUnread = code.readOnly = true;
+      await unlock();
+      code.readOnly = false;
+    }
+    if (!language.value && !code.value) chooseLanguage(Object.keys(starters)[0]);
+    offerStarter();
+    showTarget();
+    // Teams that only send files never load the editor.
+    if ("opensEditor" in form.dataset || code.value || document.activeElement === code) openEditor();
+    else code.addEventListener("focus", openEditor, { once: true });
+  }
+
+  // The code stays after sending. Return the query of the page that has it.
+  async function keepSent() {
+    await unlock();
+    isUnkept = false;
+    // An edited old program becomes the problem's draft, unless that would replace work that was never sent.
+    const other = ownDraft === pageDraft ? null : drafts?.read(pageDraft);
+    if (other && !other.isSent) return `edit=${query.get("edit")}&sent`;
+    drafts?.remove(ownDraft);
+    drafts?.write(pageDraft, { code: code.value, language: language.value, isSent: true });
+    return "sent";
+  }
+
+  // The browser kept this page for its Back button. The person who presses it may be the next one at this computer.
+  async function showAgain() {
+    form.hidden = true;
+    if (await Drafts.open(form.dataset.keyAddress, team)) {
+      showDraft();
+      form.hidden = false;
+    } else location.reload();
+  }
+
+  // Sending
+
+  const formIn = (page) => new DOMParser().parseFromString(page, "text/html").querySelector(FORM);
+
   // A browser that cannot reach the server would leave the page, and lose the chosen file. Sending twice is harmless: the form has
   // a key. What is neither taken nor refused is for the browser to show.
-  async function send(form, isRenewed = false) {
+  async function send({ mayRenew }) {
     const body = new FormData(form);
-    const button = form.querySelector("button.main");
     form.dataset.sent = "1";
     button.textContent = button.dataset.sending;
     button.disabled = true;
     const how = { method: "POST", body, redirect: "manual", signal: AbortSignal.timeout(60000) };
     const answer = await fetch(form.action, how).catch(() => null);
-    if (answer?.type === "opaqueredirect") {
-      sessionStorage.setItem("assize-sent", body.get("file").name ? "" : kept(form));
-      const { page, problem } = form.elements;
-      const isHere = page.value && page.value === problem.value;
-      location.assign(form.action.replace(/\/submit$/, isHere ? `/problems/${page.value}?sent` : "?sent"));
-    } else if (answer?.status === 422) refused(form, await answer.text());
-    else if (answer?.status === 403) !isRenewed && (await renewed(form)) ? send(form, true) : tell(form, "login");
-    else if (answer) form.submit();
-    else tell(form, "connection");
+    if (!answer) tell("connection");
+    else if (answer.type === "opaqueredirect") showSent();
+    else if (answer.status === 422) showRefusal(formIn(await answer.text()));
+    else if (answer.status !== 403) form.submit();
+    else if (mayRenew && (await renewToken())) send({ mayRenew: false });
+    else tell("login");
   }
+
+  async function showSent() {
+    const contest = form.action.replace(/\/submit$/, "");
+    const letter = form.elements.page.value;
+    const isHere = letter && letter === problem.value;
+    const search = file.files.length ? "sent" : await keepSent();
+    location.assign(isHere ? `${contest}/problems/${letter}?${search}` : `${contest}?sent`);
+  }
+
   // After a new login, in another tab, the form of the same team goes on with a new token.
-  async function renewed(form) {
+  async function renewToken() {
     const page = await fetch(location.href)
       .then((answer) => answer.text())
       .catch(() => "");
     const fresh = formIn(page);
-    if (fresh?.dataset.draft !== form.dataset.draft) return false;
+    if (fresh?.dataset.team !== team) return false;
     form.elements.csrfmiddlewaretoken.value = fresh.elements.csrfmiddlewaretoken.value;
     return true;
   }
-  function tell(form, missing) {
-    again(form);
+
+  // Only the messages and the server's guesses are taken over, so that the chosen file, the cursor and the history of edits stay.
+  function showRefusal(fresh) {
+    // A team that was disqualified meanwhile has no form. The browser then shows the server's page.
+    if (!fresh) return form.submit();
+    for (const place of form.querySelectorAll("[data-errors]")) {
+      place.replaceChildren(...fresh.querySelector(`[data-errors=${place.dataset.errors}]`).children);
+    }
+    for (const time of form.querySelectorAll("[data-errors] time")) {
+      const digits = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+      time.textContent = new Date(time.dataset.time).toLocaleTimeString(document.documentElement.lang, digits);
+    }
+    form.elements.asked.value = fresh.elements.asked.value;
+    problem.value ||= fresh.elements.problem.value;
+    if (!language.value) chooseLanguage(fresh.elements.language.value);
+    tell("");
+    button.focus({ preventScroll: true });
+    form.querySelector("[data-errors] .error")?.scrollIntoView({ block: "nearest" });
+  }
+
+  function tell(missing) {
+    allowSending();
     for (const note of form.querySelectorAll("[data-missing]")) note.hidden = note.dataset.missing !== missing;
   }
-  const formIn = (page) => new DOMParser().parseFromString(page, "text/html").querySelector("form[data-draft]");
-  function refused(form, page) {
-    const fresh = formIn(page);
-    fresh.dataset.draft = form.dataset.draft;
-    fresh.elements.file.files = form.elements.file.files;
-    // The server gives a file back as text, for browsers without scripts. Here the file is still chosen, and its text is no draft.
-    if (form.elements.file.files.length) for (const name of ["code", "file_name"]) fresh.elements[name].value = form.elements[name].value;
-    form.replaceWith(fresh);
-    document.dispatchEvent(new Event("assize:changed"));
-    prepare(fresh);
-    again(fresh);
-    fresh.querySelector("button.main").focus();
-  }
-  function again(form) {
+
+  function allowSending() {
     delete form.dataset.sent;
-    form.querySelector("button.main").disabled = false;
-    form.elements.file.files.length ? named(form) : target(form);
+    button.disabled = false;
+    showFiles();
   }
-  // Whoever uses this computer next must not find them.
-  document.addEventListener("submit", (event) => {
-    const form = event.target;
-    if (!form.matches("[data-leaves]")) return;
-    const drafts = Object.keys(localStorage).filter((key) => key.startsWith(DRAFT));
-    const isLost = drafts.some((key) => !key.endsWith("*language") && localStorage.getItem(key).trim());
-    if (isLost && !confirm(form.dataset.leaves)) event.preventDefault();
-    else drafts.forEach((key) => localStorage.removeItem(key));
+
+  // Events
+
+  code.addEventListener("input", () => {
+    colour();
+    if (isFilling) return;
+    keepDraft();
   });
-  // Whoever comes back finds the fields filled in again.
-  window.addEventListener("pageshow", () => document.querySelectorAll("form[data-draft]").forEach(again));
+  file.addEventListener("change", takeFiles);
+  problem.addEventListener("change", showTarget);
+  language.addEventListener("change", () => {
+    colour();
+    if (file.files.length) return;
+    offerStarter();
+    keepDraft();
+  });
+  for (const field of [file, language]) field.addEventListener("change", () => remember(usualLanguage, language.value));
+  form.addEventListener("keydown", (event) => {
+    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
+  });
+  form.addEventListener("submit", (event) => {
+    if (event.submitter?.hasAttribute("formaction")) return;
+    event.preventDefault();
+    if (!form.dataset.sent) send({ mayRenew: true });
+  });
+  form.querySelector("[data-paste]").addEventListener("click", () => {
+    file.value = "";
+    showDraft();
+    offerStarter();
+    showFiles();
+    codeEditor.focus(code);
+  });
   for (const name of ["dragover", "drop", "dragleave"]) {
     document.addEventListener(name, (event) => {
-      const form = document.querySelector("form[data-draft]");
-      if (!form) return;
+      // Dragged text is for the editor.
+      if (!event.dataTransfer.types.includes("Files")) return;
       event.preventDefault();
       document.body.classList.toggle("dropping", name === "dragover");
       if (name !== "drop" || !event.dataTransfer.files.length) return;
-      form.elements.file.files = event.dataTransfer.files;
-      taken(form);
+      file.files = event.dataTransfer.files;
+      takeFiles();
     });
   }
   document.addEventListener("assize:connected", () => {
-    for (const note of document.querySelectorAll("[data-missing=connection]:not([hidden])")) tell(note.closest("form"), "nothing");
+    if (!form.querySelector("[data-missing=connection]").hidden) tell("nothing");
+    if (isUnkept) keepDraft();
   });
-  document.querySelectorAll("form[data-draft]").forEach(prepare);
-})();
+  window.addEventListener("pageshow", ({ persisted }) => {
+    allowSending();
+    if (persisted && drafts) showAgain();
+  });
+  window.addEventListener("beforeunload", (event) => {
+    if (isUnkept && !form.dataset.sent) event.preventDefault();
+  });
+  window.addEventListener("storage", ({ key, newValue }) => {
+    // A tab that was left open must not show the code after a logout, or to another team.
+    if (key === PRESENT) form.hidden = newValue !== teamTag;
+    if (key === drafts?.storedName(ownDraft)) showDraft();
+  });
+
+  // Nothing can be dropped on a phone.
+  if (matchMedia("(hover: none)").matches) fileNote.dataset.empty = fileNote.dataset.touch;
+  remember(PRESENT, teamTag);
+  showFiles();
+  restore();
+  if (query.has("sent")) {
+    query.delete("sent");
+    history.replaceState(null, "", query.size ? `?${query}` : location.pathname);
+    document.querySelector("#sent .said")?.scrollIntoView({ block: "nearest" });
+  }
+});

@@ -1,0 +1,151 @@
+"""The editor beside a problem, and its drafts, in a real browser."""
+
+import pytest
+from playwright.sync_api import expect
+
+from contests.models import ContestOptions
+from judging.models import Submission
+from tests.support.browser import PASSWORD, PHONE, contest, log_in
+from tests.support.site import cup  # noqa: F401 - a fixture
+
+__all__ = ["contest"]
+
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+PROBLEM = "/contests/cup/problems/A"
+PROGRAM = "secret = 'žluť'\nprint(secret)"
+STARTERS = {"attachments/template/python/a.py": b"n = int(input())\n", "attachments/template/cpp/a.cpp": b"int main() {\n}\n"}
+
+
+@pytest.fixture
+def lesson(contest):
+    contest.at("running")
+    ContestOptions.objects.update_or_create(activity=contest.activity, defaults={"kind": "class"})
+    return contest
+
+
+def opened(page, address=PROBLEM):
+    """Open a page, and return its editor once that is shown."""
+    page.goto(address)
+    page.locator(".cm-content").wait_for()
+    return page.get_by_label("Code")
+
+
+def holds(page, text):
+    expect(page.locator("#id_code")).to_have_value(text)
+
+
+def wait_for_draft(page):
+    page.wait_for_function("() => Object.keys(localStorage).some((name) => name.startsWith('assize-draft:'))")
+
+
+def test_a_program_is_written_and_sent_by_keyboard_and_stays(visit, shoot, lesson):
+    lesson.new_version({"statement/problem.en.md": b"Add.", **STARTERS})
+    page = visit(refused="422")
+    log_in(page)
+    editor = opened(page)
+    holds(page, "int main() {\n}\n")
+    page.locator("#id_language").select_option("python3")
+    holds(page, "n = int(input())\n")
+    page.get_by_role("button", name="Submit to A").click()
+    page.get_by_text("You have not changed the starter code.").wait_for()
+
+    editor.press("Control+End")
+    page.keyboard.type("for i in range(3):\nif i:  # odd\n")
+    page.keyboard.press("Shift+Tab")
+    page.keyboard.press("Tab")
+    page.keyboard.type("print('a b')")
+    written = "n = int(input())\nfor i in range(3):\n    if i:  # odd\n        print('a b')"
+    holds(page, written)
+    shoot(page, "editor-desktop")
+    page.keyboard.press("Escape")
+    page.keyboard.press("Shift+Tab")
+    page.keyboard.press("Shift+Tab")
+    expect(page.locator("#id_file")).to_be_focused()
+
+    page.locator("#id_language").select_option("pypy3")
+    page.evaluate("codeEditor.goToLine(document.getElementById('id_code'), 2)")
+    assert page.evaluate("String(getSelection())") == "for i in range(3):"
+    page.keyboard.press("Control+Enter")
+    page.get_by_text("Queued").first.wait_for()
+    holds(page, written)
+    assert Submission.objects.get().files.get().file.size_bytes == len(written)
+
+    page.get_by_role("button", name="Use a plain field").click()
+    page.reload()
+    holds(page, written)
+    page.get_by_role("button", name="Use the editor").click()
+    expect(page.locator(".cm-content")).to_be_focused()
+
+
+def test_only_the_same_pupil_gets_a_draft_back(visit, shoot, lesson):
+    lesson.otters.user.set_password(PASSWORD)
+    lesson.otters.user.save()
+    page = visit(PHONE, dark=True)
+    # As over plain HTTP.
+    page.add_init_script("delete Crypto.prototype.subtle")
+    log_in(page)
+    page.evaluate("localStorage.setItem('assize-draft-cup/Ravens/', 'print(\"secret of 0.3\")')")
+    opened(page).fill(PROGRAM)
+    wait_for_draft(page)
+    shoot(page, "editor-phone")
+    assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
+    stored = page.evaluate("JSON.stringify([localStorage, sessionStorage])")
+    assert "secret" not in stored
+    assert "Ravens" not in stored
+
+    # The session ends without a logout. The next person goes back in the history, then logs in.
+    page.goto("/")
+    page.context.clear_cookies()
+    page.go_back()
+    page.wait_for_load_state("networkidle")
+    assert page.get_by_text("secret").count() == 0
+    assert page.evaluate("document.getElementById('id_code')?.value ?? ''") == ""
+    log_in(page, "otters")
+    editor = opened(page)
+    holds(page, "")
+    editor.fill("print('otter')")
+
+    page.context.clear_cookies()
+    log_in(page)
+    opened(page)
+    holds(page, PROGRAM)
+    opened(page, "/contests/cup")
+    holds(page, 'print("secret of 0.3")')
+
+    other_tab = page.context.new_page()
+    other_tab.goto("/")
+    other_tab.get_by_role("banner").get_by_role("button", name="Log out").click()
+    page.locator(".cm-content").wait_for(state="hidden")
+
+
+def test_an_edited_old_program_does_not_replace_work_that_was_never_sent(visit, lesson):
+    sent = lesson.sent(lesson.ravens, b"\nprint(1)")
+    page = visit()
+    log_in(page)
+    opened(page).fill(PROGRAM)
+    wait_for_draft(page)
+
+    editor = opened(page, f"{PROBLEM}?edit={sent.id}")
+    holds(page, "\nprint(1)")
+    editor.fill("print(2)")
+    page.get_by_role("button", name="Submit to A").click()
+    expect(page.locator("#sent [data-id]")).to_have_count(2)
+    holds(page, "print(2)")
+
+    opened(page)
+    holds(page, PROGRAM)
+
+
+def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, contest):
+    contest.at("running")
+    page = visit()
+    asked = []
+    page.on("request", lambda request: asked.append(request.url))
+    log_in(page)
+    page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": b"print(1)"})
+    page.get_by_role("button", name="Submit to A").click()
+    page.get_by_text("Queued").first.wait_for()
+    assert [url for url in asked if "codemirror" in url or "draft-key" in url] == []
+
+    page.get_by_label("Code").click()
+    expect(page.locator(".cm-content")).to_be_focused()
