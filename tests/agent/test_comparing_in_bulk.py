@@ -6,7 +6,7 @@ import random
 import pytest
 
 from runners.agent.judging.compare import canonical
-from runners.agent.packages.icpc import compare
+from runners.agent.packages.icpc import compare, numbers
 from runners.agent.packages.icpc.flags import FLOAT, Flags
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.agent import reference_validator
@@ -52,6 +52,55 @@ def test_the_first_difference_is_that_of_the_released_validator(monkeypatch, *, 
         kinds.add(expected and expected.kind)
 
     assert kinds == {None, "differs", "missing", "extra", "space"}
+
+
+def spelled(dice, value):
+    """Return a number as programs print it, now and then with a flaw."""
+    text = dice.choice(("%r", "%.0f", "%.9f", "%.17g", "%e", "%.40E")) % value
+    if dice.random() < 0.03:
+        at = dice.randint(0, len(text))
+        text = text[:at] + dice.choice(("-", "+", ".", "e", "0", ",", "]", " ", "\0", "e999", "0" * 60)) + text[at:]
+    return text.encode() + dice.choice(GAPS)
+
+
+@pytest.mark.parametrize("has_library", [True, False])
+def test_numbers_read_in_bulk_get_the_verdict_of_the_released_validator(monkeypatch, has_library):
+    for module in (compare, reference_validator):
+        monkeypatch.setattr(module, "NUMBER_BYTES", 60)
+    monkeypatch.setattr(compare, "PIECE", 50)
+    if not has_library:
+        monkeypatch.setattr(numbers, "DECODER", None)
+    accepted_in_bulk = 0
+    for seed in range(500):
+        dice = random.Random(seed)
+        flags = Flags(False, False, *dice.choice([(0.0, None), (1e-6, None), (None, 1e-6), (1e-6, 1e-6), (0.5, 0.5)]))
+        values = [dice.uniform(-1, 1) * 10 ** dice.choice((-320, -7, 0, 3, 17, 25)) for _ in range(dice.randrange(9))]
+        sides = [b"".join(spelled(dice, value) for value in values) for _ in range(2)]
+        output, answer = Blob.of(sides[0][: dice.choice((None, None, -1, -9))]), Blob.of(sides[1])
+        with holding(output, answer):
+            assert compare.validate(output, answer, flags) == reference_validator.validate(output, answer, flags), seed
+            accepted_in_bulk += bool(values) and numbers.all_numbers_near(output, answer, flags, longest=60)
+
+    assert accepted_in_bulk > 50 if has_library else accepted_in_bulk == 0
+
+
+@pytest.mark.parametrize("output", [b"1,2", b"1-2", b"[1 2]", b"1 2,", b'"1" 2', b"true 2", b"1", b"1 2 3", b"1 2." + b"0" * 9999])
+def test_what_only_looks_like_the_numbers_is_wrong(output):
+    blobs = Blob.of(output), Blob.of(b"1 2")
+    with holding(*blobs):
+        assert compare.validate(*blobs, Flags(absolute=5))
+
+
+def test_numbers_read_in_bulk_have_the_values_of_pythons_float():
+    dice = random.Random(0)
+    # Exactly between two floats, and just beside that.
+    tokens = [b"%d%b" % (2**power + 2 ** (power - 53), end) for power in range(53, 80) for end in (b"", b".0", b".000000000000000000001")]
+    for _ in range(5000):
+        digits = dice.randrange(10 ** dice.randint(1, 40))
+        tokens += [b"%d" % digits, b"-0.%de%d" % (digits, dice.randint(-340, 308))]
+    blobs = Blob.of(b" ".join(tokens)), Blob.of(" ".join(repr(float(token)) for token in tokens).encode())
+    with holding(*blobs):
+        assert numbers.all_numbers_near(*blobs, Flags(absolute=0), longest=compare.NUMBER_BYTES)
 
 
 def test_the_canonical_stream_is_the_tokens_however_the_text_is_cut():

@@ -13,8 +13,9 @@ from runners.agent.judging.compiler import Compiler
 from runners.agent.judging.judgement import RunLimits
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.places import Places
-from runners.agent.judging.precompiled import NAME, PRECOMPILERS
+from runners.agent.judging.precompiled import NAME, PRECOMPILERS, precompilers_for
 from runners.agent.judging.program_cache import FOLDERS, ProgramCache
+from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.worker.precompile import URGENT, Precompile
@@ -22,6 +23,7 @@ from tests.support import needs
 from tests.support.judging import never
 
 HEADER = "#include <bits/stdc++.h>\n"
+(GO_CACHE,) = PRECOMPILERS["go"]
 SCRIPTED = replace(find_language("go"), compile=("go", "{source}"))
 """Its compiler is a shell: a source does whatever a compiler can."""
 
@@ -42,7 +44,7 @@ def real(box, toolchains, tmp_path):
 
 @pytest.fixture
 def scripted(real, monkeypatch):
-    monkeypatch.setattr(PRECOMPILERS["go"], "sample", "mkdir -p .cache/go-build; echo ours > .cache/go-build/library")
+    monkeypatch.setattr(GO_CACHE, "sample", "mkdir -p .cache/go-build; echo ours > .cache/go-build/library")
     return replace(real, toolchains=replace(real.toolchains, languages={"go": SCRIPTED}, paths={"go": "/bin/sh"}))
 
 
@@ -118,7 +120,7 @@ def test_failures_and_programs_that_hold_the_time_are_not_kept(scripted, text):
 
 @pytest.mark.box
 def test_damaged_files_only_cost_a_compilation(scripted):
-    scripted.precompile(SCRIPTED, never)
+    scripted.precompile(SCRIPTED, GO_CACHE, never)
     compiled(scripted)
     (program,), (library,) = scripted.cache.root.glob("submissions/*/*"), scripted.cache.root.glob(f"entries/*/{NAME}")
     program.write_bytes(program.read_bytes().replace(b"one\n", b"two\n"))
@@ -141,7 +143,7 @@ def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path
 
 @pytest.mark.box
 def test_what_one_compilation_writes_reaches_no_other(scripted):
-    scripted.precompile(SCRIPTED, never)
+    scripted.precompile(SCRIPTED, GO_CACHE, never)
     writer = f"""exec > main
         chmod 666 {NAME}; echo theirs >> {NAME} || echo sealed
         test -e {scripted.cache.root} || echo hidden
@@ -153,7 +155,7 @@ def test_what_one_compilation_writes_reaches_no_other(scripted):
 
 @pytest.mark.box
 def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
-    scripted.precompile(SCRIPTED, never)
+    scripted.precompile(SCRIPTED, GO_CACHE, never)
     compiled(scripted)
     monkeypatch.delattr(Blob, "of_file")
 
@@ -162,11 +164,18 @@ def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
 
 @pytest.mark.box
 def test_a_packages_own_time_holds_for_the_compiler_whatever_is_precompiled(scripted):
-    scripted.precompile(SCRIPTED, never)
+    scripted.precompile(SCRIPTED, GO_CACHE, never)
 
     assert compiled(scripted, "while :; do :; done", asked=RunLimits(100, 0)) == (None, "the compiler took too long\n", 1)
     assert [(command.limits.cpu_ms, command.data) for command in scripted.box.commands] == [(100, {})]
     assert [Source("a", {}, asked=RunLimits(ms, 0)).limits.cpu_ms for ms in (0, 90_000)] == [60_000, 90_000]
+
+
+@pytest.mark.box
+def test_no_file_is_made_for_the_jurys_programs(scripted):
+    compiled(scripted, how="build")
+
+    assert not scripted.missed
 
 
 @pytest.mark.box
@@ -186,7 +195,7 @@ def test_a_file_is_made_after_a_submission_lacked_it_and_in_a_pause(scripted):
 @pytest.mark.parametrize("cores", [1, 2])
 def test_a_runner_without_a_pause_makes_it_on_a_spare_core(scripted, monkeypatch, cores):
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: range(cores))
-    places, scripted.missed["go"] = Places(), URGENT
+    places, scripted.missed["go", GO_CACHE] = Places(), URGENT
     with places.job():
         Precompile(scripted, places, threading.Event()).look()
 
@@ -196,56 +205,108 @@ def test_a_runner_without_a_pause_makes_it_on_a_spare_core(scripted, monkeypatch
 @pytest.mark.box
 def test_nobody_waits_for_a_file_that_is_being_made(scripted):
     meanwhile = []
-    scripted.precompile(SCRIPTED, lambda: not meanwhile and meanwhile.append(compiled(scripted)))
+    scripted.precompile(SCRIPTED, GO_CACHE, lambda: not meanwhile and meanwhile.append(compiled(scripted)))
 
     assert meanwhile == [(b"one\n", "careful\n", 1)]
 
 
 @pytest.mark.box
 def test_a_file_that_cannot_be_made_is_tried_once(scripted, monkeypatch):
-    monkeypatch.setattr(PRECOMPILERS["go"], "sample", "exit 1")
-    background, scripted.missed["go"] = Precompile(scripted, Places(), threading.Event()), 1
+    monkeypatch.setattr(GO_CACHE, "sample", "exit 1")
+    background, scripted.missed["go", GO_CACHE] = Precompile(scripted, Places(), threading.Event()), 1
     background.look()
     background.look()
 
     assert len(scripted.box.commands) == 1
 
 
+def test_sealed_copies_stay_within_their_capacity_and_the_least_used_go(tmp_path):
+    files = SealedFiles(capacity=10)
+
+    def inode_of_copy(name):
+        return os.fstat(stack.enter_context(contextlib.closing(files.open(tmp_path / name))).fd).st_ino
+
+    for name in "abc":
+        (tmp_path / name).write_text(name * 5)
+    with contextlib.ExitStack() as stack:
+        first = {name: inode_of_copy(name) for name in "abac"}
+        assert [inode_of_copy(name) == first[name] for name in "acb"] == [True, True, False]
+        (tmp_path / "b").write_text("longer than the capacity")
+        assert stack.enter_context(contextlib.closing(files.open(tmp_path / "b"))).read() == b"longer than the capacity"
+
+
+def including(names):
+    return "".join(f"#include <{name}>\n" for name in names.split())
+
+
+def usable_files(text, beside=None):
+    """Return the precompilers for a C++ source, the best first."""
+    files = {path: Blob.of(content.encode()) for path, content in {"a.cpp": text, **(beside or {})}.items()}
+    others = tuple(name for name in beside or () if name.endswith(".cpp"))
+    with holding(*files.values()):
+        return precompilers_for(find_language("cpp"), Source("a.cpp", files, others))
+
+
+def best_sample(text, beside=None):
+    usable = usable_files(text, beside)
+    return usable[0].sample if usable else ""
+
+
 @pytest.mark.parametrize(
-    ("text", "suits"),
+    ("text", "precompiled"),
     [
-        (HEADER, True),
-        ('/* a\n * b */ // c\r\n\n  # include"bits/stdc++.h"\n#define int long long\n', True),
-        ("#define _GLIBCXX_DEBUG\n" + HEADER, False),
-        ('#pragma GCC optimize("O3")\n' + HEADER, False),
-        ("/* a */\n#pragma pack(1)\n/* b */\n" + HEADER, False),
-        ("/* a *\\\n/\n#pragma pack(1)\n/* b */\n" + HEADER, False),
-        ("// a\r#pragma pack(1)\n" + HEADER, False),
-        ("// a \\\n" + HEADER, False),
-        ("// " + HEADER, False),
-        ("#include <cstdio>\n", False),
+        (HEADER, "bits/stdc++.h"),
+        ('/* a\n * b */ // c\r\n\n  # include"bits/stdc++.h"\n#define int long long\n', "bits/stdc++.h"),
+        (including("iostream math.h bits/stdc++.h ext/rope"), "bits/stdc++.h"),
+        (including("algorithm cstdio map vector iostream"), "iostream vector algorithm"),
+        (including("iostream queue"), "iostream"),
+        ("#include <vector> // a\r\n#include <algorithm> /* b\n */\n#include <iostream>", "iostream vector algorithm"),
+        ("#include <vector>\n#define private public\n#include <iostream>\n", "vector"),
+        ("#include <vector>\n#if 0\n#include <iostream>\n#endif\n", "vector"),
+        ("#include <vector> #include <iostream>\n", "vector"),
+        ("#include <vector> /*\n*/ #include <iostream>\n", "vector"),
+        ("#include <vector> // \\\n#include <iostream>\n", "vector"),
+        ("#include <vector>\n/*\n#include <iostream>\n", "vector"),
+        ('#include "own.h"\n' + HEADER, ""),
+        (including("complex.h iostream"), ""),
+        ("#define _GLIBCXX_DEBUG\n" + HEADER, ""),
+        ('#pragma GCC optimize("O3")\n' + HEADER, ""),
+        ("/* a */\n#pragma pack(1)\n/* b */\n" + HEADER, ""),
+        ("/* a *\\\n/\n#pragma pack(1)\n/* b */\n" + HEADER, ""),
+        ("// a\r#pragma pack(1)\n" + HEADER, ""),
+        ("// a \\\n" + HEADER, ""),
+        ("// " + HEADER, ""),
+        ("#include <cstdio>\n", ""),
     ],
 )
-def test_the_header_is_for_sources_that_begin_with_it(text, suits):
-    with contextlib.closing(Blob.of(text.encode())) as source:
-        assert PRECOMPILERS["g++"].suits(source) == suits
+def test_only_headers_that_a_source_begins_with_are_precompiled(text, precompiled):
+    assert best_sample(text) == including(precompiled)
+
+
+def test_headers_must_suit_every_source_and_no_file_may_be_called_like_one():
+    assert best_sample(including("iostream vector"), {"b.cpp": including("vector"), "b.h": ""}) == including("vector")
+    assert best_sample('#include "bits/stdc++.h"\n', {"bits/stdc++.h": ""}) == ""
+    assert best_sample('#include "math.h"\n#include <vector>\n', {"math.h": "#define private public"}) == ""
 
 
 @pytest.mark.box
 @pytest.mark.slow
-def test_the_header_gives_the_same_program_and_the_same_errors(real):
+def test_headers_give_the_same_program_and_the_same_errors(real):
     needs.languages("cpp11")
     language = find_language("cpp11")
-    right, wrong = HEADER + "int main(int n, char **) { assert(n); std::cout << std::vector<int>(n).size(); }", HEADER + "std::set<1> a;"
-    before = [compiled(real, text, language=language, how="build") for text in (right, wrong)]
-    real.precompile(language, never)
+    opening = including("cassert vector iostream")
+    right = opening + "int main(int n, char **) { assert(n); std::cout << std::vector<int>(n).size(); }"
+    lacks_a_header = including("vector") + "int main() { std::cout << 1; }"
+    before = [compiled(real, text, language=language, how="build") for text in (right, lacks_a_header)]
+    for precompiler in usable_files(opening):
+        real.precompile(language, precompiler, never)
 
     assert compiled(real, right, language=language) == before[0]
-    assert compiled(real, wrong, language=language) == (None, before[1][1], 2)
-    assert compiled(real, HEADER + right, language=language)[0]
-    # GCC marks a precompiled header that it took.
+    assert compiled(real, lacks_a_header, language=language) == (None, before[1][1], 2)
+    # GCC marks a precompiled header that it took. This source's best one is not ready, so it gets the next.
     real.box.run = lambda command, cancelled: real.box.box.run(replace(command, argv=(*command.argv, "-H")), cancelled)
-    assert compiled(real, HEADER + "int main() {}", language=language)[1].startswith("! ")
+    assert compiled(real, including("cmath iostream") + "int main() {}", language=language)[1].startswith("! ")
+    assert [precompiler.sample for _, precompiler in real.missed] == [including("iostream cmath")]
 
 
 @pytest.mark.box
@@ -254,7 +315,7 @@ def test_javac_gives_the_same_program_with_its_archive(real):
     needs.languages("java")
     java = find_language("java")
     before = compiled(real, java.trial, language=java, name="main", how="build")
-    real.precompile(java, never)
+    real.precompile(java, *PRECOMPILERS["javac"], never)
 
     assert compiled(real, java.trial, language=java, name="main") == before
     assert NAME in real.box.commands[0].data

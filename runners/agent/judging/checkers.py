@@ -11,7 +11,7 @@ from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure
 from runners.agent.judging.compilation import Program, Source, build
-from runners.agent.judging.compiler import Compiler
+from runners.agent.judging.compiler import Compiler, Missed
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.languages import Language, Recipe, Toolchains
 from runners.agent.judging.verdicts import Verdict
@@ -72,7 +72,7 @@ class Bench:
     box: Box
     toolchains: Toolchains
     cache: Cache
-    missed: Counter[str] = field(default_factory=Counter)
+    missed: Missed = field(default_factory=Counter)
 
     @property
     def compiler(self) -> Compiler:

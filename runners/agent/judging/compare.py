@@ -8,7 +8,7 @@ import bisect
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from runners.agent.sandbox.memfd import Blob
+from runners.agent.sandbox.memfd import PIECE, Blob
 
 WHITESPACE = frozenset((b" ", b"\t", b"\n", b"\r", b"\x0b", b"\x0c"))
 AS_SPACE = bytes.maketrans(b"".join(WHITESPACE), b" " * len(WHITESPACE))
@@ -31,7 +31,7 @@ class Difference:
 
 def compare_tokens(output: Blob, answer: Blob) -> Difference | None:
     """None when both hold the same tokens."""
-    if output.size == answer.size and same_bytes(output, answer):
+    if same_but_for_the_end(output, answer):
         return None
     return first_difference(canonical(output.pieces()), canonical(answer.pieces()))
 
@@ -81,6 +81,24 @@ def _inside(left: bytes, right: bytes, tokens: int) -> Difference:
     width = min(len(left), len(right))
     agree = bisect.bisect_left(range(1, width + 1), True, key=lambda length: left[:length] != right[:length])
     return Difference(tokens + left.count(b" ", 0, agree), "differs")
+
+
+def same_but_for_the_end(output: Blob, answer: Blob) -> bool:
+    """Return True if the bytes are equal, except for whitespace at the end. Many programs end with a space, or without a newline."""
+    length = _length_without_end(output)
+    if length != _length_without_end(answer):
+        return False
+    for start in range(0, length, PIECE):
+        count = min(PIECE, length - start)
+        if output.read(count, start=start) != answer.read(count, start=start):
+            return False
+    return True
+
+
+def _length_without_end(blob: Blob) -> int:
+    """Return the size without the whitespace at the end, of which at most one piece is taken off."""
+    start = max(blob.size - PIECE, 0)
+    return start + len(blob.read(PIECE, start=start).rstrip())
 
 
 def same_bytes(output: Blob, answer: Blob) -> bool:

@@ -8,17 +8,17 @@ import functools
 import hashlib
 import os
 import re
-import weakref
 from collections import Counter
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from runners.agent import VERSION
 from runners.agent.errors import InfrastructureFailure
-from runners.agent.judging.compilation import COMPILE, Built, Source, build, compiler_command, run_compiler
+from runners.agent.judging.compilation import Built, Source, build, compiler_command, run_compiler
 from runners.agent.judging.languages import Language, Toolchains
-from runners.agent.judging.precompiled import NAME, Precompiler, precompiler_of
+from runners.agent.judging.precompiled import NAME, Precompiler, precompilers_for
 from runners.agent.judging.program_cache import ProgramCache
+from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
 from runners.agent.sandbox import Box, Cancelled
 from runners.agent.sandbox.memfd import Blob, holding
@@ -42,6 +42,12 @@ EDITED_BY_HAND = ("/usr/local/include", "/usr/local/lib/*.a")
 
 CLOCK_MACROS = re.compile(rb"__(?:TIME|DATE|TIMESTAMP)__")
 
+IN_MEMORY = SealedFiles(capacity=384 << 20)
+"""Copying a precompiled header takes a fifth as long as compiling with it. All those of one C++ standard fit in here."""
+
+Missed = Counter[tuple[str, Precompiler]]
+"""About how many submissions lacked each precompiled file, by the language's id and the file's precompiler."""
+
 
 @dataclass(frozen=True, slots=True)
 class Compiler:
@@ -50,27 +56,37 @@ class Compiler:
     box: Box
     toolchains: Toolchains
     cache: Cache
-    missed: Counter[str] = field(default_factory=Counter)
-    """By language: about how many compilations lacked its precompiled file."""
+    missed: Missed = field(default_factory=Counter)
 
     def build_once(self, language: Language, source: Source, cancelled: Cancelled) -> Built:
-        """Compile, unless the very same was compiled before. The caller closes the program."""
+        """Compile a submission, unless the very same was compiled before. The caller closes the program."""
         if language.keep is None or any(CLOCK_MACROS.search(blob.read()) for blob in source.files.values()):
-            return self.build(language, source, cancelled)
+            return self._build_submission(language, source, cancelled)
         programs = ProgramCache(self.cache.root / "submissions", self.cache.capacity // PROGRAMS_SHARE)
         files = [(name, hashlib.sha256(blob.read()).digest()) for name, blob in source.files.items()]
         key = self._key(language, source.name, source.others, source.limits, files)
         if kept := programs.get(key, language):
             return kept
-        built = self.build(language, source, cancelled)
+        built = self._build_submission(language, source, cancelled)
         if built.program:
             programs.put(key, built.program, built.log)
         return built
 
+    def _build_submission(self, language: Language, source: Source, cancelled: Cancelled) -> Built:
+        """Compile, and note if the best file for it is not ready. The jury's programs are too few to make a file for."""
+        for best in precompilers_for(language, source)[:1]:
+            if file := self._precompiled(language, best):
+                file.close()
+            else:
+                self.missed[language.id, best] += 1
+        return self.build(language, source, cancelled)
+
     def build(self, language: Language, source: Source, cancelled: Cancelled) -> Built:
-        """Compile, with the precompiled file if it is ready. Never waits for one. The caller closes the program."""
-        precompiler = precompiler_for(language, source)
-        if precompiler and (file := self._precompiled(language, precompiler)):
+        """Compile, with the best precompiled file that is ready. Never waits for one. The caller closes the program."""
+        for precompiler in precompilers_for(language, source):
+            file = self._precompiled(language, precompiler)
+            if file is None:
+                continue
             with holding(file):
                 command = precompiler.using(compiler_command(self.toolchains, language, source), file)
                 # What passes well within its limits would also pass without the file.
@@ -78,13 +94,13 @@ class Compiler:
                 built = run_compiler(self.box, replace(command, limits=limits), language, source, cancelled)
             if built.program:
                 return built
+            break
         return build(self.box, self.toolchains, language, source, cancelled)
 
-    def precompile(self, language: Language, cancelled: Cancelled) -> None:
-        """Have the language's precompiled file in the cache, if it has one. Raises InfrastructureFailure, Interrupted, OSError."""
-        if precompiler := precompiler_of(language):
-            with self.cache.entry(self._entry(language, precompiler), lambda folder: self._make(language, precompiler, folder, cancelled)):
-                self.missed.pop(language.id, None)
+    def precompile(self, language: Language, precompiler: Precompiler, cancelled: Cancelled) -> None:
+        """Have a precompiled file in the cache. Raises InfrastructureFailure, Interrupted, OSError."""
+        with self.cache.entry(self._entry(language, precompiler), lambda folder: self._make(language, precompiler, folder, cancelled)):
+            self.missed.pop((language.id, precompiler), None)
 
     def _make(self, language: Language, precompiler: Precompiler, folder: Path, cancelled: Cancelled) -> None:
         name, sample = f"main{language.extensions[0]}", Blob.of(precompiler.sample.encode())
@@ -103,12 +119,11 @@ class Compiler:
             os.fsync(file.fileno())
 
     def _precompiled(self, language: Language, precompiler: Precompiler) -> Blob | None:
-        with contextlib.suppress(OSError):
-            path = self.cache.peek(self._entry(language, precompiler)) / NAME
-            sealed = _sealed(path, _stamp(path))
-            return sealed.again()
-        self.missed[language.id] += 1
-        return None
+        """Return the file, or None if it is not ready. The caller closes it."""
+        try:
+            return IN_MEMORY.open(self.cache.peek(self._entry(language, precompiler)) / NAME)
+        except OSError:
+            return None
 
     def _entry(self, language: Language, precompiler: Precompiler) -> str:
         return f"precompiled-{self._key(language, precompiler.sample)}"
@@ -121,29 +136,12 @@ class Compiler:
         return hashlib.sha256(repr((VERSION, self.box.isolated, installed, edited, how, inputs)).encode()).hexdigest()
 
 
-def precompiler_for(language: Language, source: Source) -> Precompiler | None:
-    """Return the precompiler that may be used for the source. Under a short limit none may: the time saved could decide the verdict."""
-    precompiler = precompiler_of(language)
-    if precompiler is None or source.limits.cpu_ms < COMPILE.cpu_ms or any(name.startswith(".") for name in source.files):
-        return None
-    compiled = (blob for name, blob in source.files.items() if name in (source.name, *source.others))
-    return precompiler if all(map(precompiler.suits, compiled)) else None
-
-
 @functools.cache
 def _stamp_below(patterns: tuple[str, ...]) -> str:
     """Return a digest of all files in these places. They can be thousands, so a process looks only once."""
     places = [place for pattern in patterns for place in Path("/").glob(pattern.lstrip("/"))]
     files = sorted(path for place in places for path in (place, *place.rglob("*")))
     return hashlib.sha256(repr([_stamp(path) for path in files]).encode()).hexdigest()
-
-
-@functools.lru_cache(maxsize=2)
-def _sealed(path: Path, _version: object) -> Blob:
-    """Keep the last two files in memory: copying a precompiled header takes a fifth as long as compiling with it."""
-    blob = Blob.of_file(path)
-    weakref.finalize(blob, os.close, blob.fd)
-    return blob
 
 
 def _stamp(path: Path) -> tuple[str, int, int] | None:

@@ -1,25 +1,35 @@
 """The part of a compiler's work that is the same for all programs: a precompiled header, loaded classes, a built library.
 
-It is one file for each language, made in the sandbox from a source of ours. A compiler gets a sealed copy of it.
+Each file is made in the sandbox from a source of ours. A compiler gets a sealed copy of at most one.
 """
 
 import abc
-import re
 from dataclasses import replace
 from itertools import pairwise
 from pathlib import PurePosixPath
 
+from runners.agent.judging.compilation import COMPILE, Source
 from runners.agent.judging.languages import Language
+from runners.agent.judging.opening_headers import ALL_HEADERS, STANDARD_HEADERS, opening_headers
 from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob
 
 NAME = ".precompiled"
 
-HEADER_FIRST = re.compile(
-    rb"(?:[ \t\r\n]|//[^\r\n]*+|/\*.*?\*/)*+#[ \t]*include[ \t]*(?:<bits/stdc\+\+\.h>|\"bits/stdc\+\+\.h\")", re.DOTALL
+HEADER_LISTS = (
+    ALL_HEADERS,
+    "iostream vector algorithm cmath",
+    "iostream vector algorithm",
+    "iostream cmath",
+    "iostream",
+    "vector algorithm",
+    "algorithm",
+    "vector",
 )
-JOINED_LINES = re.compile(rb"(?:\\|\?\?/)[ \t\f\v\0]*[\r\n]")
-"""These can move the end of a comment."""
+"""Real solutions have hundreds of different lists, but most contain one of these. Those that save the most time come first."""
+
+OPENING_BYTES = 1 << 16
+HEADER_FILE_NAMES = frozenset(PurePosixPath(header).name for header in STANDARD_HEADERS)
 
 GO_PACKAGES = "bufio bytes container/heap container/list fmt io/ioutil log math/big math/cmplx math/rand regexp sort strings"
 JAVA_SAMPLE = """
@@ -37,14 +47,14 @@ public class main {
 
 
 class Precompiler(abc.ABC):
-    """How one compiler makes and uses its file. Both commands follow from the usual one, so an operator's own flags hold for them."""
+    """How a compiler makes and uses one file. Both commands follow from the usual one, so an operator's own flags hold for them."""
 
     def __init__(self, sample: str, *, pays_from: int) -> None:
         self.sample = sample
         self.pays_from = pays_from
         """So many compilations save more time than making the file takes."""
 
-    def suits(self, _source: Blob) -> bool:
+    def suits(self, _source: Source) -> bool:
         """Return True if the source means the same with the file as without it."""
         return True
 
@@ -57,21 +67,27 @@ class Precompiler(abc.ABC):
         """Return the compiler's command with the file."""
 
 
-class Header(Precompiler):
-    """GCC's precompiled `bits/stdc++.h`."""
+class Headers(Precompiler):
+    """Some standard headers, precompiled by GCC."""
 
-    def suits(self, source: Blob) -> bool:
-        """Only comments may come before the header. GCC would also take it after a pragma, and then not apply that to the library."""
-        start = HEADER_FIRST.match(source.read(1 << 16))
-        return start is not None and not JOINED_LINES.search(start[0])
+    def __init__(self, names: list[str]) -> None:
+        super().__init__("".join(f"#include <{name}>\n" for name in names), pays_from=4)
+        self._names = frozenset(names)
+
+    def suits(self, source: Source) -> bool:
+        """Each compiled file must begin by including all of these itself. With one more, a wrong program could compile."""
+        if any(PurePosixPath(name).name in HEADER_FILE_NAMES for name in source.files):
+            return False  # The compiler could take that file for the standard header.
+        compiled = [blob for name, blob in source.files.items() if name in (source.name, *source.others)]
+        return all(self._names <= opening_headers(blob.read(OPENING_BYTES)) for blob in compiled)
 
     def making(self, argv: tuple[str, ...]) -> tuple[str, ...]:
         words = (NAME if before == "-o" else "c++-header" if before == "-x" else word for before, word in pairwise(argv))
         return (argv[0], "-c", "-x", "c++-header", *words)
 
     def using(self, command: Command, file: Blob) -> Command:
-        data = {f"{NAME}/bits/stdc++.h.gch": file}
-        return replace(command, argv=(*command.argv, "-isystem", NAME), folders=(f"{NAME}/bits",), data=data)
+        # The source's own lines for these headers then add nothing, because of the headers' include guards.
+        return replace(command, argv=(*command.argv, "-include", NAME), data={f"{NAME}.gch": file})
 
 
 class ClassArchive(Precompiler):
@@ -96,13 +112,19 @@ class BuildCache(Precompiler):
 
 
 GO_SAMPLE = "package main\n" + "".join(f'import _ "{name}"\n' for name in GO_PACKAGES.split()) + "func main() {}\n"
-PRECOMPILERS = {
-    "g++": Header("#include <bits/stdc++.h>\n", pays_from=4),
-    "javac": ClassArchive(JAVA_SAMPLE, pays_from=8),
-    "go": BuildCache(GO_SAMPLE, pays_from=2),
+PRECOMPILERS: dict[str, list[Precompiler]] = {
+    "g++": [Headers(names.split()) for names in HEADER_LISTS],
+    "javac": [ClassArchive(JAVA_SAMPLE, pays_from=8)],
+    "go": [BuildCache(GO_SAMPLE, pays_from=2)],
 }
 
 
-def precompiler_of(language: Language) -> Precompiler | None:
-    """Return the precompiler of the language's compiler, which may have a version in its name, as `g++-14`."""
-    return PRECOMPILERS.get(PurePosixPath(language.compile[0]).name.partition("-")[0])
+def precompilers_for(language: Language, source: Source) -> list[Precompiler]:
+    """Return the precompilers whose files the source can use, the best first."""
+    if source.limits.cpu_ms < COMPILE.cpu_ms:
+        return []  # Under a short limit, the time saved could decide the verdict.
+    if any(name.startswith(".") for name in source.files):
+        return []
+    # The compiler may have a version in its name, as `g++-14`.
+    compiler = PurePosixPath(language.compile[0]).name.partition("-")[0]
+    return [precompiler for precompiler in PRECOMPILERS.get(compiler, []) if precompiler.suits(source)]

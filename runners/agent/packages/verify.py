@@ -4,6 +4,7 @@ Where a package says no time limit, one is found from its accepted submissions f
 """
 
 import contextlib
+from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -12,11 +13,12 @@ from typing import Any, TextIO
 from runners.agent.errors import InfrastructureFailure, Invalid
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
+from runners.agent.judging.compilation import Source
 from runners.agent.judging.judgement import Judgement, Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Toolchains, find_toolchains
 from runners.agent.judging.limits import MAX_TIME_MS
-from runners.agent.judging.precompiled import precompiler_of
+from runners.agent.judging.precompiled import Precompiler, precompilers_for
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import output_only, rude_programs
 from runners.agent.packages.archive import packed
@@ -114,11 +116,15 @@ class Verification:
     def _precompile(self, promised: list[Promised]) -> None:
         """Make the precompiled files that enough of the submissions can use. One that cannot be made only costs time."""
         for language in self.trial.toolchains.languages.values():
-            if precompiler := precompiler_of(language):
-                sources = [Blob.of_file(one.files[one.source]) for one in promised if one.language == language.id]
-                with holding(*sources), contextlib.suppress(InfrastructureFailure, OSError):
-                    if sum(map(precompiler.suits, sources)) >= precompiler.pays_from:
-                        self.trial.bench.compiler.precompile(language, self.trial.cancelled)
+            users = Counter[Precompiler]()
+            for path in (one.files[one.source] for one in promised if one.language == language.id):
+                with contextlib.closing(Blob.of_file(path)) as text:
+                    best = precompilers_for(language, Source(path.name, {path.name: text}))[:1]
+                users.update(best)
+            for precompiler, count in users.items():
+                if count >= precompiler.pays_from:
+                    with contextlib.suppress(InfrastructureFailure, OSError):
+                        self.trial.bench.compiler.precompile(language, precompiler, self.trial.cancelled)
 
     def _inputs(self) -> int:
         """Return how many inputs the package's own input validators refuse."""

@@ -110,9 +110,9 @@ class Blob:
             offset += len(piece)
             yield piece
 
-    def read(self, limit: int | None = None) -> bytes:
-        """All bytes, or the first `limit`."""
-        return os.pread(self.fd, self.size if limit is None else min(limit, self.size), 0)
+    def read(self, limit: int | None = None, *, start: int = 0) -> bytes:
+        """All bytes from `start` on, or the first `limit` of them."""
+        return os.pread(self.fd, self.size if limit is None else min(limit, self.size), start)
 
     def close(self) -> None:
         if self.fd >= 0:

@@ -16,6 +16,7 @@ from runners.agent.generating.result import Attach, zipped_in_parts
 from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
+from runners.agent.judging.compiler import Missed
 from runners.agent.judging.details import compilation, details, log
 from runners.agent.judging.judgement import Judged, Judgement, Progress, Submission
 from runners.agent.judging.languages import Toolchains
@@ -53,7 +54,7 @@ class Workshop:
     toolchains: Toolchains
     cache: Cache
     places: Places = field(default_factory=Places)
-    missed: Counter[str] = field(default_factory=Counter)
+    missed: Missed = field(default_factory=Counter)
 
     @property
     def bench(self) -> Bench:

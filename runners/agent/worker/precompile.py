@@ -7,6 +7,7 @@ import threading
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.judging.compiler import Compiler
 from runners.agent.judging.places import Places
+from runners.agent.judging.precompiled import Precompiler
 
 log = logging.getLogger(__name__)
 EVERY_S = 3.0
@@ -21,7 +22,7 @@ class Precompile:
         self._compiler = compiler
         self._places = places
         self._stop = stop
-        self._failed: set[str] = set()
+        self._failed: set[tuple[str, Precompiler]] = set()
 
     def work(self) -> None:
         """Until the agent stops."""
@@ -30,20 +31,22 @@ class Precompile:
 
     def look(self) -> None:
         """Make what is lacking, as long as that takes no processor from a job."""
-        for language, _ in self._compiler.missed.copy().most_common():
-            if language not in self._failed and not self._must_wait(language):
-                self._make(language)
+        for lacking, _ in self._compiler.missed.copy().most_common():
+            if lacking not in self._failed and not self._must_wait(*lacking):
+                self._make(*lacking)
 
-    def _make(self, language: str) -> None:
+    def _make(self, language_id: str, precompiler: Precompiler) -> None:
+        language = self._compiler.toolchains.languages[language_id]
         try:
-            self._compiler.precompile(self._compiler.toolchains.languages[language], lambda: self._must_wait(language))
-            log.info("%s compiles faster from now on", language)
+            self._compiler.precompile(language, precompiler, lambda: self._must_wait(language_id, precompiler))
+            log.info("%s has a new precompiled file, and compiles faster with it", language_id)
         except Interrupted:
             pass
         except (InfrastructureFailure, OSError) as error:
-            log.info("%s is compiled without a precompiled file: %s", language, error)
-            self._failed.add(language)
+            log.info("%s is compiled without a precompiled file: %s", language_id, error)
+            self._failed.add((language_id, precompiler))
 
-    def _must_wait(self, language: str) -> bool:
-        allowed = len(os.sched_getaffinity(0)) - 1 if self._compiler.missed[language] >= URGENT else 0
+    def _must_wait(self, language_id: str, precompiler: Precompiler) -> bool:
+        is_urgent = self._compiler.missed[language_id, precompiler] >= URGENT
+        allowed = len(os.sched_getaffinity(0)) - 1 if is_urgent else 0
         return self._stop.is_set() or self._places.jobs > allowed

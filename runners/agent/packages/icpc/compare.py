@@ -10,8 +10,9 @@ import re
 from collections.abc import Iterator
 from itertools import chain, compress, islice, zip_longest
 
-from runners.agent.judging.compare import WHITESPACE, Difference, canonical, first_difference, same_bytes
-from runners.agent.packages.icpc.flags import FLOAT, Flags
+from runners.agent.judging.compare import WHITESPACE, Difference, canonical, first_difference, same_but_for_the_end, same_bytes
+from runners.agent.packages.icpc.flags import FLOAT, NUMBER_CHARACTERS, Flags
+from runners.agent.packages.icpc.numbers import all_numbers_near
 from runners.agent.sandbox.memfd import Blob
 
 RUN = re.compile(rb"[ \t\n\v\f\r]+|[^ \t\n\v\f\r]+")
@@ -24,16 +25,16 @@ PIECE = 1 << 13
 BATCH = 256
 """So many runs are compared at once. An even number."""
 
-NUMBER_CHARACTERS = b"0123456789+-.eE"
-"""Of tokens made of these, Python's `float` takes exactly those that FLOAT matches."""
-
 LONG_SPACE, LONG_TOKEN = b"  long ", b"x long "
 """Begin what stands for a run too long to hold. No run has both whitespace and something else in it, so none looks like these."""
 
 
 def validate(output: Blob, answer: Blob, flags: Flags) -> Difference | None:
     """None when the output is accepted."""
-    if output.size == answer.size and same_bytes(output, answer):
+    if flags.space_change_sensitive:
+        if output.size == answer.size and same_bytes(output, answer):
+            return None
+    elif same_but_for_the_end(output, answer) or (flags.floats and all_numbers_near(output, answer, flags, longest=NUMBER_BYTES)):
         return None
     if flags.floats or flags.space_change_sensitive:
         return _by_batches(_runs(output, flags), _runs(answer, flags), flags)

@@ -9,6 +9,9 @@ from dataclasses import dataclass, replace
 FLOAT = re.compile(rb"[+-]?(?:[0-9]+(?:\.[0-9]*)?|\.[0-9]+)(?:[eE][+-]?[0-9]+)?")
 """The format's grammar of a number: decimal, no hexadecimal, no `nan`, no `inf`."""
 
+NUMBER_CHARACTERS = b"0123456789+-.eE"
+"""Of tokens made of these, Python's `float` takes exactly those that FLOAT matches."""
+
 BOTH, ABSOLUTE, RELATIVE = "float_tolerance", "float_absolute_tolerance", "float_relative_tolerance"
 
 

@@ -1,0 +1,29 @@
+"""Sealed copies of files that many runs need."""
+
+import threading
+from pathlib import Path
+
+from runners.agent.sandbox.memfd import Blob
+
+
+class SealedFiles:
+    """Keeps the copies that were used last, up to `capacity` bytes. Safe for several threads."""
+
+    def __init__(self, *, capacity: int) -> None:
+        self._capacity = capacity
+        self._lock = threading.Lock()
+        self._copies: dict[tuple[Path, int, int], Blob] = {}
+        """By path, size and time of the last change. The least recently used comes first."""
+
+    def open(self, path: Path) -> Blob:
+        """Return a sealed copy of the file as it is now. The caller closes it. Raises OSError."""
+        status = path.stat()
+        version = (path, status.st_size, status.st_mtime_ns)
+        with self._lock:
+            copy = self._copies.pop(version, None) or Blob.of_file(path)
+            self._copies[version] = copy
+            callers_copy = copy.again()
+            while sum(blob.size for blob in self._copies.values()) > self._capacity:
+                oldest = next(iter(self._copies))
+                self._copies.pop(oldest).close()
+        return callers_copy
