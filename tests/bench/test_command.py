@@ -4,6 +4,7 @@ import json
 import os
 import subprocess
 import sys
+from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 
@@ -101,11 +102,24 @@ def test_a_benchmark_that_fails_leaves_nothing_either():
 @pytest.mark.languages("python3")
 def test_judging_is_measured_against_bare_with_its_parts(monkeypatch):
     monkeypatch.setattr(verdicts, "WORKLOADS", [work for work in verdicts.WORKLOADS if work.language == "python3"])
+    monkeypatch.setattr(verdicts.dmoj, "find_dmoj", lambda: None)
 
     (figure,) = verdicts.judging("", SMALL)
 
     assert figure.ratio == figure.ours.median / figure.floor.median
     assert all(part in figure.note for part in ("compiling", "runs", "the runner itself", "bare compiling"))
+
+
+@pytest.mark.slow
+@pytest.mark.languages("python3")
+def test_the_mix_weighs_the_times_by_their_shares(monkeypatch):
+    python = next(work for work in verdicts.WORKLOADS if work.language == "python3")
+    monkeypatch.setattr(verdicts, "WORKLOADS", [replace(python, share=share) for share in (1, 3)])
+    monkeypatch.setattr(verdicts.dmoj, "find_dmoj", lambda: None)
+
+    rare, usual, mix = verdicts.judging("", SMALL)
+
+    assert mix.ratio == pytest.approx((rare.ours.median + 3 * usual.ours.median) / (rare.floor.median + 3 * usual.floor.median))
 
 
 def test_a_role_that_may_not_create_a_database_is_told_so_in_a_line():

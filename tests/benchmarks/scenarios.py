@@ -22,7 +22,7 @@ from tests.benchmarks.scratch import scratch_database
 from tests.benchmarks.size import Size
 from tests.benchmarks.stalls import stalls
 from tests.benchmarks.threads import past, threads
-from tests.benchmarks.verdicts import compiling, judging
+from tests.benchmarks.verdicts import compiling, judging, rarer_judging
 from tests.benchmarks.waits import waits
 
 
@@ -36,7 +36,8 @@ class Scenario:
 
 
 SCENARIOS = {
-    "judging": Scenario("real submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
+    "judging": Scenario("usual submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
+    "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),

@@ -7,15 +7,18 @@ import statistics
 import tempfile
 import time
 from collections import defaultdict
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from dataclasses import astuple
 from pathlib import Path
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
+from runners.agent.judging.compilation import Source
 from runners.agent.judging.judgement import Submission
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, find_toolchains
+from runners.agent.judging.precompiled import precompilers_for
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.formats import KINDS
@@ -23,10 +26,14 @@ from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Outcome, open_box
 from runners.agent.sandbox.memfd import Blob
+from tests.benchmarks import dmoj
 from tests.benchmarks.bare import Bare
 from tests.benchmarks.measure import Figure, Spread, ratio
 from tests.benchmarks.size import FULL, SMALL, Size
-from tests.benchmarks.workloads import SORT, WORKLOADS, Workload
+from tests.benchmarks.workloads import RARER_WORKLOADS, SORT, TIME_LIMIT_S, WORKLOADS, Workload
+
+MIX = "C++, the mix of real solutions"
+MOST_OF_DMOJ_IN_THE_MIX = 0.4
 
 
 class TimedBox:
@@ -72,20 +79,64 @@ class Times:
         for name, seconds in {"compiling": compiling, "runs": running, "the runner itself": rest}.items():
             self._parts[name].append(seconds)
 
+    def spread(self, part: str) -> Spread | None:
+        """Return the part's seconds on the clock, or None if it was not measured."""
+        if part not in self._parts:
+            return None
+        return Spread.of([wall for wall, _ in self._parts[part]])
+
     def figure(self, scenario: str, case: str, ours: str, floor: str, most: float | None = None) -> Figure:
-        sides = [Spread.of([wall for wall, _ in self._parts[side]]) for side in (ours, floor)]
+        sides = [self.spread(ours), self.spread(floor)]
         medians = {part: [statistics.median(column) for column in zip(*rounds, strict=True)] for part, rounds in self._parts.items()}
+        # DMOJ's judge is still running, so its processor time is not known.
+        medians.pop("dmoj", None)
         note = "wall/processor: " + ", ".join(f"{part} {wall:.2f}/{cpu:.2f}" for part, (wall, cpu) in medians.items())
         return Figure(scenario, case, "s", *sides, ratio(*sides), most=most, note=note + ("" if self._box.isolated else "; no sandbox"))
 
 
 def judging(_address: str, size: Size) -> Iterator[Figure]:
-    """Judge each workload whose language this machine has."""
+    """Judge the usual submissions, and weigh those in C++ into one figure."""
+    mix = []
+    for work, times in _measured(WORKLOADS, size):
+        yield times.figure("judging", work.name, "ours", "bare", work.most)
+        if theirs := times.spread("dmoj"):
+            yield _compared(f"{work.name}, against DMOJ's judge", times.spread("ours"), theirs, most=1)
+        if work.share:
+            mix.append((work.share, times))
+    if mix:
+        yield from _mix_figures(mix)
+
+
+def rarer_judging(_address: str, size: Size) -> Iterator[Figure]:
+    """Judge Java, and problems with a checker, a dialogue or a large input."""
+    for work, times in _measured(RARER_WORKLOADS, size):
+        yield times.figure("rarer-judging", work.name, "ours", "bare", work.most)
+
+
+def _mix_figures(mix: Sequence[tuple[int, Times]]) -> Iterator[Figure]:
+    """Compare the times of an average submission. A mean of the ratios would give the quick ones too much weight."""
+    shares = [share for share, _ in mix]
+
+    def mean(part: str) -> Spread:
+        spreads = [astuple(times.spread(part)) for _, times in mix]
+        return Spread(*(statistics.fmean(column, shares) for column in zip(*spreads, strict=True)))
+
+    yield _compared(MIX, mean("ours"), mean("bare"), most=None)
+    if all(times.spread("dmoj") for _, times in mix):
+        yield _compared(f"{MIX}, against DMOJ's judge", mean("ours"), mean("dmoj"), most=MOST_OF_DMOJ_IN_THE_MIX)
+
+
+def _compared(case: str, ours: Spread, other: Spread, *, most: float | None) -> Figure:
+    return Figure("judging", case, "s", ours, other, ratio(ours, other), most=most)
+
+
+def _measured(workloads: Sequence[Workload], size: Size) -> Iterator[tuple[Workload, Times]]:
+    """Measure each workload whose language this machine has."""
     with _runner() as trial:
-        for work in WORKLOADS:
+        for work in workloads:
             if work.language in trial.toolchains.languages:
                 with tempfile.TemporaryDirectory() as folder:
-                    yield judged(trial, work, Path(folder), size)
+                    yield work, judged(trial, work, Path(folder), size)
 
 
 def compiling(_address: str, _size: Size) -> Iterator[Figure]:
@@ -95,39 +146,54 @@ def compiling(_address: str, _size: Size) -> Iterator[Figure]:
             times = Times(trial.box)
             with times.of("without"):
                 _compile(trial, language, SORT[language.family] + "\n")
-            with times.of("precompiling"), contextlib.suppress(InfrastructureFailure):
-                trial.bench.compiler.precompile(language, bool)
+            with times.of("precompiling"):
+                _precompile(trial, language, SORT[language.family])
             for part in ("with", "rejudge"):
                 with times.of(part):
                     _compile(trial, language, SORT[language.family])
             yield times.figure("compiling", language.title, "with", "without")
 
 
-def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Figure:
-    """Measure one workload in turn with bare."""
+def judged(trial: Trial, work: Workload, folder: Path, size: Size) -> Times:
+    """Measure one workload in turn with bare, and with DMOJ's judge where that is installed."""
     bare, times = Bare(trial.toolchains, trial.toolchains.languages[work.language], folder), Times(trial.box)
     package, judge = KINDS[TYPE].read(_package(work, folder / "package", size), ()), judge_for(TYPE, trial)
-    with contextlib.suppress(InfrastructureFailure):
-        trial.bench.compiler.precompile(bare.language, bool)
+    _precompile(trial, bare.language, work.source)
     judge.prepare(package)
     interactor = None
     if package.metadata.interactive:
         bare.compile(work.validator)
         interactor = (folder / "main").rename(folder / "interactor")
-    for _ in range({SMALL: 1, FULL: 5}.get(size, 2)):
-        shutil.rmtree(trial.bench.cache.root / "submissions", ignore_errors=True)
-        with times.of("ours"), contextlib.closing(Blob.of(work.source.encode())) as source:
-            judgement = judge.judge(package, {}, Submission(source, bare.name, work.language))
-            trial.box.discard_prepared()
-        if judgement.verdict is not Verdict.ACCEPTED:
-            raise RuntimeError(f"{work.name}: {judgement.verdict} {judgement.compiler_log}")
-        times.split("ours")
-        with times.of("bare"):
-            with times.of("bare compiling"):
-                bare.compile(work.source)
-            for case in package.cases:
-                bare.run(case.input, interactor)
-    return times.figure("judging", work.name, "ours", "bare", work.most)
+    starting_peer = contextlib.nullcontext()
+    if work.dmoj_checker and (program := dmoj.find_dmoj()):
+        starting_peer = dmoj.started(program, trial.toolchains, work, package.cases, folder / "dmoj")
+    with starting_peer as peer:
+        for _ in range({SMALL: 1, FULL: 5}.get(size, 3)):
+            shutil.rmtree(trial.bench.cache.root / "submissions", ignore_errors=True)
+            with times.of("ours"), contextlib.closing(Blob.of(work.source.encode())) as source:
+                judgement = judge.judge(package, {}, Submission(source, bare.name, work.language))
+                trial.box.discard_prepared()
+            if judgement.verdict is not Verdict.ACCEPTED:
+                raise RuntimeError(f"{work.name}: {judgement.verdict} {judgement.compiler_log}")
+            times.split("ours")
+            with times.of("bare"):
+                with times.of("bare compiling"):
+                    bare.compile(work.source)
+                for case in package.cases:
+                    bare.run(case.input, interactor)
+            if peer:
+                with times.of("dmoj"):
+                    peer.judge()
+    return times
+
+
+def _precompile(trial: Trial, language: Language, text: str) -> None:
+    """Make the file that a runner makes after it has judged such a source, if there is one."""
+    with contextlib.closing(Blob.of(text.encode())) as source:
+        precompilers = precompilers_for(language, Source("main", {"main": source}))
+    if precompilers:
+        with contextlib.suppress(InfrastructureFailure):
+            trial.bench.compiler.precompile(language, precompilers[0], bool)
 
 
 def _compile(trial: Trial, language: Language, text: str) -> None:
@@ -139,7 +205,7 @@ def _compile(trial: Trial, language: Language, text: str) -> None:
 
 
 def _package(work: Workload, root: Path, size: Size) -> Path:
-    files = {"problem.yaml": f"name: Benchmark\n{work.settings}\n", ".timelimit": "20\n"}
+    files = {"problem.yaml": f"name: Benchmark\n{work.settings}\n", ".timelimit": f"{TIME_LIMIT_S}\n"}
     if work.validator:
         files["output_validators/check/check.cpp"] = work.validator
     for number, (given, answer) in enumerate(work.tests(100 if size is SMALL else 1)):

@@ -7,6 +7,9 @@ from dataclasses import dataclass
 Tests = Iterator[tuple[str, str]]
 """Inputs with their answers."""
 
+TIME_LIMIT_S = 20
+
+ALL_HEADERS = "#include <bits/stdc++.h>\n"
 CPP = """#include <bits/stdc++.h>
 using namespace std;
 int main(int argc, char **argv) {
@@ -46,6 +49,20 @@ func main() {
 }
 """,
 }
+SORT_AFTER_PRAGMA = '#pragma GCC optimize("O3")\n' + SORT["cpp"]
+SORT_WITH_IOSTREAM = SORT["cpp"].replace(ALL_HEADERS, "#include <iostream>\n#include <vector>\n#include <algorithm>\n")
+SORT_WITH_STDIO = """#include <cstdio>
+#include <algorithm>
+#include <vector>
+int main() {
+    int n;
+    scanf("%d", &n);
+    std::vector<int> a(n);
+    for (int &x : a) scanf("%d", &x);
+    std::sort(a.begin(), a.end());
+    for (int x : a) printf("%d ", x);
+}
+"""
 ROOTS = CPP % r'int n, x; cin >> n; while (n-- && cin >> x) printf("%.9f\n", sqrt(x));'
 SUM = CPP % "long long x, sum = 0; while (cin >> x) sum += x; cout << sum << endl;"
 DOUBLE = CPP % "int x; while (cin >> x && x) cout << 2 * x << endl;"
@@ -64,6 +81,11 @@ class Workload:
     settings: str = ""
     validator: str = ""
     most: float | None = None
+    share: int = 0
+    """Its weight in the mix: the percentage of 955 C++ solutions by the juries of real contests that begin in this way."""
+
+    dmoj_checker: str = ""
+    """The checker of DMOJ's judge that compares in the same way. Without one, that judge is not measured."""
 
 
 def _numbers(count: int, seed: int) -> tuple[str, list[int]]:
@@ -94,10 +116,15 @@ def _large(divisor: int) -> Tests:
 
 
 WORKLOADS = (
-    Workload("C++, sorting in 40 tests", "cpp", SORT["cpp"], _sorting, most=0.6),
-    Workload("C++, 2,000,000 numbers with a tolerance", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=1),
+    Workload("C++, bits/stdc++.h first", "cpp", SORT["cpp"], _sorting, most=0.5, share=24, dmoj_checker="standard"),
+    Workload("C++, a pragma first", "cpp", SORT_AFTER_PRAGMA, _sorting, most=1.05, share=3, dmoj_checker="standard"),
+    Workload("C++, iostream, vector, algorithm", "cpp", SORT_WITH_IOSTREAM, _sorting, most=0.8, share=39, dmoj_checker="standard"),
+    Workload("C++, cstdio, algorithm, vector", "cpp", SORT_WITH_STDIO, _sorting, share=35, dmoj_checker="standard"),
+    Workload("Python", "python3", SORT["python"], _sorting, most=1.05, dmoj_checker="standard"),
+    Workload("C++, 2,000,000 floats", "cpp", ROOTS, _roots, "validator_flags: float_tolerance 1e-6", most=0.9, dmoj_checker="floats"),
+)
+RARER_WORKLOADS = (
     Workload("Java, sorting in 40 tests", "java", SORT["java"], _sorting),
-    Workload("Python, sorting in 40 tests", "python3", SORT["python"], _sorting),
     Workload("C++, sorting with a checker", "cpp", SORT["cpp"], _sorting, "validation: custom", CHECKER),
     Workload("C++, a dialogue of 100,000 rounds", "cpp", DOUBLE, _rounds, "validation: custom interactive", INTERACTOR),
     Workload("C++, an input of 100 MB", "cpp", SUM, _large),
