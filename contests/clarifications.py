@@ -17,6 +17,7 @@ from judging.errors import NotFound, PayloadTooLarge
 from judging.text import storable
 from judging.transactions import one_transaction
 from runners.database import Clock, database_now
+from runners.prepared import Parameter, prepared
 
 MOST_CHARACTERS = 4000
 MOST_OPEN = 10
@@ -80,9 +81,33 @@ def teams_yet_to_start(contest: Activity) -> int:
 
 def seen_by(team: Participant, times: Timetable | None = None) -> QuerySet[Clarification]:
     """Return what a team may read, the latest first: its own questions and the answers to all. `unread` marks the new ones."""
+    return _seen(team.activity_id, team.id, for_all(times or team.activity.timetable(team.id), team.id))
+
+
+def latest_for(team: Participant, times: Timetable, *, count: int, about: UUID | None = None) -> list[Clarification]:
+    """Return the first few of `seen_by`, or of those about one problem."""
+    return _latest(team.activity_id, team.id, about, shared=for_all(times, team.id), count=count, has_topic=about is not None)
+
+
+def unread_by(team: Participant, times: Timetable) -> list[Clarification]:
+    """Return those of `seen_by` that are new."""
+    return _unread(team.activity_id, team.id, shared=for_all(times, team.id))
+
+
+@prepared
+def _latest(contest: Parameter, team: Parameter, about: Parameter, *, shared: Q, count: int, has_topic: bool) -> QuerySet[Clarification]:
+    found = _seen(contest, team, shared)
+    return (found.filter(about=about) if has_topic else found)[:count]
+
+
+@prepared
+def _unread(contest: Parameter, team: Parameter, *, shared: Q) -> QuerySet[Clarification]:
+    return _seen(contest, team, shared).filter(unread=True)  # type: ignore[misc]
+
+
+def _seen(contest: UUID | Parameter, team: UUID | Parameter, shared: Q) -> QuerySet[Clarification]:
     read = Clarification.read_by.through.objects.filter(clarification=OuterRef("pk"), participant=team)
-    shared = for_all(times or team.activity.timetable(team.id), team.id)
-    found = Clarification.objects.filter(Q(team=team) | shared, activity=team.activity_id)
+    found = Clarification.objects.filter(Q(team=team) | shared, activity=contest)
     return found.select_related("about").annotate(unread=Q(answered_at__isnull=False) & ~Exists(read)).order_by("-asked_at")
 
 

@@ -12,7 +12,7 @@ from uuid import UUID
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
-from django.db.models import Prefetch, Q, QuerySet
+from django.db.models import Count, F, Prefetch, Q, QuerySet, prefetch_related_objects
 
 from contests.access import Role, access_to, has_ended
 from contests.errors import EnrolmentClosed
@@ -26,11 +26,14 @@ from judging.models.counting import on_hold
 from judging.rules.states import OPEN
 from judging.transactions import sign
 from runners.database import database_now
+from runners.prepared import InArray, Parameter, prepared
 
 JURY = "judging.view_submission"
 """The permission that makes an operator see a contest as its jury does."""
 HELPER = ("contests.view_clarification", "contests.deliver_balloon")
 """The permissions of which one is enough to see a contest as its teams do."""
+NO_ACCOUNT = 0
+"""No user has this id."""
 
 
 def may(user: Any, permission: str) -> bool:
@@ -49,13 +52,32 @@ def organization_of(user: Any) -> UUID | None:
 
 def known_to(user: Any) -> Q:
     """Return the condition for contests that a reader may know of: public ones, one's own, and for the jury and its helpers all."""
-    known = Q(public=True)
-    if user.is_authenticated:
-        known |= Q(id__in=Participant.objects.filter(user=user).values("activity"))
-    if any(may(user, permission) for permission in (JURY, *HELPER)):
-        only = organization_of(user)
-        known |= Q(organization=only) if only else Q(id__isnull=False)
+    return _known(user.pk, operated=_operated_by(user))
+
+
+def known_contest(user: Any, slug: str) -> Activity | None:
+    """Return the contest of this name, with its options, if the reader may know of it."""
+    return next(iter(_known_contest(slug, user.pk or NO_ACCOUNT, operated=_operated_by(user))), None)
+
+
+@prepared
+def _known_contest(slug: Parameter, account: Parameter, *, operated: Q) -> QuerySet[Activity]:
+    return Activity.objects.filter(_known(account, operated=operated), slug=slug).select_related("options")
+
+
+def _known(account: int | Parameter | None, *, operated: Q) -> Q:
+    known = Q(public=True) | operated
+    if account is not None:
+        known |= Q(id__in=Participant.objects.filter(user=account).values("activity"))
     return known
+
+
+def _operated_by(user: Any) -> Q:
+    """Return the condition for the contests that an account knows as the jury or its helper. It is empty for other accounts."""
+    if not any(may(user, permission) for permission in (JURY, *HELPER)):
+        return Q()
+    only = organization_of(user)
+    return Q(organization=only) if only else Q(id__isnull=False)
 
 
 PAGE = 100
@@ -67,36 +89,85 @@ def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -
     `evidence` brings the deliveries and who held them, and the attempts whose results are on hold: operators see those.
     """
     found = activity.submissions.all() if author is None else activity.submissions.filter(team=author)
-    found = found.existing().select_related("submission", "assignment", "manual_verdict")
-    jobs = Job.objects.select_related("result").annotate(aside=on_hold()).order_by("-attempt")
-    withheld = [] if evidence else _contested_lanes(activity, author)
+    withheld = () if evidence else _contested_lanes(activity, activity.timetable(author))
     if evidence:
         held = Delivery.objects.select_related("runner").order_by("fence")
-        jobs = jobs.prefetch_related(Prefetch("delivery_set", queryset=held))
+        jobs = _attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
         found = found.select_related("team__disqualification")
     else:
-        hidden = ContestSubmission.objects.filter(team=author, lane__in=withheld, kind__in=AFTER_THE_END)
-        jobs = jobs.filter(aside=False).exclude(submission__in=hidden.values("id"))
-    return (
-        found.annotate(contested=Q(lane__in=withheld))
-        .prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
-        .order_by("-created_at", "-id")
-    )
+        jobs = _attempts_shown_to(author, withheld)
+    return _listed(found, withheld).prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
 
 
-def _contested_lanes(activity: Activity, team: UUID | None) -> list[UUID]:
+def latest_submissions(team: Participant, times: Timetable, *, count: int, lane: UUID | None = None) -> list[ContestSubmission]:
+    """Return a team's newest submissions, or those to one problem, as `submissions_in` without evidence does, in prepared queries.
+
+    Only those without a verdict come with their files.
+    """
+    withheld = _contested_lanes(team.activity, times)
+    found = _latest(team.activity_id, team.id, lane, count=count, withheld=withheld, in_one_lane=lane is not None)
+    if not found:
+        return []
+    jobs = _attempts_of([sent.id for sent in found], team.id, withheld=withheld)
+    for sent in found:
+        # Where `prefetch_related` keeps them. Only `.all()` can be asked of a list, so nothing gets a wrong answer.
+        sent.submission._prefetched_objects_cache = {"jobs": [job for job in jobs if job.submission_id == sent.id]}  # type: ignore[attr-defined]
+    prefetch_related_objects([sent.submission for sent in found if sent.verdict is None], "files")
+    return found
+
+
+def count_submissions(team: Participant) -> int:
+    """Return how many submissions a team's list has."""
+    return sum(count for (count,) in _counted(team.activity_id, team.id))
+
+
+@prepared
+def _latest(
+    contest: Parameter, team: Parameter, lane: Parameter, *, count: int, withheld: tuple[UUID, ...], in_one_lane: bool
+) -> ContestSubmissionQuerySet:
+    found = ContestSubmission.objects.filter(contest=contest, team=team)
+    if in_one_lane:
+        found = found.filter(lane=lane)
+    return _listed(found, withheld).newest(count)
+
+
+@prepared
+def _attempts_of(submissions: Parameter, team: Parameter, *, withheld: tuple[UUID, ...]) -> QuerySet[Job]:
+    return _attempts_shown_to(team, withheld).filter(InArray(F("submission"), submissions))
+
+
+@prepared
+def _counted(contest: Parameter, team: Parameter) -> QuerySet[ContestSubmission, tuple[int]]:
+    found = ContestSubmission.objects.filter(contest=contest, team=team).existing()
+    return found.values("team").annotate(count=Count("id")).values_list("count")
+
+
+def _listed(found: ContestSubmissionQuerySet, withheld: tuple[UUID, ...]) -> ContestSubmissionQuerySet:
+    found = found.existing().select_related("submission", "assignment", "manual_verdict")
+    return found.annotate(contested=Q(lane__in=withheld)).order_by("-created_at", "-id")
+
+
+def _attempts() -> QuerySet[Job]:
+    return Job.objects.select_related("result").annotate(aside=on_hold()).order_by("-attempt")
+
+
+def _attempts_shown_to(team: UUID | Parameter | None, withheld: tuple[UUID, ...]) -> QuerySet[Job]:
+    hidden = ContestSubmission.objects.filter(team=team, lane__in=withheld, kind__in=AFTER_THE_END)
+    return _attempts().filter(aside=False).exclude(submission__in=hidden.values("id"))  # type: ignore[misc]
+
+
+def _contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
     """Return the problems whose verdicts a team does not get after its own end, because other teams still have time.
 
     It could try programs for them. That gains nothing where tries are free, so there practice goes on.
     """
-    times = activity.timetable(team)
     if not (times.starts or times.extras):
-        return []
+        return ()
     now = database_now()
     tasks = Assignment.objects.filter(round__in=[part.id for part in times.parts if (end := times.whole(part).end) and end > now])
     if options_of(activity).practice_after_end and activity.scoring not in (Scoring.ICPC, Scoring.POINTS_AND_TIME):
         tasks = tasks.exclude(submission_limit=None)
-    return list(tasks.values_list("lane", flat=True))
+    return tuple(tasks.values_list("lane", flat=True))
 
 
 def shows_verdict(sent: ContestSubmission) -> bool:

@@ -88,7 +88,7 @@ def _account(request: HttpRequest) -> Client | None:
 
 
 def newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
-    """Return, for each session, the name of its team if that is a newcomer of this contest (contests/site/newcomers.py).
+    """Return, for each session, the name of its team if that is a newcomer of this contest (config/server/shared_pages.py).
 
     When the database does not answer, this returns None for every session: the application then tells each reader what is wrong.
     """

@@ -3,8 +3,8 @@
 The application is told nothing of a request but its `Variant`, so a shared page cannot contain anything of one reader. Nor is it
 older than the request: what an operator hides is hidden from the next request on (config/server/batches.py).
 
-Readers who have not logged in share every page. Teams share some until they send something (config/server/newcomers.py),
-and their news for as long as none is for one team alone (config/server/open_pages.py).
+Readers who have not logged in share every page. When a contest opens, all teams want the first problem in the same second. So
+newcomers, the teams that have sent, asked and read nothing yet, share some pages too (contests/site/blanks.py).
 """
 
 import contextvars
@@ -14,39 +14,39 @@ import re
 import time
 from collections.abc import Callable
 from concurrent.futures import Executor
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from functools import partial
 from http import HTTPStatus
-from typing import Any, Self, TypeVar
+from typing import Self, TypeVar
 
 from django.conf import settings
-from django.http import HttpRequest, parse_cookie
-from django.utils.module_loading import import_string
+from django.http import HttpRequest, HttpResponse, parse_cookie
+from django.middleware.csrf import CsrfViewMiddleware, get_token
 from django.utils.translation import get_language_from_request
 
 from config.server.batches import Answers, Batches, Turns
-from config.server.newcomers import PAGES, TOKEN, addressed, is_of, unaddressed
 from config.server.threads import in_thread
 from config.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
 from config.server.wsgi_stream import Stream, begin
+from contests.site.blanks import Blank, Pieces
 from contests.site.theme import THEMES
 
 T = TypeVar("T")
 
 PREFIX, ALONE = "/contests/", {"/", "/login"}
 """The pages that strangers can open."""
+OF_NEWCOMERS = re.compile(r"/contests/(?P<contest>[^/]+)(/problems(/[^/]+(/statement\.pdf)?)?|/statements|/colors\.css)?")
+"""The pages that are the same for all newcomers. On a scoreboard each team has a row of its own."""
 
 RESTS = 9
 """Rendering shared pages takes at most a tenth of a processor, and so does finding out which sessions are of newcomers."""
-BACKGROUND_RESTS = 39
-"""For what open pages ask by themselves: no person waits for it."""
-NEWS = re.compile(r"/contests/(?P<contest>[\w-]+)/clarifications/new")
-REFRESH = re.compile(r"/contests/(?P<contest>[\w-]+)\?shown=(?P<tag>\w+)")
 
 COMPRESSED_FROM = 1024
 """The shortest page worth compressing, in bytes."""
 
 OF_THE_BODY = (b"content-length", b"content-encoding")
+
+_csrf = CsrfViewMiddleware(lambda _: HttpResponse())
 
 
 @dataclass(frozen=True, slots=True)
@@ -61,7 +61,6 @@ class Variant:
     language: str
     theme: str
     for_newcomers: bool
-    unread: str = ""
 
     @classmethod
     def of(cls, scope: Scope, request: HttpRequest, *, for_newcomers: bool) -> Self:
@@ -83,8 +82,7 @@ class Variant:
         told["cookie"] = f"theme={self.theme}" if self.theme else ""
         headers = [(name.encode(), value.encode("latin-1")) for name, value in told.items() if value]
         named = {"method": "GET", "http_version": "1.1", "scheme": self.scheme, "path": "", "raw_path": self.path}
-        stand_in = {"assize.newcomer": self.for_newcomers, "assize.unread": self.unread}
-        return {**named, "query_string": self.query, "headers": headers, **stand_in}
+        return {**named, "query_string": self.query, "headers": headers, "assize.newcomer": self.for_newcomers}
 
 
 @dataclass(frozen=True, slots=True)
@@ -97,23 +95,40 @@ class Reader:
 
 @dataclass(frozen=True, slots=True)
 class Page:
-    """A rendered page, as it is and compressed. One that `has_form` needs each reader's token."""
+    """A rendered page, as it is and compressed. One with blanks has `pieces`, and must be filled for each reader."""
 
     plain: Answer
     compressed: Answer
-    has_form: bool
+    pieces: Pieces | None = None
 
     @classmethod
     def of(cls, answer: Answer) -> Self:
         """Compress an answer that is long enough. A PDF is compressed already."""
-        has_form = TOKEN in answer.body
-        if has_form or len(answer.body) < COMPRESSED_FROM or not is_of(answer, b"text/"):
-            return cls(answer, answer, has_form)
+        told = dict(answer.headers)
+        media_type = told.get(b"content-type", b"")
+        if media_type.startswith(b"text/html") and (pieces := Pieces.of(answer.body)).blanks:
+            return cls(answer, answer, pieces)
+        if len(answer.body) < COMPRESSED_FROM or not media_type.startswith(b"text/"):
+            return cls(answer, answer)
+        # A proxy must not give the compressed page to a reader who cannot read it.
+        told[b"vary"] = b", ".join(filter(None, [told.get(b"vary"), b"Accept-Encoding"]))
+        plain = Answer(answer.status, list(told.items()), answer.body)
         body = gzip.compress(answer.body, compresslevel=5, mtime=0)
-        told = dict(answer.headers) | {b"content-encoding": b"gzip", b"content-length": b"%d" % len(body)}
+        told |= {b"content-encoding": b"gzip", b"content-length": b"%d" % len(body)}
         if b"etag" in told:
             told[b"etag"] = b"W/" + told[b"etag"]  # the same page in other bytes
-        return cls(answer, Answer(answer.status, list(told.items()), body), has_form)
+        return cls(plain, Answer(answer.status, list(told.items()), body))
+
+    def filled(self, request: HttpRequest, *, name: str = "") -> Answer:
+        """Return the page with a team's name, and with the token and its cookie for the browser that sent this request."""
+        if self.pieces is None:
+            return self.plain
+        _csrf.process_request(request)
+        body = self.pieces.filled({Blank.NAME: name, Blank.TOKEN: get_token(request)})
+        cookies = _csrf.process_response(request, HttpResponse()).cookies.values()
+        headers = [(header, value) for header, value in self.plain.headers if header != b"content-length"]
+        headers += [(b"set-cookie", cookie.OutputString().encode()) for cookie in cookies]
+        return Answer(self.plain.status, [*headers, (b"content-length", b"%d" % len(body))], body)
 
     def for_reader(self, reader: Reader) -> Answer:
         """Return the page, or 304 when the reader has it already."""
@@ -138,13 +153,6 @@ class SharedPages:
         )
         # Every team's request for a page begins with this.
         self._newcomers: Batches[str, str, str | None] = Batches(self._names_of, rests=RESTS, turns=turns, is_urgent=lambda _: True)
-        self._unread: Batches[str, str, str | None] = Batches(
-            partial(self._of_open_pages, "unread_announcements"), rests=BACKGROUND_RESTS, turns=turns, is_urgent=lambda _: True
-        )
-        # A page that has changed waits for this, and then for the application.
-        self._standings: Batches[str, tuple[str, str, str], Answer | None] = Batches(
-            partial(self._of_open_pages, "standings"), rests=BACKGROUND_RESTS, turns=turns, is_urgent=lambda _: True
-        )
 
     async def answer(self, scope: Scope) -> Answer | None:
         """Return the answer to a request for a shared page; None for any other request."""
@@ -155,43 +163,22 @@ class SharedPages:
         request.META = headers_of(scope)
         request.COOKIES = parse_cookie(request.META.get("HTTP_COOKIE", ""))
         if session := request.COOKIES.get(settings.SESSION_COOKIE_NAME):
-            return await self._for_team(scope, request, session)
+            return await self._for_newcomer(scope, request, session)
         reader = Reader(
             request.META.get("HTTP_IF_NONE_MATCH", "").removeprefix("W/"), "gzip" in request.META.get("HTTP_ACCEPT_ENCODING", "")
         )
         page = await self._pages.ask(Variant.of(scope, request, for_newcomers=False), reader, is_gone=_gone(scope))
-        if page and page.has_form:
-            return addressed(page.plain, request, "")
+        if page and page.pieces:
+            return page.filled(request)
         return page.for_reader(reader) if page else None
 
-    async def _for_team(self, scope: Scope, request: HttpRequest, session: str) -> Answer | None:
-        if news := NEWS.fullmatch(scope["path"]):
-            return await self._news(scope, request, session, news["contest"])
-        if "HTTP_HX_REQUEST" in request.META and (page := REFRESH.fullmatch(f"{scope['path']}?{scope['query_string'].decode('latin-1')}")):
-            asked = session, get_language_from_request(request), page["tag"]
-            return await self._standings.ask(page["contest"], asked, is_gone=_gone(scope))
-        return await self._for_newcomer(scope, request, session)
-
     async def _for_newcomer(self, scope: Scope, request: HttpRequest, session: str) -> Answer | None:
-        place, is_gone = PAGES.fullmatch(scope["path"]), _gone(scope)
+        place, is_gone = OF_NEWCOMERS.fullmatch(scope["path"]), _gone(scope)
         name = await self._newcomers.ask(place["contest"], session, is_gone=is_gone) if place else None
         if name is None:
             return None
         page = await self._pages.ask(Variant.of(scope, request, for_newcomers=True), Reader(), is_gone=is_gone)
-        return addressed(page.plain, request, name) if page else None
-
-    async def _news(self, scope: Scope, request: HttpRequest, session: str, contest: str) -> Answer | None:
-        unread = await self._unread.ask(contest, session, is_gone=_gone(scope))
-        if unread is None:
-            return None
-        page = await self._pages.ask(replace(Variant.of(scope, request, for_newcomers=True), unread=unread), Reader(), is_gone=_gone(scope))
-        if page is None:
-            return None
-        return addressed(page.plain, request, "") if unread else page.plain
-
-    async def _of_open_pages(self, function: str, contest: str, asked: list[Any]) -> Answers[Any]:
-        # This module is loaded before there are models.
-        return Answers(*await self._in_thread(partial(import_string(f"config.server.open_pages.{function}"), contest, asked)))
+        return page.filled(request, name=name) if page else None
 
     async def _names_of(self, contest: str, sessions: list[str]) -> Answers[str | None]:
         return Answers(*await self._in_thread(partial(self._names, contest, sessions)))
@@ -223,5 +210,4 @@ def _render(app: Wsgi, scope: Scope) -> Page | None:
     if isinstance(answer, Stream):
         answer.closing.close()
         return None
-    answer = unaddressed(answer)
     return None if any(name == b"set-cookie" for name, _ in answer.headers) else Page.of(answer)

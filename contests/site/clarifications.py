@@ -9,7 +9,6 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 
 from contests import clarifications
 from contests.scoreboard.board import assignments_of
-from contests.site.newcomers import is_stand_in, unread_by_stand_in
 from contests.site.refusals import unsent
 from contests.site.viewer import Viewer, viewer_of
 from judging.errors import Refusal
@@ -60,12 +59,10 @@ def read(request: HttpRequest, slug: str, clarification: UUID) -> HttpResponse:
 def news(request: HttpRequest, slug: str) -> HttpResponse:
     """Return the unread answers, which every page of a team asks for now and then."""
     context = unread(viewer_of(request, slug).looking_at(request.GET.get("part", "")))
-    if is_stand_in(request):
-        context["unread"] = [row for row in context["unread"] if str(row.id) in unread_by_stand_in(request)]
     return render(request, "site/news.html", context)
 
 
 def unread(viewer: Viewer) -> dict[str, Any]:
     """Return what a team has not read yet."""
-    rows = [row for row in clarifications.seen_by(viewer.team, viewer.timetable) if getattr(row, "unread", False)] if viewer.team else []
+    rows = clarifications.unread_by(viewer.team, viewer.timetable) if viewer.team else []
     return {"viewer": viewer, "contest": viewer.contest, "unread": rows}

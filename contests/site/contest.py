@@ -10,26 +10,25 @@ from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from contests.clarifications import seen_by
+from contests.clarifications import latest_for
 from contests.errors import WindowClosed
 from contests.problems.offered import offered
 from contests.schedule import practice
 from contests.schedule.store import start_window
-from contests.scoreboard.board import Balloon, Board, assignments_of
+from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
-from contests.site.refresh import HEADERS, Refresh
 from contests.site.refusals import unsent
 from contests.site.scoreboard import final_of
 from contests.site.submissions import entries, refresh_every
 from contests.site.submit import SubmitForm, submit_form
 from contests.site.timeline import timeline_of
-from contests.site.viewer import Viewer, viewer_of
+from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.standings.compute import MINUTE, Cell, Row
 from contests.submissions.submit import arrival
-from contests.visibility import submissions_in
+from contests.visibility import count_submissions, latest_submissions
 from judging.errors import Refusal
 
 SHOWN = 8
@@ -60,22 +59,11 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     """Show the team its contest. Everybody else is led to the scoreboard, and before the start there is the countdown."""
     viewer = viewer_of(request, slug)
     if viewer.phase == "before":
-        problems = assignments_of(viewer.contest).count()
+        problems = len(viewer.problem_set.assignments)
         return render(request, "site/countdown.html", {"problems": problems, "tab": "contest", **unread(viewer)})
     if viewer.team is None:
         return redirect("scoreboard", slug)
-    if "shown" in request.GET and "HX-Request" in request.headers:
-        return _refreshed(request, viewer)
     return render(request, "site/contest.html", overview(viewer) | {"form": SubmitForm(viewer), "tab": "contest"})
-
-
-def _refreshed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
-    """Return the parts that an open page replaces."""
-    assert viewer.team is not None
-    refresh = Refresh(viewer, [viewer.team.id])
-    if standing := refresh.standing(viewer.team.id, request.GET["shown"]):
-        return HttpResponse(standing, headers=HEADERS)
-    return render(request, "site/contest_refresh.html", _changing(viewer, refresh))
 
 
 def send(request: HttpRequest, slug: str) -> HttpResponse:
@@ -144,31 +132,27 @@ def start(request: HttpRequest, slug: str, number: int) -> HttpResponse:
 
 
 def overview(viewer: Viewer) -> dict[str, Any]:
-    """Return what the page shows."""
-    assert viewer.team is not None
-    context = _changing(viewer, Refresh(viewer, [viewer.team.id]))
-    return context | {"timeline": timeline_of(viewer), "final": final_of(viewer, context["board"]), **unread(viewer)}
-
-
-def _changing(viewer: Viewer, refresh: Refresh) -> dict[str, Any]:
-    """Return what changes on an open page. In the freeze the place is that of the frozen board, and the cells are the team's own."""
-    assert viewer.team is not None
-    shown, own = refresh.shown, refresh.whole.row_of(viewer.team.id)
-    sent = submissions_in(viewer.contest, author=viewer.team.id, evidence=False)
-    latest = entries(viewer, sent[:SHOWN], shown)
+    """Return what the page shows. In the freeze the place is that of the frozen board, and the cells are the team's own."""
+    team = viewer.team
+    assert team is not None
+    shown = board_of(viewer.contest, viewer.access, now=viewer.now)
+    own = own_board(viewer, shown).row_of(team.id)
+    sent = latest_submissions(team, viewer.timetable, count=SHOWN)
+    latest = entries(viewer, sent, shown)
+    listed = tasks(shown, own)
     return {
-        "viewer": viewer,
-        "contest": viewer.contest,
         "board": shown,
-        "row": shown.row_of(viewer.team.id) if shown.has_results else None,
+        "row": shown.row_of(team.id) if shown.has_results else None,
         "reached": reached(own, shown) if own else "",
-        "tasks": tasks(shown, own),
-        "sections": by_part(viewer, tasks(shown, own)),
-        "clarifications": seen_by(viewer.team, viewer.timetable)[:SHOWN],
+        "tasks": listed,
+        "sections": by_part(viewer, listed),
+        "clarifications": latest_for(team, viewer.timetable, count=SHOWN),
         "submissions": latest,
         "refresh": refresh_every(latest),
-        "sent": sent.count(),
-        "tag": "" if any(entry.is_open for entry in latest) else refresh.tag(viewer.team.id),
+        "sent": len(sent) if len(sent) < SHOWN else count_submissions(team),
+        "timeline": timeline_of(viewer),
+        "final": final_of(viewer, shown),
+        **unread(viewer),
     }
 
 
@@ -181,5 +165,5 @@ def by_part(viewer: Viewer, shown: list[Task]) -> list[tuple[PartView | None, li
     """Return each part with those of these problems that belong to it."""
     if not viewer.parts:
         return [(None, shown)]
-    part_of = {str(lane): str(part) for lane, part in assignments_of(viewer.contest).values_list("lane", "round")}
+    part_of = {str(one.lane_id): str(one.round_id) for one in viewer.problem_set.assignments}
     return [(one, [task for task in shown if part_of.get(task.balloon.id) == one.part.id]) for one in viewer.parts]

@@ -9,13 +9,13 @@ from django.shortcuts import render
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from contests.clarifications import seen_by
+from contests.clarifications import latest_for
 from contests.models import Assignment
 from contests.problems.joined_pdf import joined
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
-from contests.scoreboard.board import assignments_of, board_of
+from contests.scoreboard.board import board_of
 from contests.site.clarifications import unread
 from contests.site.contest import SHOWN, by_part, tasks
 from contests.site.statement import StatementView, layout_of, statement_view
@@ -23,7 +23,7 @@ from contests.site.submission import program_of
 from contests.site.submissions import entries, refresh_every
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.visibility import submissions_in
+from contests.visibility import latest_submissions
 
 FILE_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:"
 """An SVG runs no script and loads nothing, also when it is opened by itself."""
@@ -44,8 +44,8 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
     """Show a problem. Nobody but the jury sees it before the start, at any address."""
     viewer = _viewer(request, slug)
     task = _task(viewer, letter)
+    view = statement_view(request, viewer.problem_set, task)
     viewer = viewer.looking_at(str(task.round_id))
-    view = statement_view(request, task)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
     context: dict[str, Any] = {
         "viewer": viewer,
@@ -72,8 +72,7 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = _viewer(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
     balloons = {balloon.id: balloon for balloon in board.balloons}
-    readable = [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)]
-    found = [(balloons[str(task.lane_id)], statement_view(request, task)) for task in readable]
+    found = [(balloons[str(task.lane_id)], statement_view(request, viewer.problem_set, task)) for task in viewer.assignments]
     pdfs = [(balloon, view) for balloon, view in found if view.translation and view.translation.pdf]
     if found and len(pdfs) == len(found):
         instead = _("The PDF of problem %(letter)s cannot be joined to the others. Open it on the page of the problem.")
@@ -157,27 +156,28 @@ def _viewer(request: HttpRequest, slug: str) -> Viewer:
 
 
 def _task(viewer: Viewer, letter: str) -> Assignment:
-    found = assignments_of(viewer.contest).filter(slug=letter).first()
-    if found is None or not viewer.access.shows(found.round, at=viewer.now):
+    found = next((task for task in viewer.assignments if task.slug == letter), None)
+    if found is None:
         raise Http404
     return found
 
 
 def _view(request: HttpRequest, slug: str, letter: str) -> StatementView:
-    return statement_view(request, _task(_viewer(request, slug), letter))
+    viewer = _viewer(request, slug)
+    return statement_view(request, viewer.problem_set, _task(viewer, letter))
 
 
 def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str]) -> dict[str, Any]:
     """Return what only a team sees: its state in the strip of letters, its tries, the form."""
     if viewer.team is None:
         return {"tasks": tasks(board, None)}
-    sent = submissions_in(viewer.contest, author=viewer.team.id, evidence=False).filter(lane=task.lane_id).newest(SHOWN)
+    sent = latest_submissions(viewer.team, viewer.timetable, count=SHOWN, lane=task.lane_id)
     latest = entries(viewer, sent, board)
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),
         "submissions": latest,
         "refresh": refresh_every(latest),
         "form": SubmitForm(viewer, problem=task.slug, program=program),
-        "clarifications": seen_by(viewer.team, viewer.timetable).filter(about=task)[:SHOWN],
+        "clarifications": latest_for(viewer.team, viewer.timetable, count=SHOWN, about=task.id),
         **unread(viewer),
     }

@@ -15,7 +15,7 @@ from contests.models import Assignment
 from contests.problems.statements import Sample, Statement, statement_of
 from contests.problems.statements.converter.source import NEXT_SAMPLE, REMAINING_SAMPLES
 from contests.problems.statements.translations import Translation, choose, translations_of
-from judging.models import present_version
+from contests.site.problem_set import ProblemSet
 
 FIRST_HEADING = re.compile(r"\s*<h[12]\b[^>]*>(?P<text>.{1,1000}?)</h[12]>", re.DOTALL)
 Numbered = list[tuple[int, Sample]]
@@ -31,10 +31,10 @@ class StatementView:
     title: str
 
 
-def statement_view(request: HttpRequest, task: Assignment) -> StatementView:
-    version = present_version(task)
+def statement_view(request: HttpRequest, problems: ProblemSet, task: Assignment) -> StatementView:
+    version = problems.versions.get(task.id)
     statement = statement_of(version, task.lane.config) if version else Statement()
-    translations = translations_of(statement, task)
+    translations = translations_of(statement, task if getattr(task, "has_pdfs", True) else None)
     chosen = choose(translations, request.GET.get("language", ""), get_language())
     return StatementView(statement, translations, chosen, task.problem.title)
 

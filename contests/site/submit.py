@@ -16,17 +16,17 @@ from django.utils.translation import gettext_lazy
 from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
 from contests.models.options import ContestKind
-from contests.problems.offered import ANSWERS, offered, offered_by_problem
+from contests.problems.offered import ANSWERS
 from contests.problems.starter_code import starter_code
-from contests.scoreboard.board import assignments_of
 from contests.site.languages import ANOTHER, endings, guessed, name_of
 from contests.site.parts import PartState
+from contests.site.problem_set import read_problem_set
 from contests.site.viewer import Viewer
+from contests.site.widgets import HiddenInput, Select
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
-from judging.models import present_version
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
@@ -44,15 +44,15 @@ class SubmitForm(forms.Form):
 
     file = forms.FileField(label=gettext_lazy("File"), required=False, allow_empty_file=True)
     code = forms.CharField(label=gettext_lazy("Code"), required=False, strip=False, widget=forms.Textarea)
-    problem = forms.ChoiceField(label=gettext_lazy("Problem"), required=False)
-    language = forms.ChoiceField(label=gettext_lazy("Language"), required=False)
+    problem = forms.ChoiceField(label=gettext_lazy("Problem"), required=False, widget=Select)
+    language = forms.ChoiceField(label=gettext_lazy("Language"), required=False, widget=Select)
     # A double click, or a page sent again after a lost connection, is the same submission.
-    key = forms.CharField(widget=forms.HiddenInput, max_length=64)
+    key = forms.CharField(widget=HiddenInput, max_length=64)
     # The letter of the problem's page that the form stands on: the team is led back to it.
-    page = forms.CharField(widget=forms.HiddenInput, max_length=64, required=False)
-    file_name = forms.CharField(widget=forms.HiddenInput, max_length=255, required=False)
+    page = forms.CharField(widget=HiddenInput, max_length=64, required=False)
+    file_name = forms.CharField(widget=HiddenInput, max_length=255, required=False)
     # The question that the form has asked the team: sending the same again means yes.
-    asked = forms.CharField(widget=forms.HiddenInput, max_length=160, required=False)
+    asked = forms.CharField(widget=HiddenInput, max_length=160, required=False)
 
     def __init__(
         self, viewer: Viewer, data: QueryDict | None = None, files: Any = None, *, problem: str = "", program: tuple[str, str] = ("", "")
@@ -63,12 +63,15 @@ class SubmitForm(forms.Form):
         assert viewer.team is not None
         self.team = viewer.team
         self.contest = viewer.contest
-        self.tasks = {task.slug: task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)}
-        self.languages = offered(viewer.contest)
+        # What is submitted follows the models' relations, so it gets models of its own.
+        problems = read_problem_set(viewer.contest) if self.is_bound else viewer.problem_set
+        self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows(task.round, at=viewer.now)}
+        self.languages = problems.languages
+        self.versions = problems.versions
         if len(self.tasks) == 1:
             self.initial["problem"] = next(iter(self.tasks))
         self.fields["problem"].choices = [("", "–"), *((slug, _label(viewer, task)) for slug, task in self.tasks.items())]  # type: ignore[attr-defined]  # noqa: RUF001
-        self.taken = offered_by_problem(self.tasks.values(), self.languages)
+        self.taken = {letter: problems.languages_by_letter[letter] for letter in self.tasks}
         self._offer_languages()
 
     def _offer_languages(self) -> None:
@@ -104,7 +107,7 @@ class SubmitForm(forms.Form):
         return json.dumps(self._starters(assignment) if assignment else {})
 
     def _starters(self, assignment: Assignment) -> dict[str, str]:
-        code = starter_code(present_version(assignment))
+        code = starter_code(self.versions.get(assignment.id))
         return {language.id: code[language.id] for language in self.taken[assignment.slug] if language.id in code}
 
     @property

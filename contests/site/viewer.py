@@ -7,17 +7,20 @@ from typing import Any, Self
 from uuid import UUID
 
 from django.contrib.auth.models import User
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest
 
 from contests.access import Access, Phase, Role, Window, access_to, window_of
-from contests.models import Activity, Interruption, Participant, countdown_pause_of, options_of
+from contests.models import Activity, Assignment, Interruption, Participant, countdown_pause_of, options_of
 from contests.scoreboard.board import Board, board_of
-from contests.site.newcomers import NAME, is_stand_in
+from contests.site.blanks import Blank, is_for_newcomers
 from contests.site.parts import PartState, PartView, most_urgent, part_view
+from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.site.refusals import LoginNeeded
 from contests.standings.timetable import Timetable
-from contests.visibility import HELPER, JURY, known_to, may, organization_of
+from contests.visibility import HELPER, JURY, known_contest, may, organization_of
 from runners.database import database_now
+from runners.prepared import Parameter, prepared
 
 DAY = 24 * 60 * 60
 SOON = timedelta(days=1)
@@ -40,7 +43,28 @@ class Viewer:
 
     def looking_at(self, part_id: str) -> Self:
         """Return the same reader with the clock of this part."""
-        return replace(self, part_id=part_id) if any(one.part.id == part_id for one in self.parts) else self
+        if not any(one.part.id == part_id for one in self.parts):
+            return self
+        looking = replace(self, part_id=part_id)
+        # It does not depend on the part, and reading it again would cost a query.
+        if "problem_set" in vars(self):
+            vars(looking)["problem_set"] = self.problem_set
+        return looking
+
+    @cached_property
+    def problem_set(self) -> ProblemSet:
+        """Return all problems of the contest, also those that this reader may not see."""
+        return problem_set_of(self.contest)
+
+    @cached_property
+    def assignments(self) -> list[Assignment]:
+        """Return the problems that this reader may read. Requests share these models, as `ProblemSet` says."""
+        return [one for one in self.problem_set.assignments if self.access.shows(one.round, at=self.now)]
+
+    @cached_property
+    def interruptions(self) -> list[Interruption]:
+        """Return all stretches that are taken out of the contest's clock."""
+        return _interruptions(self.contest.id)
 
     @cached_property
     def parts(self) -> list[PartView]:
@@ -72,7 +96,7 @@ class Viewer:
         """Return True for a team whose late submissions get verdicts."""
         return self.team is not None and options_of(self.contest).practice_after_end
 
-    @property
+    @cached_property
     def phase(self) -> str:
         """Return before, running or ended."""
         return {Phase.COMING: "before", Phase.OPEN: "running", Phase.OVER: "ended"}[self.window.phase(self.now)]
@@ -91,7 +115,7 @@ class Viewer:
             return f"before {int(self.window.start.timestamp())}"
         return " ".join([self.phase, *(one.state for one in self.parts if self.part)])
 
-    @property
+    @cached_property
     def seconds_left(self) -> int | None:
         """Return the seconds until the start or, once it runs, that teams still have; None when there is neither."""
         if self.is_postponed:
@@ -124,19 +148,28 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
 
     Raises LoginNeeded without a login, else Http404.
     """
-    if is_stand_in(request):
-        return _newcomer(request, Activity.objects.get(slug=slug))
+    if is_for_newcomers(request):
+        return _newcomer(request, Activity.objects.select_related("options").get(slug=slug))
     user: Any = request.user
-    contest = Activity.objects.filter(known_to(user), slug=slug).first()
+    contest = known_contest(user, slug)
     if contest is None:
         raise Http404 if user.is_authenticated else LoginNeeded
-    team = (
-        Participant.objects.filter(activity=contest, user=user).select_related("disqualification").first()
-        if user.is_authenticated
-        else None
-    )
-    role = Role.TEAM if team else _role_of(user, contest.organization_id)
-    return _viewer(contest, role, team)
+    teams = _teams(contest.id, user.pk) if user.is_authenticated else []
+    if not teams:
+        return _viewer(contest, _role_of(user, contest.organization_id), None)
+    (team,) = teams
+    team.activity = contest
+    return _viewer(contest, Role.TEAM, team)
+
+
+@prepared
+def _teams(contest: Parameter, account: Parameter) -> QuerySet[Participant]:
+    return Participant.objects.filter(activity=contest, user=account).select_related("disqualification").order_by()
+
+
+@prepared
+def _interruptions(contest: Parameter) -> QuerySet[Interruption]:
+    return Interruption.objects.filter(activity=contest).order_by("starts_at")
 
 
 def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
@@ -144,18 +177,15 @@ def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
     times = contest.timetable(own)
     now = database_now()
     access = access_to(contest, role, at=now, team=own, timetable=times)
-    return Viewer(contest, role, team, access, now, contest.interruption_at(now), times)
-
-
-def any_team(contest: Activity) -> Viewer:
-    """Return the access and times of the teams without personal time."""
-    return _viewer(contest, Role.TEAM, Participant(activity=contest))
+    # Few contests have an interruption, and this query is the cheaper one.
+    stopped = contest.interruption_at(now) if _interruptions(contest.id) else None
+    return Viewer(contest, role, team, access, now, stopped, times)
 
 
 def _newcomer(request: HttpRequest, contest: Activity) -> Viewer:
     """Return a team that is in no table, so that nothing of any team can be found for it."""
-    request.user = User(username=NAME)
-    return _viewer(contest, Role.TEAM, Participant(activity=contest, user=request.user, name=NAME))
+    request.user = User(username=Blank.NAME.mark)
+    return _viewer(contest, Role.TEAM, Participant(activity=contest, user=request.user, name=Blank.NAME.mark))
 
 
 def _role_of(user: Any, organization: UUID | None) -> Role:

@@ -3,7 +3,6 @@
 from datetime import datetime
 
 from django import template
-from django.db.models import prefetch_related_objects
 from django.utils.formats import date_format
 
 from contests.site.viewer import Viewer
@@ -26,6 +25,5 @@ def contest_minute(at: datetime, viewer: Viewer) -> int | None:
     is_timed = viewer.contest.scoring in (Scoring.ICPC, Scoring.POINTS_AND_TIME) and not any(part.length for part in times.parts)
     if not is_timed or start is None or at < start or viewer.window.has_ended(at):
         return None
-    prefetch_related_objects([viewer.contest], "interruptions")  # once for all rows of a page
-    removed = tuple((stop.starts_at - start, stop.ends_at - start) for stop in viewer.contest.interruptions.all())
+    removed = tuple((stop.starts_at - start, stop.ends_at - start) for stop in viewer.interruptions)
     return Rules(duration=None, removed=removed).played(at - start) // MINUTE

@@ -18,11 +18,11 @@ from contests import clarifications
 from contests.access import Role
 from contests.accounts import demo_passwords
 from contests.models import Clarification, Disqualification, PersonalTime
-from contests.site.newcomers import NAME
+from contests.site.blanks import Blank
 from tests.support.site import PHASES, pdf
 
 pytestmark = pytest.mark.slow
-DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css", "/clarifications/new"]
+DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')
 
 
@@ -111,7 +111,7 @@ def test_a_solution_can_be_sent_from_a_shared_page(cup):
 @pytest.mark.parametrize("door", ["/problems/A/statement.pdf", "/statements"])
 def test_a_shared_pdf_arrives_byte_by_byte(cup, role, door):
     cup.at("running")
-    statement = pdf("A sum") + f"\n% {NAME}".encode()
+    statement = pdf("A sum") + f"\n% {Blank.NAME.mark}".encode()
     cup.new_version({"statement.pdf": statement})
     browser = cup.browser(role)
 
@@ -170,6 +170,14 @@ def reads(cup):
     clarifications.mark_read(cup.ravens, Clarification.objects.get().id)
 
 
+def is_disqualified(cup):
+    Disqualification.objects.create(team=cup.ravens, reason="A phone.", by="user:1", at=cup.activity.opens_at)
+
+
+def gets_extra_time(cup):
+    PersonalTime.objects.create(activity=cup.activity, team=cup.ravens, extra_minutes=10)
+
+
 def changes_its_password(cup):
     cup.ravens.user.set_password("another")
     cup.ravens.user.save()
@@ -187,7 +195,9 @@ def becomes_an_operator(cup):
     User.objects.update(is_staff=True)
 
 
-@pytest.mark.parametrize("event", [sends, asks, reads, changes_its_password, is_locked, leaves, becomes_an_operator])
+@pytest.mark.parametrize(
+    "event", [sends, asks, reads, is_disqualified, gets_extra_time, changes_its_password, is_locked, leaves, becomes_an_operator]
+)
 def test_from_then_on_the_application_answers_a_team_itself(cup, event):
     cup.at("running")
     team = cup.browser(Role.TEAM)
@@ -215,48 +225,3 @@ def test_a_session_that_does_not_exist_gets_nothing_of_a_team(cup, session):
     page = shared(browser, "/problems/A")
 
     assert page is None or page.status == 302
-
-
-def test_teams_share_their_news_until_one_is_for_the_team_alone(cup):
-    cup.at("running")
-    team, door = cup.browser(Role.TEAM), "/clarifications/new"
-    for event in (sends, reads, asks, lambda cup: clarifications.announce(cup.activity, "Lunch is served.", by="user:1")):
-        event(cup)
-        assert plain(shared_page(team, door).body) == plain(team.get(f"/contests/cup{door}").content)
-    assert b"Lunch" in shared_page(team, door).body
-
-    Clarification.objects.filter(team=cup.ravens).update(answer="Because.", answered_at=cup.activity.closes_at)
-
-    assert shared(team, door) is None
-
-
-def is_disqualified(cup):
-    Disqualification.objects.create(team=cup.ravens, reason="A phone.", by="user:1", at=cup.activity.opens_at)
-
-
-def gets_extra_time(cup):
-    PersonalTime.objects.create(activity=cup.activity, team=cup.ravens, extra_minutes=10)
-
-
-@pytest.mark.parametrize("event", [is_disqualified, gets_extra_time, changes_its_password, leaves])
-def test_from_then_on_a_team_shares_not_even_its_news(cup, event):
-    cup.at("running")
-    team = cup.browser(Role.TEAM)
-
-    event(cup)
-
-    assert [shared(team, door) for door in ("", "/clarifications/new")] == [None, None]
-
-
-@pytest.mark.parametrize(("phase", "event"), [("running", sends), ("frozen", gets_extra_time), ("running", is_locked)])
-def test_the_server_answers_a_refresh_as_the_application_would_while_nothing_of_the_team_changes(cup, phase, event):
-    cup.at(phase)
-    sends(cup)
-    team = cup.browser(Role.TEAM)
-    team.cookies["django_language"] = "de"
-    (door,) = re.findall(r"\?shown=\w+", team.get("/contests/cup").content.decode())
-    cup.judged(cup.otters, "Accepted")
-
-    assert shared_page(team, door).body == team.get(f"/contests/cup{door}", headers={"HX-Request": "true"}).content
-    event(cup)
-    assert shared(team, door) is None
