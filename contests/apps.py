@@ -26,12 +26,17 @@ class ContestsConfig(AppConfig):
         covered.TABLES += audited.TABLES
         sql.FOLDERS.append(SQL)
         sweep_steps.STEPS.append(_follow_generating)
+        sweep_steps.STEPS.append(_cancel_waiting_runs)
         post_migrate.connect(_install_functions, sender=self)
 
 
 def _follow_generating() -> bool:
     # By its name: the importers stand above this file, and a command that does not sweep need not load them.
     return bool(import_string("contests.importing.generating.jobs.follow_jobs")())
+
+
+def _cancel_waiting_runs() -> bool:
+    return bool(import_string("contests.runs.upkeep.cancel_waiting")())
 
 
 def _install_functions(*, using: str, **_: Any) -> None:

@@ -114,6 +114,8 @@ def _lock(activity: UUID) -> None:
 def align(rounds: QuerySet[Round]) -> None:
     """Write the effective pools of these rounds on their lanes, and tell who waits of the work in them."""
     for round_ in rounds.select_related("activity"):
-        lanes = Lane.objects.filter(assignment__round=round_)
-        lanes.update(pools=effective_pools(round_))
-        queue.announce_work_of(lanes)
+        # The problems' own lanes come first, as when a run starts.
+        for path in ("assignment__round", "runs_of__assignment__round"):
+            lanes = Lane.objects.filter(**{path: round_})
+            lanes.update(pools=effective_pools(round_))
+            queue.announce_work_of(lanes)

@@ -10,6 +10,8 @@ from django.db.models import Q
 
 from contests.errors import NotATrialRun
 from contests.models import Activity, Clarification, FeedObject, Participant, Shadow
+from contests.models.runs import Run
+from contests.runs.erase import erase_runs
 from judging import queue
 from judging.errors import NotFound
 from judging.models import Lane
@@ -36,7 +38,11 @@ def erase_participant(participant: UUID, *, by: str, reason: str) -> int:
         if not found.delete()[0]:
             raise NotFound
 
-    return queue.delete_work_of(authors=authors, by=by, reason=reason, lock_out=remove)
+    erase_runs(authors, by=by, reason=reason)
+    withdrawn = queue.delete_work_of(authors=authors, by=by, reason=reason, lock_out=remove)
+    # Once more, for a run that was started meanwhile. None can follow now.
+    erase_runs(authors, by=by, reason=reason)
+    return withdrawn
 
 
 def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
@@ -52,6 +58,7 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
     if not row.demo:
         raise NotATrialRun
     Shadow.objects.filter(activity=activity).delete()
+    erase_runs(Run.objects.filter(team__activity=activity).values_list("team", flat=True).distinct(), by=by, reason=reason)
     lanes = list(Lane.objects.filter(assignment__round__activity=activity).values_list("id", flat=True))
 
     def reset_windows() -> None:

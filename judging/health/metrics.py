@@ -27,9 +27,9 @@ SELECT count(*), percentile_cont(%(quantiles)s::float[]) WITHIN GROUP (ORDER BY 
         WHERE d.runner_id = r.id AND d.failure = %(expired)s AND d.ended_at > %(now)s - interval '1 hour'
         LIMIT {queries.DEPTH_CAP}) expired)
 FROM (
-    SELECT state, priority, created_at, finished_at FROM judging_job WHERE finished_at > %(now)s - interval '5 minutes'
+    SELECT state, priority, lane_id, created_at, finished_at FROM judging_job WHERE finished_at > %(now)s - interval '5 minutes'
     ORDER BY finished_at DESC LIMIT {queries.JUDGED_CAP}) finished
-WHERE state = 'completed' AND priority <> {Priority.JURY:d}
+WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN ({queries.LANES_OF_RUNS})
 """
 
 

@@ -16,6 +16,7 @@ from judging.models import Delivery, Installation, Job, Lane
 from judging.queue.unfit import unfit_jobs
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
+from runners.agent.running import RUN_TYPE
 from runners.database import Clock
 from runners.models import Runner, RunnerState
 from runners.silence import is_silent
@@ -25,6 +26,7 @@ KINDS_CAP = 100
 RUNNING_CAP = 50
 JUDGED_CAP = 20_000
 PAUSED_CAP = 10
+LANES_OF_RUNS = f"SELECT id FROM judging_lane WHERE problem_type = '{RUN_TYPE}'"
 
 # The lane's own index is walked for at most a thousand heads, so that a flood in one lane costs no more.
 _KINDS = f"""
@@ -45,7 +47,7 @@ SELECT count(*) FROM (
     WHERE r.state = 'running' LIMIT {DEPTH_CAP} + 1) b
 """
 
-# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare.
+# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Runs are no verdicts.
 # (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
 _TEMPO = f"""
 SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'completed'),
@@ -54,6 +56,7 @@ SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'co
        percentile_cont(0.95) WITHIN GROUP (ORDER BY f.took) FILTER (WHERE f.state = 'completed')
 FROM (SELECT j.finished_at, j.state, extract(epoch FROM j.finished_at - j.created_at)::float AS took
       FROM judging_job j WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.priority <> {Priority.JURY:d}
+          AND j.lane_id NOT IN ({LANES_OF_RUNS})
       ORDER BY j.finished_at DESC LIMIT {JUDGED_CAP}) f
 GROUP BY 1 ORDER BY 1
 """

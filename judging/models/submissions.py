@@ -7,6 +7,7 @@ from django.db.models.functions import Now
 
 from judging.models.problems import Problem, ProblemVersion, StoredFile
 from judging.rules.states import Priority
+from runners.agent.running import RUN_TYPE
 from runners.keys import new_id
 
 PRIORITIES = [(member.value, member.name.lower()) for member in Priority]
@@ -42,6 +43,11 @@ class Lane(models.Model):
 
     def __str__(self) -> str:
         return f"queue of {self.problem_type} in {', '.join(self.pools)}"
+
+    @property
+    def is_for_runs(self) -> bool:
+        """Return True if its submissions are teams' runs. They count for nothing, and operators cannot read them."""
+        return self.problem_type == RUN_TYPE
 
 
 class Thread(models.Model):

@@ -9,6 +9,7 @@ from judging.queue.submit import open_job
 from judging.rules.states import Priority
 from judging.text import storable
 from judging.transactions import one_transaction
+from runners.agent.running import RUN_TYPE
 from runners.keys import new_id
 
 
@@ -16,10 +17,11 @@ def rejudge(submission: UUID, *, by: str, reason: str, urgent: bool = False, pri
     """Open the next attempt and answer its job's id; a waiting sibling is superseded by it.
 
     `urgent` puts it before everything else; `priority` is its class otherwise, None: that of rejudges.
-    Raises NotFound for an unknown or deleted submission.
+    Raises NotFound for an unknown or deleted submission, and for a team's run.
     """
     with one_transaction():
-        thread = Submission.objects.filter(id=submission, deleted_at=None).values_list("thread", flat=True).first()
+        found = Submission.objects.filter(id=submission, deleted_at=None).exclude(lane__problem_type=RUN_TYPE)
+        thread = found.values_list("thread", flat=True).first()
         if thread is None:
             raise NotFound
         locked = lock_thread(thread)

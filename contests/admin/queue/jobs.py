@@ -28,6 +28,7 @@ from judging.health.why_waiting import URGENT
 from judging.models import Delivery, Job
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
+from runners.agent.running import RUN_TYPE
 from runners.database import Clock
 
 
@@ -86,6 +87,9 @@ class JobPages(Prioritising):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
+        if not request.resolver_match or "object_id" not in request.resolver_match.kwargs:
+            # Runs would fill the list. The pages of runners, leases and queues still lead to a run's job.
+            found = found.exclude(lane__problem_type=RUN_TYPE)
         last_lease = Delivery.objects.filter(job=OuterRef("id")).order_by("-fence")
         return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(
             now=Clock(), sender=sender("submission_id"), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1])
@@ -176,7 +180,7 @@ class JobPages(Prioritising):
         form=Sworn,
         icon="gavel",
         variant=ActionVariant.DANGER,
-        fits=lambda row: row.state == JobState.COMPLETED and row.voided_at is None,
+        fits=lambda row: row.state == JobState.COMPLETED and row.voided_at is None and not row.lane.is_for_runs,
     )
     def void(self, request: HttpRequest, row: Job, said: Said) -> str:
         queue.void(row.id, by=actor(request), reason=said["reason"])
@@ -189,6 +193,7 @@ class JobPages(Prioritising):
         submit="Rejudge",
         form=Rejudge,
         icon="replay",
+        fits=lambda row: not row.lane.is_for_runs,
     )
     def rejudge(self, request: HttpRequest, row: Job, said: Said) -> str:
         queue.rejudge(row.submission_id, by=actor(request), reason=said["reason"], urgent=said["urgent"], priority=said["priority"])

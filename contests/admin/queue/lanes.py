@@ -17,6 +17,7 @@ from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import document
 from contests.admin.shared.senders import ACTIVITY
+from contests.runs.upkeep import cancel_waiting
 from judging import queue
 from judging.health import queries
 from judging.health.queries import need_of
@@ -76,7 +77,7 @@ class LanePages(FoundById):
         jobs = list(waiting.annotate(now=Clock()).order_by("priority", "place")[:50])
         why = queries.why(jobs)
         return {
-            "title": f"Queue of {row.problem.slug}",
+            "title": f"Queue of runs of {row.problem.slug}" if row.is_for_runs else f"Queue of {row.problem.slug}",
             "lane": row,
             "need": need_of(row),
             "able": strength(need_of(row), queries.squads()),
@@ -95,6 +96,8 @@ class LanePages(FoundById):
     )
     def pause(self, request: HttpRequest, row: Lane, said: Said) -> str:
         queue.pause(row.id, reason=said["reason"])
+        # The problem's runs wait in a queue of their own.
+        cancel_waiting()
         return "The queue is paused."
 
     @act(

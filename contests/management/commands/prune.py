@@ -10,6 +10,7 @@ from django.core.management.base import BaseCommand, CommandError
 from contests.admin.submissions.background_export import remove_old_exports
 from contests.importing.drops.states import forget_old_drops
 from contests.problems.statements.upkeep import remove_unused_statements
+from contests.runs.upkeep import prune_runs
 from contests.submissions import retention
 from judging.files import collect_unattached
 from runners.authentication import drop_expired
@@ -21,7 +22,7 @@ MOST_DAYS = 500_000
 class Command(BaseCommand):
     """One pass of retention; any number may run at once."""
 
-    help = "Remove expired secrets and uploads that were never attached. Contests stay whole unless you ask to delete their evidence."
+    help = "Remove expired secrets, unused uploads and old runs' output. Contests stay whole unless you ask to delete their evidence."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument(
@@ -42,6 +43,7 @@ class Command(BaseCommand):
         keep = None if keep_days is None else timedelta(days=keep_days)
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
+        jobs += prune_runs()
         forget_old_drops()
         remove_unused_statements()
         remove_old_exports()

@@ -10,6 +10,7 @@ from typing import Any, Self
 from runners.agent.client.responses import Unreachable
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.packages.archive import name_fault
+from runners.agent.running import INPUT_ROLE
 
 MIN_LEASE_S, MAX_LEASE_S = 60, 3600
 SEGMENT = re.compile(r"[0-9A-Za-z_-]{1,100}")
@@ -97,9 +98,18 @@ class Claim:
     @property
     def promise(self) -> File | None:
         """What is expected of the submission; None for participants' ones."""
-        return next(
-            (file_of(PROMISE, "", item.get("fileId"), item.get("sha256")) for item in self._files if item.get("name") == PROMISE), None
-        )
+        return self._optional(PROMISE)
+
+    @property
+    def input(self) -> File | None:
+        """The team's own input for a run; None if it is empty, or the run reads the samples."""
+        return self._optional(INPUT_ROLE)
+
+    def _optional(self, role: str) -> File | None:
+        for item in self._files:
+            if item.get("name") == role:
+                return file_of(role, "", item.get("fileId"), item.get("sha256"))
+        return None
 
     @property
     def _files(self) -> list[Mapping[str, Any]]:

@@ -4,6 +4,7 @@ import contextlib
 import json
 import logging
 import math
+import tempfile
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
@@ -18,7 +19,7 @@ from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.compiler import Missed
 from runners.agent.judging.details import compilation, details, log
-from runners.agent.judging.judgement import Judged, Judgement, Progress, Submission
+from runners.agent.judging.judgement import NO_FILE, Judged, Judgement, Progress, Submission
 from runners.agent.judging.languages import Toolchains
 from runners.agent.judging.places import Places
 from runners.agent.packages import icpc
@@ -29,6 +30,9 @@ from runners.agent.packages.expected import Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
 from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
 from runners.agent.packages.judges import judge_for
+from runners.agent.running import OUTPUT_ROLE, RAN, RUN_TYPE
+from runners.agent.running.inputs import Inputs, read_samples
+from runners.agent.running.judges import run_program
 from runners.agent.sandbox import Box, Cancelled
 from runners.agent.sandbox.memfd import Blob, Capture, holding
 from runners.agent.text import printable
@@ -36,7 +40,7 @@ from runners.agent.worker.job import Claim, File
 from runners.agent.worker.spool import Finished
 
 logger = logging.getLogger(__name__)
-PROBLEM_TYPES = (*KINDS, GENERATING_TYPE)
+PROBLEM_TYPES = (*KINDS, GENERATING_TYPE, RUN_TYPE)
 REASON_CHARACTERS = 4000
 PROPS_LOG_CHARACTERS = 16 << 10
 """The whole document may have 256 KiB of JSON, in which one character can take six bytes."""
@@ -84,6 +88,22 @@ class Workshop:
 
         return self._reported(claim, generate)
 
+    def run(self, claim: Claim, fetch: Fetch, cancelled: Cancelled) -> Finished:
+        """Run a team's program on the samples or on its own input. Fails and raises as `work` does."""
+        trial = Trial(self.box, self.toolchains, self.bench, cancelled, places=self.places)
+
+        def run() -> Finished:
+            props = claim.opaque("props")
+            problem_type = str(props.get("type"))
+            with self._opened(problem_type, claim, fetch) as (package, submission), contextlib.ExitStack() as stack:
+                own = stack.enter_context(self._input(claim.input, fetch)) if props.get("ownInput") else None
+                inputs = Inputs(read_samples(props), own)
+                transcript = run_program(problem_type, trial, package, config=claim.opaque("config"), submission=submission, inputs=inputs)
+            report = {"verdict": RAN, "runnerVersion": VERSION}
+            return Finished(claim.job_id, claim.lease_token, report, {OUTPUT_ROLE: transcript.attachment()})
+
+        return self._reported(claim, run)
+
     def _reported(self, claim: Claim, do_job: Callable[[], Finished]) -> Finished:
         """Return the job's report, or that of its failure."""
         try:
@@ -112,17 +132,23 @@ class Workshop:
         finally:
             self.box.discard_prepared()
 
-    def _judge(self, claim: Claim, fetch: Fetch, trial: Trial) -> tuple[tuple[str, ...], Judgement]:
-        kind = KINDS.get(claim.problem_type)
+    @contextlib.contextmanager
+    def _opened(self, problem_type: str, claim: Claim, fetch: Fetch) -> Iterator[tuple[Readable, Submission]]:
+        """The job's package, whose configuration is valid, and its program."""
+        kind = KINDS.get(problem_type)
         if kind is None:
-            raise InfrastructureFailure(f"this runner does not judge {claim.problem_type!r}")
+            raise InfrastructureFailure(f"this runner does not judge {problem_type!r}")
         language, config, source = claim.language, claim.opaque("config"), claim.source
         with self._package(kind, claim.package, fetch) as package, contextlib.ExitStack() as stack:
             with _no_machine_can("The problem's configuration is not valid."):
                 package.configured(config)
             blob = stack.enter_context(self._source(source, fetch))
             others = {file.file_name: stack.enter_context(self._source(file, fetch)) for file in claim.beside}
-            submission = Submission(blob, source.file_name, language, others)
+            yield package, Submission(blob, source.file_name, language, others)
+
+    def _judge(self, claim: Claim, fetch: Fetch, trial: Trial) -> tuple[tuple[str, ...], Judgement]:
+        with self._opened(claim.problem_type, claim, fetch) as (package, submission):
+            config = claim.opaque("config")
             judgement = judge_for(claim.problem_type, trial).judge(package, config, submission)
             if claim.promise and self._is_open(claim.promise, fetch, judgement):
                 trial.evidence.forget()
@@ -165,6 +191,17 @@ class Workshop:
         blob = capture.seal()
         with holding(blob):
             yield blob
+
+    @contextlib.contextmanager
+    def _input(self, file: File | None, fetch: Fetch) -> Iterator[Path]:
+        """Fetch a run's own input into a file, as a test has one. The server stores no file for an empty input."""
+        if file is None:
+            yield NO_FILE
+            return
+        with tempfile.TemporaryDirectory(prefix="assize-input-") as folder:
+            path = Path(folder, "input")
+            fetch(file, path)
+            yield path
 
 
 def failed(claim: Claim, reason: str) -> Finished:

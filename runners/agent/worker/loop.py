@@ -16,6 +16,7 @@ from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Revo
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.judging.judgement import Progress
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.agent.running import RUN_TYPE
 from runners.agent.worker.job import Claim, File
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.lease import Keeper
@@ -152,6 +153,8 @@ class Worker:
                 if claim.problem_type == GENERATING_TYPE:
                     attach = partial(self._courier(keeper).attach_now, claim)
                     return self._workshop.generate(claim, fetch, attach, cancelled, teller)
+                if claim.problem_type == RUN_TYPE:
+                    return self._workshop.run(claim, fetch, cancelled)
                 return self._workshop.work(claim, fetch, cancelled, teller, teller.note_run)
         except LeaseLost as error:
             log.info("job %s is not ours any more: %s", claim.job_id, error.code)

@@ -1,0 +1,1 @@
+"""Runs: a team tries a program on the samples or on its own input. A run counts for nothing."""

@@ -1,0 +1,74 @@
+"""Decide whether programs for a problem can be run now, and on which samples."""
+
+from dataclasses import dataclass
+
+from django.conf import settings
+from django.db import connection
+
+from contests.models import Assignment
+from contests.problems.statements import Sample, statement_of
+from judging.models import ProblemVersion
+from runners.agent.packages import icpc, standard_io
+from runners.agent.running import MOST_SAMPLES, RUN_TYPE
+
+RUNNABLE_TYPES = (icpc.TYPE, standard_io.TYPE)
+
+# The conditions are those of judging/sql/claim.sql. Both lanes have the same pools and configuration, and pausing either stops runs.
+_HAS_RUNNER = """
+SELECT EXISTS (
+    SELECT FROM judging_lane l, runners_runner u
+    WHERE l.id = %(lane)s AND l.paused_at IS NULL AND NOT l.external AND NOT u.external
+        AND u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %(seen)s::interval
+        AND %(type)s = ANY (u.problem_types) AND l.problem_type = ANY (u.problem_types)
+        AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
+        AND judge_fits(%(needs)s, l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread'))
+    AND NOT EXISTS (SELECT FROM contests_runlane r JOIN judging_lane l ON l.id = r.lane_id
+        WHERE r.assignment_id = %(assignment)s AND l.paused_at IS NOT NULL)
+    AND NOT EXISTS (SELECT FROM judging_installation i WHERE i.level <> 'open')
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Runnable:
+    """A problem whose programs can be run. `samples` are those that a run reads, by their numbers on the problem's page."""
+
+    assignment: Assignment
+    version: ProblemVersion
+    samples: dict[int, Sample]
+
+
+def runnable(assignment: Assignment, version: ProblemVersion | None) -> Runnable | None:
+    """Return None if the problem takes no program that reads an input, or if no runner would take a run now.
+
+    `version` is the present one. One query, if the assignment's lane is loaded.
+    """
+    if version is None or assignment.lane.problem_type not in RUNNABLE_TYPES:
+        return None
+    statement = statement_of(version, assignment.lane.config)
+    # An interactor's input is the jury's secret, and a team's own input must never reach the jury's programs.
+    if statement.own_program == "interactor" or statement.wants_answers:
+        return None
+    if not statement.tests or statement.needs_limit or not has_runner(assignment, version):
+        return None
+    return Runnable(assignment, version, samples_of(version))
+
+
+def samples_of(version: ProblemVersion) -> dict[int, Sample]:
+    """Return the samples that a run reads: the first ones that the problem's page shows just as programs get them."""
+    numbered = enumerate(statement_of(version).samples, 1)
+    shown = [(number, sample) for number, sample in numbered if sample.is_test]
+    return dict(shown[:MOST_SAMPLES])
+
+
+def has_runner(assignment: Assignment, version: ProblemVersion, *, language: str = "") -> bool:
+    """Return True if a connected runner would take a run of this problem, in this language if one is named."""
+    values = {
+        "assignment": assignment.id,
+        "lane": assignment.lane_id,
+        "type": RUN_TYPE,
+        "needs": f"{version.id} {language.lower()}",
+        "seen": str(settings.LIMITS.connected_within),
+    }
+    with connection.cursor() as cursor:
+        cursor.execute(_HAS_RUNNER, values)
+        return bool(cursor.fetchone()[0])

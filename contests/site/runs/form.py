@@ -1,0 +1,84 @@
+"""The form that starts a run. It is the form that submits, with an input and two more buttons."""
+
+import io
+from typing import Any
+from uuid import UUID
+
+from django import forms
+from django.conf import settings
+from django.utils.translation import gettext as _
+
+from contests.runs.runnable import Runnable, has_runner
+from contests.runs.start import require_allowance, start_run
+from contests.site.runs.offer import may_run, offer_for
+from contests.site.submit import SubmitForm
+from contests.site.viewer import Viewer
+from contests.submissions.sources import Source, store_sources
+from judging import files
+from judging.queue import SourceFile
+from runners.agent.judging.file_names import pasted_name
+from runners.agent.running import INPUT_ROLE
+
+SAMPLES, OWN_INPUT = "samples", "input"
+
+
+class RunForm(SubmitForm):
+    """`run` is the button that was pressed."""
+
+    key = forms.CharField(widget=forms.HiddenInput, max_length=64, required=False)
+    input = forms.CharField(required=False, strip=False)
+    run = forms.ChoiceField(choices=[(SAMPLES, SAMPLES), (OWN_INPUT, OWN_INPUT)], required=False)
+
+    def __init__(self, viewer: Viewer, *arguments: Any, **options: Any) -> None:
+        super().__init__(viewer, *arguments, **options)
+        self._viewer = viewer
+
+    def _ask(self, given: dict[str, Any]) -> None:
+        """Ask nothing: a run that was a mistake costs nothing."""
+
+    def clean(self) -> dict[str, Any]:
+        given = super().clean()
+        if self.errors:
+            return given
+        size, most = sum(len(source.content) for source in given["sources"]), settings.LIMITS.run_source_bytes
+        if size > most:
+            raise forms.ValidationError(_("A program for a run can have %(most)d kB. You can still submit it.") % {"most": most // 1000})
+        problem = self._problem(given)
+        own_input = self._own_input(given["input"]) if given["run"] == OWN_INPUT else None
+        if own_input is None and not problem.samples:
+            raise forms.ValidationError(_("This problem has no sample to run. Type an input."))
+        return given | {"runnable": problem, "own_input": own_input}
+
+    def _problem(self, given: dict[str, Any]) -> Runnable:
+        assignment, language = given["task"], given["tool"]
+        if not may_run(self._viewer, assignment):
+            raise forms.ValidationError(_("You cannot run programs for this problem now."))
+        problem = offer_for(self._viewer, assignment)
+        if problem is None:
+            raise forms.ValidationError(_("Programs for this problem cannot be run at the moment. You can still submit."))
+        if not has_runner(assignment, problem.version, language=language.id):
+            words = _("%(language)s cannot be run at the moment. You can still submit.")
+            raise forms.ValidationError(words % {"language": language.title})
+        return problem
+
+    def _own_input(self, typed: str) -> bytes:
+        """Return the input as a test has it. Browsers send CR LF, and people do not end their last line."""
+        text = typed.replace("\r\n", "\n")
+        most = settings.LIMITS.run_input_bytes
+        if len(text.encode()) > most:
+            raise forms.ValidationError(_("An input can have %(most)d kB.") % {"most": most // 1000})
+        if text and not text.endswith("\n"):
+            text += "\n"
+        return text.encode()
+
+    def start(self) -> UUID:
+        """Start the run that a valid form describes, and return its id. Raises a Refusal."""
+        given = self.cleaned_data
+        language, own_input = given["tool"], given["own_input"]
+        require_allowance(self.team)
+        named = [Source(source.name or pasted_name(source.content, language), source.content) for source in given["sources"]]
+        stored = list(store_sources(named))
+        if own_input:
+            kept = files.store(io.BytesIO(own_input), name=INPUT_ROLE, most_bytes=len(own_input))
+            stored.append(SourceFile(INPUT_ROLE, INPUT_ROLE, kept.id, kept.sha256))
+        return start_run(self.team, given["runnable"], files=stored, language=language.id, own_input=own_input is not None)

@@ -1,0 +1,122 @@
+"""Start a run, and show its result. The page's script asks for the result alone; without the script, a whole page comes."""
+
+from http import HTTPStatus
+from typing import Any
+from uuid import UUID
+
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
+from django.shortcuts import redirect, render
+from django.urls import reverse
+from django.views.decorators.cache import never_cache
+from django.views.decorators.http import require_http_methods, require_safe
+
+from contests.models.runs import Run, RunLane
+from contests.site.clarifications import unread
+from contests.site.refusals import LoginNeeded, unsent
+from contests.site.runs.form import RunForm
+from contests.site.runs.result import result_of
+from contests.site.submit import SubmitForm
+from contests.site.viewer import Viewer, viewer_of
+from judging.errors import Refusal
+from judging.files import open_file
+from judging.files.source_text import decode
+from judging.json_documents import read_object
+from judging.models import Job, SubmissionFile
+from judging.notify import Poll
+from judging.rules.states import OPEN
+from runners.agent.running import INPUT_ROLE
+
+WAIT_SECONDS = 10
+"""How long the server holds a request for a result. It holds only addresses with `waitSeconds` (config/server/long_poll.py)."""
+
+
+@never_cache
+@require_http_methods(["GET", "HEAD", "POST"])
+def start(request: HttpRequest, slug: str) -> HttpResponse:
+    """Start a run and lead to its result. What is refused comes back with the reason, and with everything typed."""
+    if request.method != "POST":  # a browser comes back here from a login
+        return redirect("contest", slug)
+    if not request.user.is_authenticated:
+        return unsent(request, request.POST.get("code", ""), back=reverse("contest", args=[slug]))
+    viewer = viewer_of(request, slug)
+    if viewer.team is None:
+        raise Http404
+    form = RunForm(viewer, request.POST, request.FILES)
+    status, headers = HTTPStatus.UNPROCESSABLE_ENTITY, {}
+    if form.is_valid():
+        try:
+            return HttpResponseRedirect(_waiting_address(slug, form.start()), status=HTTPStatus.SEE_OTHER)
+        except Refusal as refusal:
+            form.add_error(None, refusal.detail)
+            status = refusal.status
+            headers = {"Retry-After": str(refusal.retry_after)} if refusal.retry_after else {}
+    if _wants_fragment(request):
+        errors = [error for errors in form.errors.values() for error in errors]
+        response = render(request, "site/run_result.html", {"run_errors": errors}, status=status)
+    else:
+        response = _page(request, viewer, {"form": form, "run_input": request.POST.get("input", "")}, status=status)
+    for name, value in headers.items():
+        response[name] = value
+    return response
+
+
+@never_cache
+@require_safe
+def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
+    """Show a run to the team that started it. For everybody else it does not exist."""
+    if not request.user.is_authenticated:
+        raise LoginNeeded
+    own = Run.objects.filter(submission=run, team__user=request.user.pk, team__activity__slug=slug).values("submission")
+    job = Job.objects.filter(submission__in=own, submission__deleted_at=None).select_related("result").first()
+    if job is None:
+        raise Http404
+    if job.state in OPEN:
+        return _unfinished(request, slug, job)
+    viewer = viewer_of(request, slug)
+    link = RunLane.objects.select_related("assignment__round").filter(lane=job.lane_id).first()
+    if link is None or not viewer.access.shows(link.assignment.round, at=viewer.now):
+        raise Http404
+    context: dict[str, Any] = {"run_result": result_of(job)}
+    if _wants_fragment(request):
+        return render(request, "site/run_result.html", context)
+    texts = _texts_of(job)
+    language = str(read_object(job.submission.props).get("language"))
+    form = SubmitForm(viewer, problem=link.assignment.slug, program=(texts["source"], language))
+    return _page(request, viewer, context | {"form": form, "run_input": texts.get(INPUT_ROLE, "")})
+
+
+def _unfinished(request: HttpRequest, slug: str, job: Job) -> HttpResponse:
+    """Say that the run is under way. Our own server holds this answer back, and asks again as soon as the run ends."""
+    poll = Poll.of(request.META)
+    poll.awaiting, poll.wait_seconds = job.submission_id, WAIT_SECONDS
+    address = _waiting_address(slug, job.submission_id)
+    context = {"run_address": address, "run_state": job.state}
+    if _wants_fragment(request):
+        return render(request, "site/run_result.html", context)
+    response = _page(request, viewer_of(request, slug), context)
+    response["Refresh"] = f"1; url={address}"
+    return response
+
+
+def _waiting_address(slug: str, run: UUID) -> str:
+    return f"{reverse('run', args=[slug, run])}?waitSeconds={WAIT_SECONDS}#run-result"
+
+
+def _wants_fragment(request: HttpRequest) -> bool:
+    return request.headers.get("X-Requested-With") == "fetch"
+
+
+def _texts_of(job: Job) -> dict[str, str]:
+    """Return the run's main source and its own input, by their roles."""
+    texts = {}
+    for sent in SubmissionFile.objects.filter(submission=job.submission_id, name__in=("source", INPUT_ROLE)).select_related("file"):
+        with open_file(sent.file) as stream:
+            texts[sent.name] = decode(stream.read())[0]
+    return texts
+
+
+def _page(request: HttpRequest, viewer: Viewer, context: dict[str, Any], *, status: int = HTTPStatus.OK) -> HttpResponse:
+    form = context.get("form")
+    problem = form.tasks.get(form["page"].value()) if form else None
+    around = {"viewer": viewer, "contest": viewer.contest, "tab": "contest", "run_problem": problem}
+    return render(request, "site/run_page.html", around | unread(viewer) | context, status=status)

@@ -1,0 +1,100 @@
+"use strict";
+// Runs the program of the submit form without leaving the page, and leads from an error's line number to that line.
+(() => {
+  const panel = document.querySelector("[data-run]");
+  const form = panel.closest("form");
+  const result = panel.querySelector("#run-result");
+  const buttons = panel.querySelectorAll("button[name=run]");
+  const LONGEST_ANSWER_MS = 60000;
+  // Our server holds a request until the run ends. Another one answers at once, and must not be asked without a pause.
+  const SHORTEST_ROUND_MS = 500;
+  let isRunning = false;
+
+  function say(text, className) {
+    const line = document.createElement("p");
+    line.className = className;
+    line.dataset.summary = "";
+    line.textContent = text;
+    result.replaceChildren(line);
+    announce();
+  }
+
+  function announce() {
+    panel.querySelector("[data-run-status]").textContent = result.querySelector("[data-summary]")?.textContent ?? "";
+  }
+
+  // The buttons are not disabled, because a disabled button loses the keyboard's focus.
+  function setRunning(value) {
+    isRunning = value;
+    for (const button of buttons) button.setAttribute("aria-disabled", String(value));
+  }
+
+  // Shows the server's answer. Returns the address to ask next, or nothing when the run is over.
+  async function ask(address, options) {
+    const headers = { "X-Requested-With": "fetch" };
+    const answer = await fetch(address, { ...options, headers, signal: AbortSignal.timeout(LONGEST_ANSWER_MS) });
+    const text = await answer.text();
+    // A run's answer is never a whole page.
+    const isResult = text.includes("data-summary") && !/<html/i.test(text);
+    if (!isResult) {
+      const hasNoLogin = answer.status === 403 || answer.ok;
+      say(hasNoLogin ? panel.dataset.noLogin : panel.dataset.failed, "error");
+      return undefined;
+    }
+    result.innerHTML = text;
+    announce();
+    return result.querySelector("[data-again]")?.dataset.again;
+  }
+
+  async function run(button) {
+    const body = new FormData(form);
+    body.set("run", button.value);
+    const isFromFile = form.elements.file.files.length > 0;
+    setRunning(true);
+    say(panel.dataset.running, "summary");
+    try {
+      let next = await ask(button.formAction, { method: "POST", body });
+      while (next) {
+        const pause = new Promise((resume) => setTimeout(resume, SHORTEST_ROUND_MS));
+        next = await ask(next);
+        if (next) await pause;
+      }
+    } catch {
+      say(panel.dataset.noConnection, "error");
+    }
+    setRunning(false);
+    if (isFromFile) unlinkLines();
+    reveal();
+  }
+
+  // The editor does not show a chosen file, so its lines are other ones.
+  function unlinkLines() {
+    for (const link of result.querySelectorAll("[data-line]")) link.replaceWith(link.textContent);
+  }
+
+  function reveal() {
+    for (const mark of result.querySelectorAll("mark")) {
+      const box = mark.closest("pre");
+      box.scrollTo(mark.offsetLeft + mark.offsetWidth - box.clientWidth * 0.9, mark.offsetTop - box.clientHeight / 2);
+    }
+    // Somebody who went on typing must not lose sight of the cursor.
+    const isTyping = form.contains(document.activeElement) && !panel.contains(document.activeElement);
+    if (!isTyping) result.scrollIntoView({ block: "nearest" });
+  }
+
+  panel.addEventListener("click", (event) => {
+    const button = event.target.closest("button[name=run]");
+    const link = event.target.closest("[data-line]");
+    if (button || link) event.preventDefault();
+    if (button && !isRunning) run(button);
+    if (link) codeEditor.goToLine(form.elements.code, Number(link.dataset.line));
+  });
+
+  // In the editor these keys submit. In the input they must not: a try could be lost by mistake.
+  panel.addEventListener("keydown", (event) => {
+    if (event.key !== "Enter" || !(event.ctrlKey || event.metaKey)) return;
+    event.stopPropagation();
+    event.preventDefault();
+    if (event.target === form.elements.input) panel.querySelector("button[value=input]").click();
+  });
+})();
