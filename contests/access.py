@@ -9,6 +9,7 @@ from uuid import UUID
 from django.db.models import Q, TextChoices
 
 from contests.standings.compute import MINUTE
+from contests.standings.late import LatePenalty
 from contests.standings.timetable import Part, Phase, Timetable, Window
 from runners.database import Clock
 
@@ -50,10 +51,6 @@ class FeedbackAccess:
     """The result, time and memory of each secret test."""
     failed_test_data: bool = False
     """The input and the outputs of the first failed test, even if it is secret."""
-
-
-SAMPLES_ONLY = FeedbackAccess(samples=True)
-"""What a team learns of a judgement while `withheld_parts` has its part."""
 
 
 def feedback_for(level: str, role: Role) -> FeedbackAccess:
@@ -98,10 +95,12 @@ def window_of(*parts: Scheduled) -> Window:
     return Window.shared_by(*(Window(part.opens_at, part.closes_at) for part in parts))
 
 
-def part_of(contest: Scheduled, part: ScheduledPart, *, minutes: int | None) -> Part:
+def part_of(contest: Scheduled, part: ScheduledPart, *, minutes: int | None, late: LatePenalty | None = None) -> Part:
     """Return a part as the timetable has it. `minutes` is the length of each team's window."""
     length = minutes * MINUTE if minutes else None
-    return Part.within(window_of(contest), window_of(part), id_=str(part.id), position=part.position, title=part.title, length=length)
+    return Part.within(
+        window_of(contest), window_of(part), id_=str(part.id), position=part.position, title=part.title, length=length, late=late
+    )
 
 
 class Timed(Scheduled, Protocol):

@@ -80,6 +80,14 @@ class WindowDocument(Document):
     endsAt = Instant(allow_null=True)
 
 
+class LateWorkDocument(Document):
+    """The terms on which work counts after a round's deadline. `until` is the reader's own end of that time."""
+
+    percentPerDay = serializers.IntegerField()
+    days = serializers.IntegerField()
+    until = Instant()
+
+
 class RoundDocument(Document):
     """A round; its problems only where the reader may see them (`shown`, a set of round ids)."""
 
@@ -88,6 +96,7 @@ class RoundDocument(Document):
     opensAt = Instant(source="opens_at", allow_null=True)
     closesAt = Instant(source="closes_at", allow_null=True)
     window = serializers.SerializerMethodField()
+    lateWork = serializers.SerializerMethodField()
     problems = serializers.SerializerMethodField()
 
     @extend_schema_field(WindowDocument)
@@ -98,6 +107,16 @@ class RoundDocument(Document):
         own = {"minutes": part.length and part.length // MINUTE, "extraMinutes": times.extra(part, team) // MINUTE}
         moments = {"startedAt": times.started_at(part, team), "endsAt": times.window(part, team).end}
         return dict(WindowDocument(own | moments).data) if any(own.values()) else None
+
+    @extend_schema_field(LateWorkDocument)
+    def get_lateWork(self, round_: Round) -> dict[str, Any] | None:  # noqa: N802 - named by the member
+        """Present where work counts after the deadline."""
+        times, team = self.context["timetable"], str(self.context["team"])
+        part = times.part(round_.id)
+        if part.late is None:
+            return None
+        terms = {"percentPerDay": part.late.percent_per_day, "days": part.late.days, "until": times.counting_window(part, team).end}
+        return dict(LateWorkDocument(terms).data)
 
     def get_problems(self, round_: Round) -> list[dict[str, Any]]:
         """In their order."""

@@ -6,11 +6,16 @@ from rest_framework import serializers
 
 from contests.api.responses import Document, Instant
 from contests.models import ContestSubmission
+from contests.standings.late import Lateness
 from contests.standings.points import Problem
+from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import SIMPLIFIED
 from contests.visibility import counting_job, is_aside, shows_verdict, unjudgeable_because
 from judging.models import Job, Result
 from judging.rules.states import JobState
+
+SHOWN_IN_EXAM = frozenset({"id", "activity", "problem", "fileName", "createdAt", "late", "excluded", "daysLate", "deductionPercent"})
+"""The members of a submission that tell nothing about its result."""
 
 
 class DeliveryDocument(Document):
@@ -108,12 +113,27 @@ class SubmissionDocument(Judged, Document):
     fileName = serializers.SerializerMethodField()
     createdAt = Instant(source="created_at")
     late = serializers.SerializerMethodField()
+    daysLate = serializers.SerializerMethodField()
+    deductionPercent = serializers.SerializerMethodField()
+    withheld = serializers.BooleanField(read_only=True, required=False, help_text="Present while an exam hides the result.")
     byHand = serializers.SerializerMethodField()
     excluded = serializers.SerializerMethodField()
     reason = serializers.SerializerMethodField()
     queuePlace = serializers.SerializerMethodField()
     expectedSeconds = serializers.SerializerMethodField()
     attempts = AttemptDocument(source="submission.jobs", many=True)
+
+    def to_representation(self, instance: ContestSubmission) -> dict[str, Any]:
+        """While an exam withholds the result, keep only the members that are known to tell nothing."""
+        document: dict[str, Any] = super().to_representation(instance)
+        if str(instance.part_id) not in self.context.get("withheld", ()):
+            return document
+        state = exam_state(instance)
+        shown = SHOWN_IN_EXAM | {"queuePlace", "expectedSeconds"} if state == JobState.QUEUED else SHOWN_IN_EXAM
+        document = {name: value for name, value in document.items() if name in shown}
+        if shows_verdict(instance) and (verdict := exam_verdict(instance)):
+            document["verdict"] = verdict
+        return document | {"state": state, "withheld": True, "attempts": []}
 
     def get_state(self, sent: ContestSubmission) -> str | None:
         """Return the state of the attempt that counts."""
@@ -124,9 +144,24 @@ class SubmissionDocument(Judged, Document):
         return instance if shows_verdict(instance) else None
 
     def get_points(self, sent: ContestSubmission) -> float | None:
-        """Present where points decide the ranking: what the score gives now."""
-        problem = self._problem(sent)
-        return None if problem is None else sent.points(problem)
+        """Present where points decide the ranking: what the score gives now, after any deduction for late work."""
+        problem, lateness = self._problem(sent), self._lateness(sent)
+        points = None if problem is None else sent.points(problem)
+        return lateness.deduct(points) if points and lateness else points
+
+    def get_daysLate(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+        """Present when it counts as late work: the begun days since its deadline."""
+        lateness = self._lateness(sent)
+        return lateness.days if lateness else None
+
+    def get_deductionPercent(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+        """Beside `daysLate`: the share of its points that it loses."""
+        lateness = self._lateness(sent)
+        return lateness.percent if lateness else None
+
+    def _lateness(self, sent: ContestSubmission) -> Lateness | None:
+        lateness: Lateness | None = self.context.get("lateness", {}).get(sent.id)
+        return lateness
 
     def get_maxPoints(self, sent: ContestSubmission) -> float | None:  # noqa: N802 - named by the member
         """Beside `points`: what the problem gives. Absent if it has no highest score."""

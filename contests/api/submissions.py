@@ -9,7 +9,7 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.access import Role, feedback_for
+from contests.access import Feedback, Role, clock_start, feedback_for, withheld_parts
 from contests.api.base import PeopleView, account, asked_wait, is_operator, only_of
 from contests.api.new_submission import sent
 from contests.api.requests import Program
@@ -17,8 +17,10 @@ from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity, ContestSubmission, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
+from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import problems_of
 from contests.standings.compute import POINTS
+from contests.standings.late import Lateness
 from contests.submissions import submit
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, submissions_in
@@ -27,6 +29,7 @@ from judging.notify import Poll
 from judging.queue.place_in_queue import waiting
 from judging.rules.states import JobState
 from judging.text import storable
+from runners.database import database_now
 
 VIEW = "judging.view_submission"
 KEY_LENGTH = 200
@@ -95,14 +98,23 @@ def _told(sent: ContestSubmission, *, evidence: bool) -> Any:
 def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: bool) -> dict[str, Any]:
     """Return which members the reader's documents have, and what the problems are worth where points decide."""
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
-    has_points = activity.scoring in POINTS
+    has_points, times = activity.scoring in POINTS, activity.timetable()
     scored = {sent.assignment for sent in rows if sent.score is not None}
+    is_exam = not evidence and activity.feedback_level == Feedback.EXAM
     return {
         "evidence": evidence,
         "simplified": not evidence and options_of(activity).simplified_verdicts,
         "scores": allowed.subtasks or has_points,
         "problems": problems_of(scored) if has_points and scored else {},
+        "withheld": withheld_parts(activity.feedback_level, times, at=database_now()) if is_exam else frozenset(),
+        "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},
     }
+
+
+def _lateness_of(activity: Activity, rows: list[ContestSubmission]) -> dict[UUID, Lateness | None]:
+    start = clock_start(activity)
+    rules = rules_of(activity, start)
+    return {sent.id: sent.lateness(rules, start) for sent in rows}
 
 
 def _operates(request: Request, slug: str) -> bool:

@@ -12,6 +12,7 @@ from django.db.models.functions import Now
 
 from contests.access import Feedback, part_of
 from contests.standings.compute import MINUTE, Scoring
+from contests.standings.late import ALL, LatePenalty
 from contests.standings.timetable import Timetable
 from judging.models import Lane, Problem, ProblemVersion
 from judging.models.submissions import PRIORITIES
@@ -134,11 +135,15 @@ class Activity(models.Model):
         return self.interruptions.filter(starts_at__lte=at, ends_at__gt=at).first()
 
     def timetable(self, team: UUID | None = None, *, of_all: bool = False) -> Timetable:
-        """Read when teams may work: all who have extra time, and this team or all teams. Without personal time that is one query."""
+        """Read when teams may work: all who have extra time, and this team or all teams.
+
+        Without personal time and late work, that is one query.
+        """
         times = self.personal_times.all()
-        rounds = self.rounds.annotate(minutes=F("window_length__minutes"), is_personal=Exists(times)).order_by("position")
-        parts = tuple(part_of(self, one, minutes=one.minutes) for one in rounds)
-        if not any(one.is_personal for one in rounds):
+        rounds = self.rounds.annotate(minutes=F("window_length__minutes"), is_personal=Exists(times))
+        rounds = rounds.select_related("late_period").order_by("position")
+        parts = tuple(part_of(self, one, minutes=one.minutes, late=one.late_penalty) for one in rounds)
+        if not any(one.is_personal or one.late_penalty for one in rounds):
             return Timetable(parts)
         if not of_all:
             times = times.filter(Q(team=team) | Q(team__in=times.filter(extra_minutes__gt=0).values("team")))
@@ -200,6 +205,29 @@ class Round(models.Model):
 
     def __str__(self) -> str:
         return f"{self.activity}: {self.title}"
+
+    @property
+    def late_penalty(self) -> LatePenalty | None:
+        """Return the terms of late work, if it takes any. `select_related("late_period")` saves the query."""
+        period = getattr(self, "late_period", None)
+        return LatePenalty(period.percent_per_day, period.days) if period else None
+
+
+class LatePeriod(models.Model):
+    """The days after a part's deadline in which work still counts (contests.standings.late). The ledger records every row."""
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    activity = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
+    round = models.OneToOneField(Round, on_delete=models.CASCADE, related_name="late_period")
+    percent_per_day = models.PositiveSmallIntegerField()
+    days = models.PositiveSmallIntegerField()
+
+    class Meta:
+        default_permissions = ()
+        constraints = [models.CheckConstraint(name="late_period_is_possible", condition=Q(days__gt=0, percent_per_day__lte=ALL))]
+
+    def __str__(self) -> str:
+        return f"late work in {self.round}"
 
 
 class Assignment(models.Model):

@@ -1,5 +1,6 @@
 """A contest's submissions, each with the verdict that counts. Read them here: the queue's rows know no team and no jury."""
 
+from datetime import datetime
 from typing import Any, Self
 
 from django.contrib.postgres.expressions import ArraySubquery
@@ -9,6 +10,8 @@ from django.db import models
 from contests.models.contests import Activity, Assignment, Round
 from contests.models.rulings import ManualVerdict
 from contests.models.teams import Participant
+from contests.standings.compute import Rules
+from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from judging.models import Job, Lane, ProblemVersion, Result, Submission
 
@@ -123,7 +126,16 @@ class ContestSubmission(models.Model):
         return f"s{self.number}"
 
     def points(self, problem: Problem) -> float | None:
-        """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None without a score."""
+        """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None without a score.
+
+        Late work loses a share of them: see `lateness`.
+        """
         if self.score is None:
             return None
         return problem.points_for(self.score, self.max_score, by_hand=self.by_hand)
+
+    def lateness(self, rules: Rules, start: datetime) -> Lateness | None:
+        """Return what it loses if it counts as late work, by the rules of its contest, whose clock began at `start`."""
+        if self.kind != SubmissionKind.COUNTING:
+            return None
+        return rules.lateness(str(self.team_id), str(self.lane_id), self.created_at - start)

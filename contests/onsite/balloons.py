@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from contests.access import EVERYTHING, is_frozen
+from contests.access import EVERYTHING, Feedback, is_frozen, withheld_parts
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.standings.compute import ACCEPTED
@@ -30,7 +30,11 @@ def held_since(contest: Activity, *, now: datetime) -> datetime | None:
 
 
 def _board(contest: Activity, now: datetime) -> Board:
-    return board_of(contest, replace(EVERYTHING, frozen_since=held_since(contest, now=now)), now=now)
+    withheld: frozenset[str] = frozenset()
+    if contest.feedback_level == Feedback.EXAM:
+        # A balloon would tell its team the verdict.
+        withheld = withheld_parts(contest.feedback_level, contest.timetable(), at=now)
+    return board_of(contest, replace(EVERYTHING, frozen_since=held_since(contest, now=now), withheld=withheld), now=now)
 
 
 def balloons_of(contest: Activity, *, now: datetime) -> list[Due]:

@@ -180,6 +180,7 @@ def _written(activity: Activity, basis: Basis, ready: Readiness, audited: list[U
         results_sha256=ready.sum,
         despite=ready.unfinished,
         anchor=anchor,
+        document_version=basis["version"],
         **said,
     )
 

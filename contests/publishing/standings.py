@@ -13,9 +13,9 @@ from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
 from contests.standings.on_record import version_member
-from contests.standings.personal import personal_rule
+from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
-from contests.standings.published import VERSION, problem_of, subtasks_in
+from contests.standings.published import VERSION, VERSION_WITHOUT_LATE_WORK, problem_of, subtasks_in
 from judging.json_documents import read_object
 from judging.ledger.records import canonical
 from judging.models import Result
@@ -24,10 +24,11 @@ from judging.text import instant
 
 def basis_of(activity: Activity, rows: Rows) -> dict[str, Any]:
     """Return the members of a document that its standings follow from."""
+    rules = _rules(activity)
     return {
-        "version": VERSION,
+        "version": VERSION if "late" in rules else VERSION_WITHOUT_LATE_WORK,
         "results": rows,
-        "rules": _rules(activity),
+        "rules": rules,
         "problems": _problems(activity, rows),
         "teams": [_team(team) for team in Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")],
         "subtasks": _subtasks(rows) if activity.scoring == Scoring.SUBTASKS else {},
@@ -57,7 +58,8 @@ def digest(basis: Mapping[str, Any]) -> str:
 
 
 def _rules(activity: Activity) -> dict[str, object]:
-    personal = personal_rule(activity.timetable(of_all=True))
+    times = activity.timetable(of_all=True)
+    personal, late = personal_rule(times), late_rule(times)
     return {
         "scoring": str(activity.scoring),
         "startsAt": instant(clock_start(activity)),
@@ -66,6 +68,7 @@ def _rules(activity: Activity) -> dict[str, object]:
         "compileErrorsCost": activity.compile_errors_cost,
         "removed": [[instant(cut.starts_at), instant(cut.ends_at)] for cut in activity.interruptions.all()],
         **({"personal": personal} if personal else {}),
+        **({"late": late} if late else {}),
     }
 
 

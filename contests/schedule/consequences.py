@@ -6,7 +6,7 @@ from datetime import datetime
 from enum import IntEnum
 from functools import cache
 
-from contests.access import Phase, Window, clock_start, is_frozen
+from contests.access import Phase, Window, clock_start, is_frozen, withheld_parts
 from contests.schedule.values import PlacedProblem, Schedule, SentSubmission
 from contests.standings.compute import Rules, Submission
 from contests.standings.timetable import Part, team_clock
@@ -71,11 +71,11 @@ def problem_changes(before: Schedule, after: Schedule, now: datetime) -> tuple[l
 
 
 def part_changes(before: Schedule, after: Schedule) -> Iterator[PartChange]:
-    """Yield the parts that are new, or have another period or window."""
+    """Yield the parts that are new, or have another period, window or terms of late work."""
     old = {part.id: part for part in before.timetable().parts}
     for part in after.timetable().parts:
         was = old.get(part.id)
-        if was is None or (was.period, was.length) != (part.period, part.length):
+        if was is None or (was.period, was.length, was.late) != (part.period, part.length, part.late):
             yield PartChange(was, part)
 
 
@@ -96,9 +96,11 @@ def window_changes(before: Schedule, after: Schedule) -> Iterator[WindowChange]:
 def outside_ranking(schedule: Schedule, submissions: Sequence[SentSubmission]) -> set[SentSubmission]:
     """Return the submissions that the ranking leaves out because of their time. The ranking's own rule decides."""
     start = clock_start(schedule)
-    clocks = {(own.team, own.part.id): team_clock(own.started_at, own.ends_at, since=start) for own in schedule.timetable().personal()}
+    times = schedule.timetable()
+    clocks = {(own.team, own.part.id): team_clock(own.started_at, own.ends_at, since=start) for own in times.personal()}
     duration = schedule.closes_at - start if schedule.closes_at else None
-    rules = Rules(duration=duration, personal=clocks)
+    removed = tuple((stopped - start, resumed - start) for stopped, resumed in times.stops)
+    rules = Rules(duration=duration, removed=removed, personal=clocks, late_work=times.late_work(since=start))
     part_ids = {problem.id: str(problem.part) for problem in schedule.problems}
     outside = set()
     for sent in submissions:
@@ -114,7 +116,7 @@ def outside_team_time(schedule: Schedule, submissions: Sequence[SentSubmission])
     """Return the submissions that lie after their team's end in their part, or outside of its personal window."""
     times = schedule.timetable()
     parts = {problem.id: times.part(problem.part) for problem in schedule.problems}
-    window = cache(times.window)
+    window = cache(times.counting_window)
     outside = set()
     for sent in submissions:
         part = parts[sent.problem]
@@ -132,6 +134,24 @@ def could_count(schedule: Schedule, submissions: Sequence[SentSubmission]) -> li
     late = [sent for sent in submissions if not sent.counts and sent.problem not in hidden]
     outside = outside_team_time(schedule, late) | outside_ranking(schedule, late)
     return [sent for sent in late if sent not in outside]
+
+
+def deductions(schedule: Schedule, submissions: Sequence[SentSubmission]) -> dict[SentSubmission, int]:
+    """Return how many percent each submission loses as late work."""
+    times = schedule.timetable()
+    parts = {problem.id: times.part(problem.part) for problem in schedule.problems}
+    found = {}
+    for sent in submissions:
+        lateness = times.lateness(parts[sent.problem], sent.team, at=sent.at)
+        found[sent] = lateness.percent if lateness else 0
+    return found
+
+
+def withheld_results(schedule: Schedule, submissions: Sequence[SentSubmission], now: datetime) -> set[SentSubmission]:
+    """Return the submissions whose results an exam hides now."""
+    parts = withheld_parts(schedule.feedback_level, schedule.timetable(), at=now)
+    problems = {problem.id for problem in schedule.problems if str(problem.part) in parts}
+    return {sent for sent in submissions if sent.problem in problems}
 
 
 def frozen_since(schedule: Schedule, now: datetime) -> datetime | None:

@@ -2,27 +2,19 @@
 
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from enum import Enum
 
 from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
 from contests.schedule.part_changes import extra_minutes_until, new_long_windows
+from contests.schedule.values import KEEP as KEEP  # noqa: PLC0414 - offered here too
 from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, TeamInPart, shifted
+from contests.schedule.values import Keep as Keep  # noqa: PLC0414 - offered here too
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.standings.timetable import Phase
 from judging.errors import NotAllowed
 
 NOTICE = timedelta(seconds=30)
 """The Contest API refuses to change a start that is nearer than this."""
-
-
-class Keep(Enum):
-    """The value of a time that a change does not name."""
-
-    KEEP = "keep"
-
-
-KEEP = Keep.KEEP
 
 
 class StartChange(Change):

@@ -7,8 +7,9 @@ from uuid import UUID
 
 from contests.access import Window, window_of
 from contests.errors import TimesRefused
-from contests.schedule.values import Change, PartTimes, PlacedProblem, Schedule, SentSubmission, TeamInPart
+from contests.schedule.values import KEEP, Change, Keep, PartTimes, PlacedProblem, Schedule, SentSubmission, TeamInPart
 from contests.standings.compute import MINUTE
+from contests.standings.late import LatePenalty
 from judging.errors import NotFound
 
 MOST_EXTRA_MINUTES = 365 * 24 * 60
@@ -26,6 +27,9 @@ class SavePart(Change):
     """The place of a new part that is not to be the last."""
     first_title: str = ""
     """A name for the part that was the only one until this was added."""
+    late: LatePenalty | Keep | None = KEEP
+    late_in_all_parts: bool = False
+    """True if every other part without personal windows gets the same terms of late work."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         old = next((part for part in schedule.parts if part.id == self.id), None)
@@ -33,10 +37,14 @@ class SavePart(Change):
         position = last + 1 if self.position is None else self.position
         if old:
             position = old.position
-        new = PartTimes(self.id, position, self.title, self.period.start, self.period.end, self.minutes)
+        kept = old.late if old else None
+        late = kept if self.late is KEEP else self.late
+        new = PartTimes(self.id, position, self.title, self.period.start, self.period.end, self.minutes, late)
         # A part that the end of the contest has cut short or called off can still be renamed.
         if old is None or replace(old, title=self.title) != new:
             _check_part(new, schedule)
+        if self.late_in_all_parts:
+            schedule = schedule.with_parts([replace(part, late=late) for part in schedule.parts if not part.minutes])
         if self.first_title and old is None and len(schedule.parts) == 1:
             return schedule.with_parts([replace(schedule.parts[0], title=self.first_title), new])
         return schedule.with_parts([new])
@@ -45,7 +53,7 @@ class SavePart(Change):
         return problem.part == self.id
 
     def concerns(self, sent: SentSubmission, part: UUID) -> bool:
-        return part == self.id
+        return part == self.id or self.late_in_all_parts
 
 
 @dataclass(frozen=True)
@@ -178,6 +186,10 @@ def _check_part(part: PartTimes, contest: Schedule) -> None:
         raise TimesRefused("This part must start before it ends.", field="closes_at")
     if _is_window_too_long(part, contest):
         raise TimesRefused("The window is longer than the time from the start to the deadline.", field="length")
+    if part.late and part.minutes:
+        raise TimesRefused("A part with personal windows takes no late work. Empty one of the two.", field="length")
+    if part.late and period.end is None:
+        raise TimesRefused("Late work needs a deadline.", field="closes_at")
 
 
 def _is_window_too_long(part: PartTimes, contest: Schedule) -> bool:

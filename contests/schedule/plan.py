@@ -50,6 +50,11 @@ class Plan:
     """True if this very change moves a deadline past some of them."""
     results_revealed: int
     results_hidden: int
+    deductions_raised: int = 0
+    deductions_lowered: int = 0
+    """How many submissions lose more, or less, for being late work."""
+    exam_results_revealed: int = 0
+    exam_results_hidden: int = 0
 
     @property
     def cancelled(self) -> list[PartChange]:
@@ -110,6 +115,9 @@ class Plan:
             "could count": self.passes_late_submissions,
             "ends freeze": self.ends_freeze,
             "hides results": self.results_hidden > 0,
+            "deductions raised": self.deductions_raised > 0,
+            "reveals exam": self.exam_results_revealed > 0,
+            "reopens exam": self.exam_results_hidden > 0,
             "freeze meets windows": self.freeze_meets_windows and not consequences.freeze_meets_windows(before, now),
         }
         return {name: value for name, value in found.items() if value}
@@ -144,6 +152,9 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
     was_frozen, is_frozen = (consequences.hidden_results(one, counted, now) for one in (before, after))
     parts = {problem.id: problem.part for problem in after.problems}
     could_count = [sent for sent in consequences.could_count(after, submissions) if change.concerns(sent, parts[sent.problem])]
+    staying = [sent for sent in counted if sent not in is_outside]
+    old_deductions, new_deductions = (consequences.deductions(one, staying) for one in (before, after))
+    was_withheld, is_withheld = (consequences.withheld_results(one, counted, now) for one in (before, after))
     return Plan(
         change=change,
         now=now,
@@ -160,6 +171,10 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
         passes_late_submissions=len(consequences.could_count(before, could_count)) < len(could_count),
         results_revealed=len(was_frozen - is_frozen),
         results_hidden=len(is_frozen - was_frozen),
+        deductions_raised=sum(new_deductions[sent] > old_deductions[sent] for sent in staying),
+        deductions_lowered=sum(new_deductions[sent] < old_deductions[sent] for sent in staying),
+        exam_results_revealed=len(was_withheld - is_withheld),
+        exam_results_hidden=len(is_withheld - was_withheld),
     )
 
 

@@ -7,8 +7,9 @@ from datetime import datetime
 from typing import Any
 from uuid import UUID
 
-from django.db.models import Max, Q
+from django.db.models import F, Max, Q
 
+from contests.access import withheld_parts
 from contests.errors import ExtraTimeRuns, WindowClosed
 from contests.models import (
     AFTER_THE_END,
@@ -22,6 +23,7 @@ from contests.models import (
     WindowLength,
     countdown_pause_of,
 )
+from contests.models.contests import LatePeriod
 from contests.pools import routing
 from contests.schedule.consequences import frozen_since, problem_changes
 from contests.schedule.contest_changes import FollowTimes
@@ -121,7 +123,8 @@ def require_no_overtime(team: Participant) -> None:
     schedule, now = schedule_of(team.activity), database_now()
     without = schedule.with_extra_minutes({key: 0 for key in schedule.extra_minutes if key[0] == str(team.id)})
     opened, _ = problem_changes(schedule, without, now)
-    if opened or frozen_since(schedule, now) != frozen_since(without, now):
+    was_withheld, is_withheld = (withheld_parts(one.feedback_level, one.timetable(), at=now) for one in (schedule, without))
+    if opened or was_withheld != is_withheld or frozen_since(schedule, now) != frozen_since(without, now):
         raise ExtraTimeRuns(
             f"Frozen results or hidden problems wait for the extra time of {team.name}, and would appear at once. "
             "Wait for its end, or take it back first."
@@ -140,7 +143,7 @@ def count_late(submissions: Iterable[SentSubmission], *, by: str, reason: str) -
 
 def schedule_of(contest: Activity) -> Schedule:
     """Read a contest's times as values."""
-    parts = contest.rounds.order_by("position").values_list("id", "position", "title", "opens_at", "closes_at", "window_length__minutes")
+    parts = contest.rounds.annotate(minutes=F("window_length__minutes")).select_related("late_period").order_by("position")
     stops = contest.interruptions.values_list("id", "starts_at", "ends_at", "reason")
     problems = assignments_of(contest).values_list("id", "slug", "round")
     personal: dict[TeamInPart, PersonalTime] = {
@@ -152,11 +155,14 @@ def schedule_of(contest: Activity) -> Schedule:
         created_at=contest.created_at,
         **{name: getattr(contest, name) for name in CONTEST_COLUMNS},
         pause=Pause(pause.remaining) if pause else None,
-        parts=tuple(PartTimes(*part) for part in parts),
+        parts=tuple(
+            PartTimes(part.id, part.position, part.title, part.opens_at, part.closes_at, part.minutes, part.late_penalty) for part in parts
+        ),
         problems=tuple(PlacedProblem(*problem) for problem in problems),
         stops=tuple(Stop(*stop) for stop in stops),
         starts={key: own.started_at for key, own in personal.items() if own.started_at},
         extra_minutes={key: own.extra_minutes for key, own in personal.items() if own.extra_minutes},
+        feedback_level=contest.feedback_level,
     )
 
 
@@ -209,14 +215,24 @@ def _write_parts(row: Activity, before: Schedule, after: Schedule) -> None:
         columns = {"title": part.title, "opens_at": part.opens_at, "closes_at": part.closes_at}
         if old is None:
             Round.objects.create(id=part.id, activity=row, position=part.position, **columns)
-        elif replace(old, minutes=part.minutes) != part:
+        elif replace(old, minutes=part.minutes, late=part.late) != part:
             Round.objects.filter(id=part.id).update(**columns)
+        if part.late != (old.late if old else None):
+            _write_late_period(row, part)
         if part.minutes == (old.minutes if old else None):
             continue
         if part.minutes:
             WindowLength.objects.update_or_create(activity=row, round_id=part.id, defaults={"minutes": part.minutes})
         else:
             WindowLength.objects.filter(round=part.id).delete()
+
+
+def _write_late_period(row: Activity, part: PartTimes) -> None:
+    if part.late is None:
+        LatePeriod.objects.filter(round=part.id).delete()
+        return
+    terms = {"percent_per_day": part.late.percent_per_day, "days": part.late.days}
+    LatePeriod.objects.update_or_create(activity=row, round_id=part.id, defaults=terms)
 
 
 def _write_stops(row: Activity, before: Schedule, after: Schedule) -> None:

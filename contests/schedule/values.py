@@ -3,17 +3,28 @@
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
+from enum import Enum
 from functools import cached_property
 from typing import Self
 from uuid import UUID
 
-from contests.access import part_of
+from contests.access import Feedback, part_of
 from contests.standings.compute import MINUTE
+from contests.standings.late import LatePenalty
 from contests.standings.timetable import Timetable
 from judging.errors import NotFound
 
 TeamInPart = tuple[str | None, str | None]
 """A team's id and a part's id. The part None stands for each part."""
+
+
+class Keep(Enum):
+    """A value that a change leaves as it is. None would remove it."""
+
+    KEEP = "keep"
+
+
+KEEP = Keep.KEEP
 
 
 @dataclass(frozen=True, slots=True)
@@ -26,6 +37,7 @@ class PartTimes:
     opens_at: datetime | None = None
     closes_at: datetime | None = None
     minutes: int | None = None
+    late: LatePenalty | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +96,8 @@ class Schedule:
     stops: tuple[Stop, ...] = ()
     starts: Mapping[TeamInPart, datetime] = field(default_factory=dict)
     extra_minutes: Mapping[TeamInPart, int] = field(default_factory=dict)
+    feedback_level: str = Feedback.EVERYTHING
+    """No change writes it. An exam's results appear when its time is over, so a plan must know it."""
 
     def timetable(self, team: UUID | None = None) -> Timetable:
         """Return when teams may work. It holds every team, whichever one is named."""
@@ -92,7 +106,7 @@ class Schedule:
     @cached_property
     def _timetable(self) -> Timetable:
         return Timetable(
-            parts=tuple(part_of(self, part, minutes=part.minutes) for part in self.parts),
+            parts=tuple(part_of(self, part, minutes=part.minutes, late=part.late) for part in self.parts),
             stops=tuple((stop.starts_at, stop.ends_at) for stop in self.stops),
             starts=self.starts,
             extras={key: minutes * MINUTE for key, minutes in self.extra_minutes.items()},

@@ -8,7 +8,7 @@ from datetime import datetime
 from django.db.models import QuerySet
 
 from contests.models import Activity, Assignment
-from contests.scoreboard.clocks import team_clocks
+from contests.scoreboard.clocks import late_work_by_lane, team_clocks
 from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
 from contests.standings.compute import FREE, MINUTE, Rules, Scoring, Team
 from runners.database import prepared_cursor
@@ -40,14 +40,16 @@ def assignments_of(activity: Activity) -> QuerySet[Assignment]:
 
 def rules_of(activity: Activity, start: datetime) -> Rules:
     """Return the rules that an operator chose."""
+    times = activity.timetable(of_all=True)
     return Rules(
         duration=None if activity.closes_at is None else activity.closes_at - start,
         scoring=Scoring(activity.scoring),
         penalty=activity.penalty_minutes * MINUTE,
         removed=tuple((cut.starts_at - start, cut.ends_at - start) for cut in activity.interruptions.all()),
         free_verdicts=frozenset() if activity.compile_errors_cost else FREE,
-        personal=team_clocks(activity, start),
+        personal=team_clocks(activity, start, timetable=times),
         first_by_points=True,
+        late_work=late_work_by_lane(times, start),
     )
 
 

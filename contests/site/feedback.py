@@ -3,45 +3,69 @@
 from dataclasses import replace
 from typing import Any
 
-from contests.access import feedback_for
-from contests.models import Activity, ContestSubmission, options_of
-from contests.site.sample_runs import sample_runs
+from contests.access import FeedbackAccess, feedback_for
+from contests.models import Activity, ContestSubmission
+from contests.site.sample_runs import FailedRun, ReportedRuns, without_sandbox_folder
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
 from contests.standings.points import Problem
 from contests.submissions.details import Details, Test, details_of
+from contests.submissions.exam import leading_samples
 from contests.submissions.simplified import team_verdict
 from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, shows_verdict
 from judging.json_documents import read_object
+from judging.models import Job
 
 SKIPPED = "Skipped"
 
 
 def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None) -> dict[str, Any]:
     """Return as much of the runner's report as the team may read. `problem` is None where points do not decide."""
-    allowed = feedback_for(options_of(viewer.contest).feedback, viewer.role)
     job = None if sent.voided else counting_job(sent)
     result = getattr(job, "result", None)
     report = read_object(result.props) if result else {}
     details = _for_team(viewer.contest, details_of(job)) if job and result else Details()
-    compilation = report.get("compilation")
+    if not viewer.access.shows_results(sent.part_id):
+        samples = _shown(leading_samples(details.tests), None)
+        return {"compiler": _compiler_log(report), "tests": samples, **_failures(job, sent, samples, FeedbackAccess(samples=True))}
+    allowed = feedback_for(viewer.contest.feedback_level, viewer.role)
     readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
     tests = _shown(readable, None if problem else report.get("failedTest"))
-    failed = [test for test in tests if test.status != ACCEPTED]
-    runs = sample_runs(job, sent.lane.config) if job and failed else {}
     with_points = in_points(details.subtasks, sent, problem) if problem and shows_verdict(sent) else ()
     subtasks = with_points or details.subtasks
     # Without points the list of tests says all, and a single subtask only repeats the verdict.
     shows_subtasks = allowed.subtasks and len(subtasks) > 1 and (problem is not None or not allowed.tests)
     return {
-        "compiler": str(compilation.get("log") or "") if isinstance(compilation, dict) else "",
+        "compiler": _compiler_log(report),
         "subtasks": subtasks if shows_subtasks else (),
         "has_points": bool(with_points),
         "tests": tests,
         "tests_by_subtask": shows_subtasks and allowed.tests and len(details.subtasks) > 1,
-        "runs": [(test, runs[test.no]) for test in failed if test.no in runs],
+        **_failures(job, sent, tests, allowed),
     }
+
+
+def _compiler_log(report: dict[str, Any]) -> str:
+    compilation = report.get("compilation")
+    if not isinstance(compilation, dict):
+        return ""
+    return without_sandbox_folder(str(compilation.get("log") or ""))
+
+
+def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allowed: FeedbackAccess) -> dict[str, Any]:
+    """Return the runs on failed samples and, if allowed, on the first failed test. `hidden_test` is that one, if it has no data to show."""
+    failed = sorted((test for test in tests if test.status != ACCEPTED), key=lambda test: test.no)
+    if job is None or not failed:
+        return {}
+    reported = ReportedRuns(job, sent.lane.config)
+    runs: list[FailedRun] = [run for test in failed if (run := reported.on_sample(test))]
+    first = failed[0]
+    if not allowed.failed_test_data or any(run.test is first for run in runs):
+        return {"runs": runs}
+    if secret := reported.on_secret_test(first):
+        return {"runs": [secret, *runs]}
+    return {"runs": runs, "hidden_test": first}
 
 
 def _for_team(contest: Activity, details: Details) -> Details:

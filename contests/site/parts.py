@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 from enum import StrEnum
 
 from contests.standings.compute import MINUTE
+from contests.standings.late import Lateness
 from contests.standings.timetable import Part, Phase, Timetable, Window
 
 
@@ -20,7 +21,10 @@ class PartState(StrEnum):
 
 @dataclass(frozen=True, slots=True)
 class PartView:
-    """One part with the reader's own times. `minutes` is the length of the window, with the extra minutes."""
+    """One part with the reader's own times. `minutes` is the length of the window, with the extra minutes.
+
+    The `window` includes the time for late work, which begins at `due_at`. `lateness` is what work costs that is sent now.
+    """
 
     part: Part
     state: PartState
@@ -28,21 +32,26 @@ class PartView:
     started_at: datetime | None
     extra_minutes: int
     minutes: int | None
+    due_at: datetime | None = None
+    lateness: Lateness | None = None
 
     @property
     def deadline(self) -> datetime | None:
-        """Return the start of a coming part, and the end of any other."""
-        return self.window.start if self.state is PartState.COMING else self.window.end
+        """Return the moment that the clock counts down to: the start, then the deadline, then the end of late work."""
+        if self.state is PartState.COMING:
+            return self.window.start
+        return self.window.end if self.lateness else self.due_at
 
 
 def part_view(times: Timetable, part: Part, team: str | None, *, at: datetime) -> PartView:
     """Return a part as a team has it at this moment; without a team, as spectators have it."""
-    window, extra = times.window(part, team), times.extra(part, team)
+    window, extra = times.counting_window(part, team), times.extra(part, team)
     state = {Phase.COMING: PartState.COMING, Phase.OPEN: PartState.OPEN, Phase.OVER: PartState.OVER}[window.phase(at)]
     if team and times.may_start(part, team, at=at):
         state = PartState.READY
     minutes = (part.length + extra) // MINUTE if part.length else None
-    return PartView(part, state, window, times.started_at(part, team), extra // MINUTE, minutes)
+    due_at, lateness = times.window(part, team).end, times.lateness(part, team, at=at)
+    return PartView(part, state, window, times.started_at(part, team), extra // MINUTE, minutes, due_at, lateness)
 
 
 def end_if_started(times: Timetable, part: Part, team: str, *, at: datetime) -> datetime:

@@ -1,50 +1,100 @@
-"""Show a team what its program did with the samples. Samples are public; a team sees no data of any other test."""
+"""Show a team what its program did with the samples and, at the level of feedback that allows it, with one secret test."""
 
-from collections.abc import Iterator
+import re
 from dataclasses import dataclass
 
 from contests.problems.statements import MOST_SAMPLE, Sample, statement_of
-from contests.submissions.evidence import FailedTest, Part, failed_tests
+from contests.site.differences import Excerpt, explain
+from contests.submissions.details import Test
+from contests.submissions.evidence import FailedTest, failed_tests
 from judging.models import Job, ProblemVersion
 from runners.agent.text import printable
 
-
-@dataclass(frozen=True, slots=True)
-class Written:
-    """The beginning of what a program wrote."""
-
-    text: str
-    is_cut: bool
+SANDBOX_FOLDER = re.compile(r"(?<![\w/.])/box/(?:\./)?")
+"""The folder in which the reference runner starts a program. It means nothing to the program's author."""
 
 
 @dataclass(frozen=True, slots=True)
-class SampleRun:
-    """A sample, by its number on the problem's page, and what the program wrote when it ran on it."""
+class FailedRun:
+    """A failed test with its data. `sample` is its number on the problem's page; None for a secret test.
 
-    number: int
-    sample: Sample
-    output: Written
-    error: Written
-
-
-def sample_runs(job: Job, config: str) -> dict[int, SampleRun]:
-    """Return the runs on samples whose data the judging machine sent, by the numbers of their tests.
-
-    The machine sends the data of secret tests too, for the jury, and could be wrong about which is which. So a test counts as a sample
-    only if its input is that of a sample in the package.
+    `expected` is None if the team may not read it.
     """
-    version = ProblemVersion.objects.select_related("problem").get(id=job.version_id)
-    numbered = enumerate(statement_of(version, config).samples, 1)
-    samples = {printable(one.input, MOST_SAMPLE): (number, one) for number, one in numbered if one.is_test}
-    return dict(_found(failed_tests(job), samples)) if samples else {}
+
+    test: Test
+    sample: int | None
+    input: Excerpt
+    expected: Excerpt | None
+    output: Excerpt
+    error: Excerpt
+
+    @property
+    def explanation(self) -> str:
+        """Return why the test failed. The reason never has a checker's own words, which only the jury reads."""
+        return explain(self.test.reason, expected=self.expected, output=self.output)
 
 
-def _found(tests: dict[int, FailedTest], samples: dict[str, tuple[int, Sample]]) -> Iterator[tuple[int, SampleRun]]:
-    for test in tests.values():
-        parts = {part.key: part for part in test.parts}
-        if found := samples.get(parts["input"].text):
-            yield test.no, SampleRun(*found, _written(parts["output"]), _written(parts["error"]))
+class ReportedRuns:
+    """The data of failed tests that a runner sent for the jury, as far as a team may read them."""
+
+    def __init__(self, job: Job, config: str) -> None:
+        version = ProblemVersion.objects.select_related("problem").get(id=job.version_id)
+        self._statement = statement_of(version, config)
+        self._reported = failed_tests(job)
+        numbered = enumerate(self._statement.samples, 1)
+        self._samples = {printable(sample.input, MOST_SAMPLE): (number, sample) for number, sample in numbered if sample.is_test}
+
+    def on_sample(self, test: Test) -> FailedRun | None:
+        """Return the run on a sample. A runner could be wrong about which test is one, so its input must be a sample's."""
+        reported = self._reported.get(test.no)
+        found = self._sample_of(reported) if reported else None
+        if reported is None or found is None:
+            return None
+        number, sample = found
+        return FailedRun(test, number, Excerpt(sample.input), Excerpt(sample.output), _excerpt(reported, "output"), _error(reported))
+
+    def on_secret_test(self, test: Test) -> FailedRun | None:
+        """Return the run on a secret test, with those of its files that the problem's samples show too."""
+        reported = self._reported.get(test.no)
+        if reported is None or not self._shows_inputs():
+            # The outputs stay hidden too: a program could copy its input into them.
+            return None
+        expected = _excerpt(reported, "expected") if self._shows_answers() else None
+        return FailedRun(test, None, _excerpt(reported, "input"), expected, _excerpt(reported, "output"), _error(reported))
+
+    def _sample_of(self, reported: FailedTest) -> tuple[int, Sample] | None:
+        return self._samples.get(_excerpt(reported, "input").text)
+
+    def _shows_inputs(self) -> bool:
+        """Return False if an input file may be a secret of the package's interactor, checker or grader."""
+        if any(not sample.is_test and not sample.too_large for sample in self._statement.samples):
+            return False
+        return bool(self._samples) or not self._statement.own_program
+
+    def _shows_answers(self) -> bool:
+        """Return False if an answer file may be something else than a right output, or is the very solution."""
+        if self._statement.wants_answers:
+            return False
+        if not self._statement.own_program:
+            return True
+        # A package can give its checker an answer file with hints, and show teams another output in its place.
+        for reported in self._reported.values():
+            found = self._sample_of(reported)
+            if found and found[1].output != _excerpt(reported, "expected").text:
+                return False
+        return any(sample.output for _, sample in self._samples.values())
 
 
-def _written(part: Part) -> Written:
-    return Written(part.text, part.size > len(part.text.encode(errors="replace")))
+def without_sandbox_folder(text: str) -> str:
+    """Return a compiler's or a program's messages with the plain names of the team's files."""
+    return SANDBOX_FOLDER.sub("", text)
+
+
+def _excerpt(reported: FailedTest, key: str) -> Excerpt:
+    part = next(part for part in reported.parts if part.key == key)
+    return Excerpt(part.text, is_cut=part.size > len(part.text.encode(errors="replace")))
+
+
+def _error(reported: FailedTest) -> Excerpt:
+    error = _excerpt(reported, "error")
+    return error._replace(text=without_sandbox_folder(error.text))

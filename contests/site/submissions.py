@@ -21,8 +21,10 @@ from contests.site.languages import name_of
 from contests.site.viewer import Viewer, own_board
 from contests.standings.compute import ACCEPTED, FREE, MINUTE
 from contests.standings.compute import Submission as Sent
+from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import MAX_REASON
+from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import team_verdict
 from contests.visibility import counting_job, counting_result, shows_verdict, unjudgeable_because
 from judging.json_documents import read_object
@@ -47,7 +49,7 @@ VERDICTS = (
 
 @dataclass(frozen=True, slots=True)
 class Entry:
-    """One submission. `mark` is check, half (a part of the points), cross, clock (too late) or wait.
+    """One submission. `mark` is check, half (a part of the points), cross, clock (too late, or an exam) or wait.
 
     `link` names what its page shows in more detail.
     """
@@ -60,6 +62,7 @@ class Entry:
     notes: tuple[str, ...] = ()
     link: str = ""
     is_practice: bool = False
+    lateness: Lateness | None = None
 
     @property
     def is_open(self) -> bool:
@@ -78,8 +81,15 @@ def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Boa
     whole = own_board(viewer, board)
     shown = [sent for sent in submissions if str(sent.lane_id) in balloons]
     following = _prepared(shown)
-    found = [(sent, _entry(viewer.contest, sent, balloons[str(sent.lane_id)], board, whole, following=following)) for sent in shown]
-    return [_late(viewer, sent, entry) if sent.kind in AFTER_THE_END else entry for sent, entry in found]
+    found = []
+    for sent in shown:
+        entry = _entry(viewer, sent, balloons[str(sent.lane_id)], board, whole, following=following)
+        if sent.kind in AFTER_THE_END:
+            entry = _late(viewer, sent, entry)
+        elif entry.lateness:
+            entry = replace(entry, notes=(*entry.notes, _deduction(entry.lateness)))
+        found.append(entry)
+    return found
 
 
 def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
@@ -97,19 +107,28 @@ def refresh_every(shown: Iterable[Entry]) -> str:
     return "every 2s" if any(entry.is_open for entry in shown) else "every 30s"
 
 
-def _entry(contest: Activity, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
+def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
+    contest = viewer.contest
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
     if not shows_verdict(sent):
         return Entry(**start, mark="cross", title=_("Not counted"), notes=(_("The jury: “%s”") % sent.submission.excluded_reason,))
     if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent, board.rules, board.start)):
         return _outside(side, start)
+    start["lateness"] = sent.lateness(board.rules, board.start)
+    if not viewer.access.shows_results(sent.part_id):
+        return _in_exam(contest, sent, start, following)
     if sent.verdict is None:
         return _unjudged(contest, sent, start, following)
+    return _judged(contest, sent, start, board, whole)
+
+
+def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], board: Board, whole: Board) -> Entry:
+    assert sent.verdict is not None
     result = counting_result(sent)
     report = read_object(result.props) if result else {}
     # The runner names the language that it used, where the team named only its family.
     language = name_of(str(report.get("language") or sent.language))
-    points = _points(sent, whole.problems[balloon.id]) if board.has_points else ()
+    points = _points(sent, whole.problems[str(sent.lane_id)], start["lateness"]) if board.has_points else ()
     mark = "half" if points and sent.score else "cross"
     start |= {"mark": "check" if sent.verdict == ACCEPTED else mark, "title": _verdict(contest, sent.verdict)}
     # A part of the points can be the one that completes a problem.
@@ -123,6 +142,21 @@ def _entry(contest: Activity, sent: ContestSubmission, balloon: Balloon, board: 
     reason = _reason(contest, sent.verdict, report) if needs_reason else ""
     link = _("What the compiler said") if sent.verdict in FREE else _("Details")
     return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)
+
+
+def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], following: Job | None) -> Entry:
+    """Return an entry that is the same for every program that could be run, whatever its verdict."""
+    language, state = name_of(sent.language), exam_state(sent)
+    if state == JobState.QUEUED:
+        job = counting_job(sent)
+        return Entry(**start, mark="wait", title=_queued(job if job == following else None), notes=_some(language))
+    if state == JobState.RUNNING:
+        return Entry(**start, mark="wait", title=_("Judging"), notes=_some(language))
+    if verdict := exam_verdict(sent):
+        link = _("What the compiler said") if verdict in FREE else ""
+        return Entry(**start, mark="cross", title=_verdict(contest, verdict), notes=_some(language), link=link)
+    notes = _some(language, _("the result is shown when everybody has finished"))
+    return Entry(**start, mark="clock", title=_("Received"), notes=notes, link=_("Results of the samples"))
 
 
 def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], following: Job | None) -> Entry:
@@ -162,14 +196,24 @@ def _judging(contest: Activity, job: Job) -> str:
     return _("Judging, test %(test)d of %(tests)d") % {"test": at[0], "tests": at[1]} if at else _("Judging")
 
 
-def _points(sent: ContestSubmission, problem: Problem) -> tuple[str, ...]:
-    """Return the points that one submission gives; nothing when its runner told none."""
+def _points(sent: ContestSubmission, problem: Problem, lateness: Lateness | None) -> tuple[str, ...]:
+    """Return the points that one submission gives after any deduction; nothing when its runner told none."""
     points = sent.points(problem)
     if points is None:
         return ()
+    if lateness:
+        points = lateness.deduct(points)
     if problem.worth is None:
         return points_in_words(points), _("no highest score")
     return (_("%(points)s of %(most)s points") % {"points": format_points(points), "most": format_points(problem.worth)},)
+
+
+def _deduction(lateness: Lateness) -> str:
+    """Return how late some work was, and what it loses."""
+    if not lateness.percent:
+        return ngettext("%(days)d day late", "%(days)d days late", lateness.days) % {"days": lateness.days}
+    words = ngettext("%(days)d day late: %(percent)d%% deducted", "%(days)d days late: %(percent)d%% deducted", lateness.days)
+    return words % {"days": lateness.days, "percent": lateness.percent}
 
 
 def _before(contest: Activity, sent: ContestSubmission) -> str:
@@ -184,8 +228,8 @@ def _before(contest: Activity, sent: ContestSubmission) -> str:
 def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:
     """Return the entry of a submission that came after the team's end and does not count."""
     if sent.kind == SubmissionKind.TOO_LATE:
-        end = viewer.timetable.window(viewer.timetable.part(sent.part_id), str(sent.team_id)).end
-        return replace(entry, mark="clock", title=_("Too late"), notes=(_lateness(end, sent.created_at),))
+        end = viewer.timetable.counting_window(viewer.timetable.part(sent.part_id), str(sent.team_id)).end
+        return replace(entry, mark="clock", title=_("Too late"), notes=(_arrival(end, sent.created_at),))
     if shows_verdict(sent):
         return replace(entry, notes=(_("Practice, not counted"), *entry.notes), is_practice=True)
     return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(_("The verdict is shown when all teams have finished."),))
@@ -196,7 +240,7 @@ def _outside(side: Outside, start: dict[str, Any]) -> Entry:
     return Entry(**start, mark="clock", title=_("Not counted"), notes=(why,))
 
 
-def _lateness(end: datetime | None, at: datetime) -> str:
+def _arrival(end: datetime | None, at: datetime) -> str:
     """Return how late a submission arrived. If the end has been moved past it since, only that it was late."""
     if end is None or at < end:
         return _("Arrived after the end. Kept, not counted.")

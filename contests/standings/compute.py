@@ -10,6 +10,7 @@ from dataclasses import dataclass, field, replace
 from datetime import timedelta
 from enum import StrEnum
 
+from contests.standings.late import Lateness, LateWork
 from contests.standings.points import DIGITS, BestSubtasks
 from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
 from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
@@ -46,7 +47,7 @@ POINTS = frozenset({Scoring.BEST, Scoring.SUBTASKS, Scoring.LAST})
 
 @dataclass(frozen=True, slots=True)
 class TeamClock:
-    """A team's own time for a problem: its minutes count from `start`, and from `end` on it is late."""
+    """A team's own time for a problem: its minutes count from `start`, and `end` is its deadline."""
 
     start: timedelta
     end: timedelta | None
@@ -59,6 +60,7 @@ class Rules:
     `penalty` is what a rejected try costs under ICPC. `removed` are stretches taken out of the clock, from and to.
     Scores are compared after rounding to `digits`. `personal` holds, by team and problem, the clocks that differ from the contest's.
     With `first_by_points`, where points decide, the first to solve is who first had all points, and not who was first accepted.
+    `late_work` has the problems at which work still counts after the deadline.
     """
 
     duration: timedelta | None = None
@@ -69,6 +71,7 @@ class Rules:
     digits: int = DIGITS
     personal: Mapping[tuple[str, str], TeamClock] = field(default_factory=dict, hash=False)
     first_by_points: bool = False
+    late_work: Mapping[str, LateWork] = field(default_factory=dict, hash=False)
 
     def played(self, at: timedelta) -> timedelta:
         """Return the contest's time at a moment: the clock stands still in removed stretches."""
@@ -82,14 +85,45 @@ class Rules:
     def is_in_time(self, sent: "Submission") -> bool:
         """Return True if the team's clock ran when it sent this. A submission at the very end is late."""
         own = self.personal.get((sent.team, sent.problem))
-        start, end = (own.start, own.end) if own else (NO_TIME, self.duration)
+        start = own.start if own else NO_TIME
+        end = self._end(sent.team, sent.problem)
         return sent.at >= max(start, NO_TIME) and (end is None or sent.at < end)
 
     def late_at(self, team: str, problem: str, at: timedelta) -> timedelta:
         """Return when a late submission that the jury lets count is taken as sent."""
-        own = self.personal.get((team, problem))
-        end = own.end if own else self.duration
+        end = self._end(team, problem)
         return at if end is None else min(at, end - LAST_MOMENT)
+
+    def lateness(self, team: str, problem: str, at: timedelta) -> Lateness | None:
+        """Return what a submission loses for being late work; None if it is not."""
+        work = self._late_work(team, problem)
+        found = work.penalty.lateness(work.deadline, at, self.removed) if work else None
+        if found and self.scoring is Scoring.ICPC:
+            # A problem is solved or not, so nothing can be deducted.
+            return found._replace(percent=0)
+        return found
+
+    def after_deduction(self, sent: "Submission", points: float) -> float:
+        """Return what is left of a submission's points."""
+        lateness = self.lateness(sent.team, sent.problem, sent.at)
+        return lateness.deduct(points) if lateness else points
+
+    def _late_work(self, team: str, problem: str) -> LateWork | None:
+        """Return the terms of late work with the team's own deadline."""
+        work = self.late_work.get(problem)
+        if work is None:
+            return None
+        own = self.personal.get((team, problem))
+        if own and own.end is not None:
+            return work._replace(deadline=own.end)
+        return work
+
+    def _end(self, team: str, problem: str) -> timedelta | None:
+        """Return from when on nothing counts that a team sends for a problem."""
+        if work := self._late_work(team, problem):
+            return work.penalty.end(work.deadline, self.removed)
+        own = self.personal.get((team, problem))
+        return own.end if own else self.duration
 
 
 @dataclass(frozen=True, slots=True)
@@ -251,7 +285,7 @@ def _solving(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
         if is_pending(sent, hidden_from):
             pending += 1
         elif sent.verdict == ACCEPTED:
-            return Cell(judged + 1, pending, rules.played_by(sent), problem.points, solved=True)
+            return Cell(judged + 1, pending, rules.played_by(sent), rules.after_deduction(sent, problem.points), solved=True)
         elif sent.verdict not in rules.free_verdicts:
             judged += 1
     return Cell(judged, pending)
@@ -272,10 +306,12 @@ def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submissi
     best = 0.0
     subtasks = BestSubtasks(problem)
     for sent in judged:
-        own = problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand)
+        own = rules.after_deduction(sent, problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand))
         best = max(best, own)
         if rules.scoring is Scoring.SUBTASKS and sent.subtasks:
-            subtasks.add(sent.subtask_points, sent.max_score)
+            # Each subtask by itself: those that were solved in time keep their points, and late work can add others.
+            earned = {subtask: rules.after_deduction(sent, points) for subtask, points in sent.subtask_points.items()}
+            subtasks.add(earned, sent.max_score)
             best = max(best, subtasks.total)
         yield sent, own if rules.scoring is Scoring.LAST else best
 

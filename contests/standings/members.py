@@ -12,7 +12,7 @@ _OF_VERDICT = ("job", "verdict", "score", "maxScore")
 _OF_SENDING = ("submission", "participant", "name", "round", "problem", "sentAt", "counts", "late", "state", "attempt")
 ADDED: dict[str, dict[int, tuple[str, ...]]] = {
     "the results": {1: (*OF_FIRST_RELEASE, "despite", "rules", "problems", "teams", "subtasks", "standings"), 2: ("medals", "awards")},
-    "the rules": {1: ("scoring", "startsAt", "endsAt", "penaltyMinutes", "compileErrorsCost", "removed"), 2: ("personal",)},
+    "the rules": {1: ("scoring", "startsAt", "endsAt", "penaltyMinutes", "compileErrorsCost", "removed"), 2: ("personal",), 4: ("late",)},
     "a problem": {1: ("id", "title", "points"), 3: ("version", "versions")},
     "a team": {1: ("id", "name", "groups", "ranked", "penaltyMinutes"), 2: ("affiliation", "disqualified")},
     "a result": {1: (*_OF_SENDING, *_OF_VERDICT), 2: ("byHand", "subtasks"), 3: ("version",)},

@@ -5,7 +5,7 @@ import json
 from collections.abc import Iterator, Mapping
 from typing import Any
 
-from contests.standings.personal import personal_rule, recorded_timetable
+from contests.standings.personal import late_rule, personal_rule, recorded_timetable
 from contests.standings.points import Subtask, VersionPoints, as_configured
 from contests.standings.published import Document, moment, problem_of
 
@@ -25,7 +25,9 @@ def facts_of_contest(document: Document, rows: Rows) -> Iterator[Fact]:
     rules = {**document["rules"], "startsAt": moment(document["rules"]["startsAt"]), "endsAt": _moment(document["rules"]["endsAt"])}
     rules["removed"] = [[moment(begin), moment(end)] for begin, end in rules["removed"]]
     yield from ((f"the rule {name}", rules[name], true) for name, true in _rules(rows).items())
-    yield "personal time", document["rules"].get("personal", []), personal_rule(recorded_timetable(rows))
+    times = recorded_timetable(rows)
+    yield "personal time", document["rules"].get("personal", []), personal_rule(times)
+    yield "the rule for late work", document["rules"].get("late", []), late_rule(times)
     published = {problem["id"]: float(problem["points"]) for problem in document["problems"]}
     yield "the table of points", published, {name: float(task["points"]) for name, task in _problems(rows).items()}
     yield "the list of problems", sorted(problem["id"] for problem in document["problems"]), sorted(_problems(rows))

@@ -13,17 +13,21 @@ from typing import Any
 
 from contests.standings.awards import Medals, awards
 from contests.standings.compute import FREE, LAST_MOMENT, MINUTE, Cell, Problem, Row, Rules, Scoring, Standings, Submission, Team, standings
-from contests.standings.personal import published_clocks
+from contests.standings.personal import published_clocks, published_late_work
 from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, identify_subtasks
 
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 3
+VERSION = 4
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
+
+Version 4 adds the rule `late`.
 """
+VERSION_WITHOUT_LATE_WORK = 3
+"""A contest that takes no late work is published in this version, so that the checkers of earlier releases still read it."""
 
 
 def table_of(document: Document) -> list[dict[str, object]]:
@@ -57,6 +61,7 @@ def _standings(document: Document) -> Standings:
         _rules(document["rules"], start),
         personal=published_clocks(document, start),
         first_by_points=document["version"] >= 3,
+        late_work=published_late_work(document, start),
     )
     if document["version"] >= 3:
         problems = problems_in(document)

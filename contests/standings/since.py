@@ -11,6 +11,18 @@ from contests.standings.published import Document
 from judging.rules.states import OPEN
 from judging.text import instant, many
 
+RULING_TABLES = (
+    "activity",
+    "round",
+    "assignment",
+    "participant",
+    "disqualification",
+    "interruption",
+    "window_length",
+    "personal_time",
+    "late_period",
+)
+
 
 class Counted(NamedTuple):
     """How a submission stands in the results: whether it counts, and the job or the jury's row whose verdict it has."""
@@ -62,8 +74,7 @@ def later_changes(ledger: Ledger, published: Published) -> Iterator[str]:
         yield f"for {judged} of the submissions another job counts since these results were published"
     if moved := len(listed.keys() ^ latest.keys()) + sum(listed[key].counts != latest[key].counts for key in kept):
         yield f"{many(moved, 'submission')} began or ceased to count since these results were published"
-    ruling = ("activity", "round", "assignment", "participant", "disqualification", "interruption", "window_length", "personal_time")
-    if any(before.rows[table] != after.rows[table] for table in ruling):
+    if any(before.rows[table] != after.rows[table] for table in RULING_TABLES):
         yield "the contest's settings, problems or teams have changed since these results were published"
     for record in changes(ledger.threads[published.contest], "withdrawal"):
         if added_row(record).get("publication_id") == str(published.record.job):

@@ -7,6 +7,7 @@ from enum import IntEnum
 from typing import NamedTuple, Self
 
 from contests.standings.compute import NO_TIME, TeamClock
+from contests.standings.late import Lateness, LatePenalty, LateWork, clock_end
 
 
 class Phase(IntEnum):
@@ -50,12 +51,19 @@ class Part:
     length: timedelta | None = None
     is_cancelled: bool = False
     """True if the contest ends before this part begins. It never opens, not even in extra time."""
+    late: LatePenalty | None = None
+    """The terms on which work counts after the end of the `period`."""
 
     @classmethod
-    def within(cls, contest: Window, own: Window, *, id_: str, position: int, title: str, length: timedelta | None) -> Self:
-        """Return a part that has its `own` start and end in a contest."""
+    def within(
+        cls, contest: Window, own: Window, *, id_: str, position: int, title: str, length: timedelta | None, late: LatePenalty | None = None
+    ) -> Self:
+        """Return a part that has its `own` start and end in a contest. Late work needs a deadline, and no personal windows."""
         is_cancelled = own.start is not None and contest.has_ended(own.start)
-        return cls(id_, position, title, Window.shared_by(contest, own), length, is_cancelled)
+        period = Window.shared_by(contest, own)
+        if is_cancelled or length or period.end is None:
+            late = None
+        return cls(id_, position, title, period, length, is_cancelled, late)
 
 
 class PersonalWindow(NamedTuple):
@@ -84,6 +92,11 @@ class Timetable:
     starts: Mapping[tuple[str | None, str | None], datetime] = field(default_factory=dict)
     extras: Mapping[tuple[str | None, str | None], timedelta] = field(default_factory=dict)
 
+    @property
+    def takes_late_work(self) -> bool:
+        """Return True if work counts after the deadline of any part."""
+        return any(part.late for part in self.parts)
+
     def part(self, key: object) -> Part:
         """Return the part with this id."""
         return {part.id: part for part in self.parts}[str(key)]
@@ -97,7 +110,7 @@ class Timetable:
         return self.starts.get((team, part.id)) if part.length else None
 
     def window(self, part: Part, team: str | None) -> Window:
-        """Return when a team may work or, until it starts its window, when it may start.
+        """Return when a team may work, up to its deadline, or, until it starts its window, when it may start.
 
         A window stands still in an interruption. It ends with the period at the latest, and extra time moves that end too.
         """
@@ -105,18 +118,36 @@ class Timetable:
         period = Window(part.period.start, part.period.end and part.period.end + extra)
         if started is None or part.length is None:
             return period
-        end = started + part.length + extra
-        for stopped, resumed in sorted(self.stops):
-            if stopped < end and resumed > started:
-                end += resumed - max(stopped, started)
+        end = clock_end(started, part.length + extra, self.stops)
         return Window.shared_by(period, Window(started, end))
+
+    def counting_window(self, part: Part, team: str | None) -> Window:
+        """Return when a team's submissions count: in its window, and as late work after that."""
+        window = self.window(part, team)
+        if part.late is None or window.end is None:
+            return window
+        return Window(window.start, part.late.end(window.end, self.stops))
+
+    def lateness(self, part: Part, team: str | None, *, at: datetime) -> Lateness | None:
+        """Return what a team's work costs at this moment; None if it is not late work."""
+        deadline = self.window(part, team).end
+        if part.late is None or deadline is None:
+            return None
+        return part.late.lateness(deadline, at, self.stops)
+
+    def late_work(self, *, since: datetime) -> dict[str, LateWork]:
+        """Return the terms of the parts that take late work, by their ids. Deadlines count from the start of the contest."""
+        return {part.id: LateWork(part.period.end - since, part.late) for part in self.parts if part.late and part.period.end}
 
     def whole(self, part: Part) -> Window:
         """Return the time in which any team may work."""
         if part.is_cancelled:
             return part.period
-        ends = [end for team, _ in self.extras if (end := self.window(part, team).end)]
-        return Window(part.period.start, part.period.end and max([part.period.end, *ends]))
+        if part.period.end is None:
+            return part.period
+        teams = {None, *(team for team, _ in self.extras)}
+        ends = [self.counting_window(part, team).end for team in teams]
+        return Window(part.period.start, max(filter(None, ends)))
 
     def is_sealed(self, part: Part, team: str | None, *, at: datetime) -> bool:
         """Return True while a team may know nothing of a part: it has not started its window, and somebody still has time."""
@@ -132,10 +163,10 @@ class Timetable:
         """Return where a team is in a part."""
         if part.is_cancelled or self.is_sealed(part, team, at=at):
             return Phase.COMING
-        return self.window(part, team).phase(at)
+        return self.counting_window(part, team).phase(at)
 
     def overtime_until(self, at: datetime) -> datetime | None:
-        """Return when the last extra time ends, if nothing else is left of the contest at this moment."""
+        """Return when the last extra time or time for late work ends, if nothing else is left of the contest at this moment."""
         if not all(part.period.has_ended(at) for part in self.parts):
             return None
         return max((end for part in self.parts if (end := self.whole(part).end) and end > at), default=None)

@@ -1,4 +1,6 @@
-"""The data of failed tests, for the jury alone: what the judging machine sent, with the lines marked that differ.
+"""The data of failed tests: what the runner sent, with the lines marked that differ.
+
+It is for the jury. `contests.site.sample_runs` chooses what a team reads of it.
 
 It comes from a runner: what cannot be read is left out, and nothing in it is believed to be there.
 """

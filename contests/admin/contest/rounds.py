@@ -7,7 +7,7 @@ from django.contrib import admin
 from django.http import HttpRequest
 from unfold.admin import TabularInline
 from unfold.enums import ActionVariant
-from unfold.widgets import UnfoldAdminTextInputWidget
+from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
 from contests.access import Window
 from contests.admin.contest.plain_forms import RoundForm
@@ -16,15 +16,16 @@ from contests.admin.shared import html
 from contests.admin.shared.actions import Note, Said, act
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.shared.time_change import SavedChange, TimeChange
+from contests.admin.shared.time_change import SavedChange, TimeChange, switch
 from contests.admin.shared.time_fields import LengthField, MomentField
 from contests.models import Activity, Round, WindowLength
 from contests.pools import routing
 from contests.schedule import store
 from contests.schedule.part_changes import SavePart
 from contests.schedule.prepare import ONLY_PART
-from contests.schedule.values import Change
-from contests.standings.compute import MINUTE
+from contests.schedule.values import KEEP, Change, Keep
+from contests.standings.compute import MINUTE, Scoring
+from contests.standings.late import ALL, MOST_DAYS, LatePenalty
 from judging.models import Lane
 from judging.transactions import remove_unused
 from runners.registration import note_pools
@@ -36,6 +37,23 @@ class PartForm(TimeChange):
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget({"placeholder": "Day 2"}))
     opens_at = MomentField(label="Start", required=False)
     closes_at = MomentField(label="Deadline", required=False, help_text="Empty: the end of the contest.")
+    late_days = forms.IntegerField(
+        label="Days for late work",
+        required=False,
+        min_value=1,
+        max_value=MOST_DAYS,
+        widget=UnfoldAdminIntegerFieldWidget,
+        help_text="Submissions still count for so many days after the deadline, even after the contest's end. Empty: none.",
+    )
+    late_percent = forms.IntegerField(
+        label="Percent off for each day",
+        required=False,
+        min_value=0,
+        max_value=ALL,
+        widget=UnfoldAdminIntegerFieldWidget,
+        help_text="With 10, a submission keeps 90% of its points on the first late day, and 80% on the second.",
+    )
+    late_in_all_parts = switch("Use these terms of late work in all parts", "Parts with personal windows take no late work.")
     length = LengthField(
         label="Personal window",
         required=False,
@@ -53,6 +71,37 @@ class PartForm(TimeChange):
         window = WindowLength.objects.filter(round=self.part.id).first()
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
         self.fields["opens_at"].help_text = f"{html.zone_name()}. Empty: with the contest."
+        self._offer_late_work()
+
+    def _offer_late_work(self) -> None:
+        """Show the part's terms of late work. A new part starts with those of the last one."""
+        parts = self.contest.rounds.select_related("late_period").order_by("position")
+        others = parts.exclude(id=self.part.id)
+        model = self.part if self.part is self.row else others.last()
+        late = model.late_penalty if model else None
+        if late:
+            self.initial.update(late_days=late.days, late_percent=late.percent_per_day)
+        elif self.contest.scoring == Scoring.ICPC:
+            # There are no points to deduct.
+            del self.fields["late_days"], self.fields["late_percent"]
+        if "late_days" not in self.fields or not others.exists():
+            del self.fields["late_in_all_parts"]
+
+    def clean(self) -> dict[str, Any]:
+        """Ask for both numbers of late work, or for neither."""
+        said = self.cleaned_data
+        if not {"late_days", "late_percent"} & self.errors.keys():
+            if said.get("late_days") and said.get("late_percent") is None:
+                self.add_error("late_percent", "Enter what a late day costs. With 0 it costs nothing.")
+            elif said.get("late_percent") and not said.get("late_days"):
+                self.add_error("late_days", "Enter for how many days late work counts, or empty both fields.")
+        return super().clean()
+
+    def _late_penalty(self, said: Said) -> LatePenalty | Keep | None:
+        """Return the terms that were typed. A client that does not know these fields leaves the terms as they are."""
+        if "late_days" not in self.fields or "late_days" not in self.data:
+            return KEEP
+        return LatePenalty(said["late_percent"], said["late_days"]) if said["late_days"] else None
 
     def _ask_for_first_title(self) -> None:
         """Ask what the first part is called, if it has no name of its own and now gets a second beside it."""
@@ -81,7 +130,15 @@ class PartForm(TimeChange):
     def describe(self, said: Said) -> Change:
         minutes = said["length"] // MINUTE if said["length"] else None
         period = Window(said["opens_at"], said["closes_at"])
-        return SavePart(self.part.id, said["title"], period, minutes, first_title=said.get("first_title", ""))
+        return SavePart(
+            self.part.id,
+            said["title"],
+            period,
+            minutes,
+            first_title=said.get("first_title", ""),
+            late=self._late_penalty(said),
+            late_in_all_parts=said.get("late_in_all_parts", False),
+        )
 
 
 def save_part(said: Said) -> str:

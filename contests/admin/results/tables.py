@@ -45,12 +45,12 @@ def results_csv(viewer: Viewer, group: str | None = None) -> bytes:
 
 def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now, group=group)
-    columns, manual = _columns(viewer.contest, board), _set_by_hand(viewer.contest)
+    columns, manual, late = _columns(viewer.contest, board), _set_by_hand(viewer.contest), _late_work(viewer.contest, board)
     totals = {Scoring.ICPC: ["solved", "minutes"], Scoring.POINTS_AND_TIME: ["points", "time"]}.get(board.scoring, ["points"])
     everybody = teams_of(viewer.contest).select_related("disqualification")
     teams = {str(team.id): team for team in everybody if group is None or group in team.groups}
     rows: list[list[object]] = [
-        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, manual[row.team.id])]
+        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, manual[row.team.id], late[row.team.id])]
         for row in board.table.rows
         if row.team.id in teams
     ]
@@ -77,6 +77,16 @@ def _set_by_hand(contest: Activity) -> dict[str, set[str]]:
     return found
 
 
+def _late_work(contest: Activity, board: Board) -> dict[str, set[str]]:
+    """Return the problems for which each team has sent late work."""
+    found: dict[str, set[str]] = defaultdict(set)
+    counting = contest.submissions.counting().filter(lane__in=list(board.rules.late_work))
+    for team, problem, sent_at in counting.values_list("team", "lane", "created_at"):
+        if board.rules.lateness(str(team), str(problem), sent_at - board.start):
+            found[str(team)].add(str(problem))
+    return found
+
+
 def _who(team: Participant) -> list[str]:
     return [team.name, team.user.get_username(), team.affiliation, ", ".join(team.groups)]
 
@@ -95,8 +105,15 @@ def _number(points: float) -> float:
     return float(text) if "." in text else int(text)
 
 
-def _notes(row: Row, columns: Sequence[Column], manual: set[str]) -> str:
-    by_hand = ", ".join(heading for heading, problems in columns[: len(row.cells)] if problems[0] in manual)
+def _notes(row: Row, columns: Sequence[Column], manual: set[str], late: set[str]) -> str:
+    of_problems = columns[: len(row.cells)]
+    by_hand = ", ".join(heading for heading, problems in of_problems if problems[0] in manual)
+    sent_late = ", ".join(heading for heading, problems in of_problems if problems[0] in late)
     pending = sum(cell.pending for cell in row.cells.values())
-    notes = {"guest": not row.team.ranked, f"verdict set by hand: {by_hand}": by_hand, f"{pending} without a verdict": pending}
+    notes = {
+        "guest": not row.team.ranked,
+        f"verdict set by hand: {by_hand}": by_hand,
+        f"late work: {sent_late}": sent_late,
+        f"{pending} without a verdict": pending,
+    }
     return "; ".join(note for note, applies in notes.items() if applies)

@@ -7,6 +7,7 @@ from django.utils.html import format_html, format_html_join
 
 from contests.access import clock_start, has_ended, has_started
 from contests.admin.shared import html
+from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
 from contests.models import Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
 from contests.schedule.contest_changes import AddMinutes, EndNow
@@ -29,9 +30,11 @@ def consequences_of(plan: Plan, *, is_saved: bool = False) -> Iterator[str]:
     """Yield what follows from a change, the gravest first. After saving, the caller's own sentence names the contest's times."""
     yield from _problems(plan)
     yield from _submissions(plan, is_saved=is_saved)
+    yield from effects_on_results(plan)
     if not is_saved:
         yield from _contest(plan)
     yield from _parts(plan)
+    yield from terms_of_late_work(plan)
     yield from _windows(plan)
     if isinstance(plan.change, GiveExtraTime | MoveProblem | AddProblems):
         # These concern the freeze only where extra time holds back its results.
@@ -151,7 +154,7 @@ def _part(change: PartChange, now: datetime) -> str:
         window = f", with a window of {many(part.length // MINUTE, 'minute')} for each team"
     elif change.before and change.before.length:
         window = ", without personal windows"
-    is_over = " It is over." if part.period.has_ended(now) else ""
+    is_over = " It is over." if part.period.has_ended(now) and not part.late else ""
     return format_html("{} runs from {} {}{}.{}", part.title, start, end, window, is_over)
 
 

@@ -9,6 +9,7 @@ from typing import Any
 from PIL.ImageColor import colormap, getrgb
 
 from contests.standings.compute import Scoring
+from contests.standings.late import Lateness
 from contests.standings.points import DIGITS, Problem
 from runners.agent import VERSION
 from runners.agent.judging.verdicts import Verdict
@@ -48,12 +49,14 @@ def max_score_of(problem: Problem, scoring: Scoring) -> float | None:
     return None if points is None else round(points, DIGITS)
 
 
-def score_of(problem: Problem, scoring: Scoring, *, verdict: str, points: float | None) -> float | None:
+def score_of(problem: Problem, scoring: Scoring, *, verdict: str, points: float | None, lateness: Lateness | None = None) -> float | None:
     """Return the score of a judgement that gives `points` where points decide. The standard has no negative score."""
     if scoring is Scoring.ICPC:
         return None
     if scoring is Scoring.POINTS_AND_TIME:
         points = problem.points if verdict == Verdict.ACCEPTED else 0
+    if lateness:
+        points = lateness.deduct(points or 0)
     return round(max(points or 0, 0), DIGITS)
 
 

@@ -45,6 +45,8 @@ def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[
     """A submission that does not count is left out. If it came too late, its own team sees that it arrived."""
     timed, own = _timed(view, row), Item("submissions", submission(view, row))
     problem, shown_problem = view.worth[row.lane_id], view.shown_worth[row.lane_id]
+    if not view.access.shows_results(row.part_id):
+        attempts = []
     results = list(_results(view, row, attempts, problem))
     counts = row.kind == SubmissionKind.COUNTING and view.setup.rules.is_in_time(timed)
     if view.audience.is_jury:
@@ -88,19 +90,20 @@ def _results(view: View, row: ContestSubmission, attempts: list[Attempt], proble
         code = f"{row.number}-{attempt.name}"
         is_current = attempt.by_hand if row.by_hand else attempt.job == row.job_id
         begun = {"id": code, "submission_id": str(row.number), "current": is_current}
-        yield Item("judgements", begun | _times(view, "start_", attempt.started_at) | _outcome(view, attempt, problem))
+        yield Item("judgements", begun | _times(view, "start_", attempt.started_at) | _outcome(view, row, attempt, problem))
         yield from _runs(view, code, attempt)
 
 
-def _outcome(view: View, attempt: Attempt, problem: Problem) -> Document:
+def _outcome(view: View, row: ContestSubmission, attempt: Attempt, problem: Problem) -> Document:
     if attempt.ended_at is None:
         return {}
     code = _type(view, attempt.verdict)
     points = problem.points_for(attempt.score or 0, attempt.max_score, by_hand=attempt.by_hand)
+    lateness = row.lateness(view.setup.rules, view.setup.start)
     return without_nulls(
         judgement_type_id=code,
         simplified_judgement_type_id=SIMPLIFIED.get(code, code),
-        score=score_of(problem, view.setup.rules.scoring, verdict=attempt.verdict, points=points),
+        score=score_of(problem, view.setup.rules.scoring, verdict=attempt.verdict, points=points, lateness=lateness),
         max_run_time=_seconds(attempt.slowest_ms) if view.feedback.tests else None,
         **_times(view, "end_", attempt.ended_at),
     )
