@@ -5,7 +5,7 @@ Settings name this module before there are models, so those are imported where t
 
 from __future__ import annotations
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -38,6 +38,7 @@ class Page:
 
 CONTEST = (
     Page("Overview", "dashboard", "jury_overview", "judging.view_submission"),
+    Page("Progress", "grid_on", "jury_progress", "judging.view_submission"),
     Page("Submissions", "upload_file", "jury_submissions", "judging.view_submission"),
     Page("Clarifications", "forum", "jury_clarifications", "contests.view_clarification"),
     Page("Scoreboard", "leaderboard", "jury_scoreboard", "judging.view_submission"),
@@ -79,12 +80,14 @@ ADVANCED = (
 
 def navigation(request: HttpRequest) -> list[dict[str, Any]]:
     """Return the side bar in Unfold's terms. An account sees only what it may open."""
+    from contests.site.wording import worded  # noqa: PLC0415
+
     contest, others = _contests(request)
     shared = [*_others(request, others), *_entries(request, OUTSIDE, {})]
     groups: list[dict[str, Any]] = [
         {"title": contest.title if contest else "", "items": _of_contest(request, contest) if contest else []},
         {"title": "Judging", "items": _entries(request, JUDGING, {"runners_runner": _runners_mark(request)})},
-        {"title": "Outside this contest" if contest else "Contests and users", "items": shared},
+        {"title": worded("Outside this contest", contest) if contest else "Contests and users", "items": shared},
         {"title": "Advanced", "collapsible": True, "items": _entries(request, ADVANCED, {})},
     ]
     return [group for group in groups if group["items"]]
@@ -110,12 +113,31 @@ def may_open(request: HttpRequest, page: Page) -> bool:
     return request.user.has_perm(page.permission) and (found is None or bool(found.is_open_to(request)))
 
 
+def _pages_of(contest: Activity) -> list[Page]:
+    """Return the pages that a contest of this kind lists, in its words."""
+    from contests.models.options import is_class  # noqa: PLC0415
+    from contests.site.wording import worded  # noqa: PLC0415
+
+    pages = {page.route: replace(page, title=worded(page.title, contest)) for page in CONTEST}
+    if not hasattr(contest, "shadow"):
+        del pages["jury_shadow"]
+    if not is_class(contest):
+        del pages["jury_progress"]
+        return list(pages.values())
+    del pages["jury_scoreboard"]
+    if contest.printing:
+        pages["jury_balloons"] = replace(pages["jury_balloons"], title="Printing", icon="print")
+    else:
+        del pages["jury_balloons"]
+    return list(pages.values())
+
+
 def _of_contest(request: HttpRequest, contest: Activity) -> list[dict[str, Any]]:
     questions: int = contest.questions  # type: ignore[attr-defined]
     marks = {"jury_clarifications": _mark(str(questions or ""), "warn"), "jury_balloons": _to_deliver(request, contest)}
     found = []
-    for page in CONTEST:
-        if not may_open(request, page) or (page.route == "jury_shadow" and not hasattr(contest, "shadow")):
+    for page in _pages_of(contest):
+        if not may_open(request, page):
             continue
         path = reverse(page.route, args=[contest.slug])
         is_open = request.path == path if page.route == "jury_overview" else request.path.startswith(path)
@@ -190,7 +212,7 @@ def _found(request: HttpRequest) -> tuple[Activity | None, list[Activity]]:
         is_running=started_now() & ~ended_now(),
         is_near=Q(closes_at__gt=Clock(), opens_at__lt=Clock() + SOON),
     )
-    in_order = found.select_related("shadow").order_by("-is_here", "is_over", F("opens_at").asc(nulls_last=True), "-created_at")
+    in_order = found.select_related("shadow", "options").order_by("-is_here", "is_over", F("opens_at").asc(nulls_last=True), "-created_at")
     nearest: list[Any] = [*in_order[: MOST_OTHERS + 1], None]
     return nearest[0], [one for one in nearest[1:] if one is not None and one.is_near]
 

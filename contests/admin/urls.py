@@ -18,6 +18,7 @@ from contests.admin.submissions import detail_view as submission
 from contests.admin.submissions import list_view as submissions
 from contests.admin.teams import detail_view as team
 from contests.admin.teams import list_view as teams
+from contests.admin.teams import progress
 from contests.admin.writing import urls as writing
 
 ONE = "<slug:slug>/submissions/<uuid:submission>/"
@@ -37,6 +38,7 @@ urlpatterns = [
     path("<slug:slug>/rejudgings/", rejudgings.listed, name="jury_rejudgings"),
     path("<slug:slug>/rejudgings/<uuid:batch>/", rejudgings.page, name="jury_rejudging"),
     path("<slug:slug>/scoreboard/", scoreboard.page, name="jury_scoreboard"),
+    path("<slug:slug>/progress/", progress.page, name="jury_progress"),
     path("<slug:slug>/ceremony/", ceremony.page, name="jury_ceremony"),
     path("<slug:slug>/ceremony/reveal", ceremony.reveal, name="jury_ceremony_reveal"),
     path("<slug:slug>/problems/", problems.page, name="jury_problems"),

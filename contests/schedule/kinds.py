@@ -47,7 +47,7 @@ KINDS = {
         ContestKind.CLASS,
         "Class: joining code, full feedback, practice, private points",
         Scoring.BEST,
-        Feedback.EVERYTHING,
+        Feedback.FAILED_TEST,
         scoreboard_hidden=True,
         practice_after_end=True,
         has_joining_code=True,

@@ -5,6 +5,7 @@ from datetime import datetime
 from django import template
 from django.utils.formats import date_format
 
+from contests.models.options import is_class
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Rules, Scoring
 
@@ -20,10 +21,12 @@ def time_beside(at: datetime, other: datetime | None) -> str:
 
 @register.filter
 def contest_minute(at: datetime, viewer: Viewer) -> int | None:
-    """Return the minute as the ranking counts it; None outside the contest, where time does not count, and with personal windows."""
+    """Return the minute as the ranking counts it; None outside the contest, where time does not count, with windows, and in a class."""
     start, times = viewer.window.start, viewer.timetable
     is_timed = viewer.contest.scoring in (Scoring.ICPC, Scoring.POINTS_AND_TIME) and not any(part.length for part in times.parts)
     if not is_timed or start is None or at < start or viewer.window.has_ended(at):
+        return None
+    if is_class(viewer.contest):
         return None
     removed = tuple((stop.starts_at - start, stop.ends_at - start) for stop in viewer.interruptions)
     return Rules(duration=None, removed=removed).played(at - start) // MINUTE

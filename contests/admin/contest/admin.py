@@ -38,6 +38,7 @@ from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.pools import reservation, routing
 from contests.schedule import prepare, store
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
 from judging.models import Lane
@@ -228,7 +229,7 @@ class ActivityPages(Settled):
     )
     def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
-        words = f"{many(taken, 'team')} joined {row.title}."
+        words = f"{many(taken, worded('team', row))} joined {row.title}."
         return after_import(request, row, words, lines=said["lines"], generated=generated)
 
     @act(
@@ -261,7 +262,8 @@ class ActivityPages(Settled):
     )
     def copy_teams(self, request: HttpRequest, row: Activity, said: Said) -> str:
         """Let the teams of an earlier contest take part."""
-        return f"{many(copying.copy_teams(row.id, source=said['source']), 'team')} joined {row.title}."
+        joined = copying.copy_teams(row.id, source=said["source"])
+        return f"{many(joined, worded('team', row))} joined {row.title}."
 
     @act(
         "Copy problems from another contest",

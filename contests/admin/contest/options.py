@@ -20,6 +20,8 @@ from contests.schedule.practice import FOLLOWED_OPTIONS
 from runners.agent.judging.language_table import languages
 
 MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
+NOT_IN_A_CLASS = MEDALS | {"medal_shares", "balloons_in_freeze"}
+"""A class's form carries these unseen, so they keep their values."""
 
 
 def _switch(label: str, help_text: str) -> forms.BooleanField:
@@ -45,7 +47,8 @@ class OptionsForm(forms.Form):
         label="Teams learn about a submission",
         choices=Feedback.choices,
         widget=UnfoldAdminSelectWidget,
-        help_text="Always also the compiler's messages, and the points where points decide.",
+        help_text="Always also the compiler's messages and, except in an exam, the points where points decide. An exam shows all results "
+        "when the last team's time in a part is over. Without a deadline, it shows them when you choose another level.",
     )
     simplified_verdicts = _switch(
         "Teams read the World Finals' verdicts",
@@ -76,6 +79,9 @@ class OptionsForm(forms.Form):
         self.options = options
         self.initial.update({name: getattr(options, name) for name in OPTIONS})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
+        if options.kind == ContestKind.CLASS:
+            for name in NOT_IN_A_CLASS:
+                self.fields[name].widget = forms.HiddenInput()
         if self.is_bound:
             for name in self._unknown_to_client().difference(self.data):
                 self.fields[name].disabled = True
@@ -104,6 +110,8 @@ class OptionsForm(forms.Form):
 
     def medal_cut_offs(self) -> list[str]:
         """Return where the stored medals end. A refused form has written on its own copy of the contest."""
+        if self.options.kind == ContestKind.CLASS:
+            return []
         contest = Activity.objects.get(id=self.options.activity_id)
         return cut_offs(contest, proposed_medals(contest))
 

@@ -16,8 +16,11 @@ from unfold.widgets import (
 )
 
 from contests.admin.contest.options import OPTIONS, OptionsForm
+from contests.admin.shared.actions import make_optional
+from contests.admin.shared.dialog_wording import word_fields
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity, options_of
+from contests.models.options import is_class
 from contests.site.viewer import Viewer
 from contests.standings import Scoring
 from judging.text import REASON_LENGTH
@@ -107,6 +110,9 @@ class SettingsForm(forms.ModelForm, OptionsForm):
         self.load_options(options_of(self.instance))
         if not has_started:
             del self.fields["reason"]
+        elif is_class(self.instance):
+            make_optional(self.fields["reason"])
+        word_fields(self, self.instance)
 
     def effects(self) -> tuple[str, ...]:
         """Return nothing: the form says all. The template of dialogs asks for it."""

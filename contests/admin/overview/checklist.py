@@ -14,12 +14,14 @@ from contests.admin.shared import html
 from contests.admin.shared.html import page_of
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.models import Activity, Clarification, Participant, options_of
+from contests.models.options import is_class
 from contests.problems.statements import State
 from contests.publishing import held_rejudgings, newest, readiness, superseded
 from contests.schedule.plan import parts_outside
 from contests.schedule.store import schedule_of
 from contests.site.languages import missing
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.text import many
@@ -58,11 +60,11 @@ def before_start(viewer: Viewer, rows: Sequence[Row], refused: Mapping[str, str]
     steps = reverse("jury_overview", args=[viewer.contest.slug])
     return [
         _times(viewer.contest),
-        *_problems(rows, refused, steps),
+        *_problems(viewer.contest, rows, refused, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
         *_teams(viewer.contest, steps),
-        _machines(rows),
+        _machines(viewer.contest, rows),
         *_languages(viewer.contest),
     ]
 
@@ -75,7 +77,7 @@ def _times(contest: Activity) -> Check:
     return Check(WRONG, f"Outside the contest's times: {outside}", "Change the parts", parts)
 
 
-def _problems(rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> Iterator[Check]:
+def _problems(contest: Activity, rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> Iterator[Check]:
     show = ("Show", f"{steps}?step=problems")
     for name in refused:
         yield Check(WRONG, f"{name} cannot be used", *show)
@@ -87,7 +89,8 @@ def _problems(rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> It
         if row.readability.state is State.INCOMPLETE:
             yield Check(WARNING, f"The statement of {row.balloon.letter} is incomplete. {' '.join(row.readability.notes[:3])}", *show)
     if without := [row.balloon.letter for row in rows if row.readability.state is State.MISSING]:
-        yield Check(WARNING, f"No statement in the package of {', '.join(without)}: teams need it on paper", *show)
+        words = worded("No statement in the package of {}: teams need it on paper", contest)
+        yield Check(WARNING, words.format(", ".join(without)), *show)
     yield Check(DONE, many(len(rows), "problem")) if rows else Check(TO_DO, "No problems yet", *show)
 
 
@@ -103,43 +106,49 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     tally = tried(with_some)
     again = ("Try all", reverse("jury_try", args=[contest.slug]), "post", "judging.verify_problemversion")
     if tally.open:
-        yield Check(BUSY, f"Jury solutions: {tally.over} of {tally.total} tried")
+        yield Check(BUSY, worded(f"Jury solutions: {tally.over} of {tally.total} tried", contest))
     elif untried:
-        yield Check(TO_DO, "Jury solutions not tried yet", *again)
+        yield Check(TO_DO, worded("Jury solutions not tried yet", contest), *again)
     for row in with_some:
-        yield from _surprises(row)
+        yield from _surprises(contest, row)
     if with_some and not untried and tally.total and tally.kept == tally.total:
-        yield Check(DONE, f"All {tally.total} jury solutions fared as expected")
-    if without := [row.balloon.letter for row in rows if not row.statement.solutions]:
+        yield Check(DONE, worded(f"All {tally.total} jury solutions fared as expected", contest))
+    without = [row.balloon.letter for row in rows if not row.statement.solutions]
+    # A teacher often has only tests, so that is no open task in a class.
+    if without and not is_class(contest):
         yield Check(TO_DO, f"No jury solution in the package of {', '.join(without)}")
 
 
-def _surprises(row: Row) -> Iterator[Check]:
+def _surprises(contest: Activity, row: Row) -> Iterator[Check]:
     if row.trial is None or row.tally is None or row.tally.open:
         return
     show = ("Show", reverse("admin:judging_verification_change", args=[row.trial.id]))
     kinds = ((WRONG, row.tally.broken, "got another verdict than expected"), (WARNING, row.tally.unjudged, "could not be judged"))
     for state, count, words in kinds:
         if count:
-            yield Check(state, f"{row.balloon.letter}: {count} of {row.tally.total} jury solutions {words}", *show)
+            yield Check(state, f"{row.balloon.letter}: {count} of {row.tally.total} {worded('jury solutions', contest)} {words}", *show)
 
 
 def _teams(contest: Activity, steps: str) -> Iterator[Check]:
     """Teams that join by themselves chose their own passwords, which printing would replace."""
     count, address = Participant.objects.filter(activity=contest).count(), f"{steps}?step=teams"
+    teams = many(count, worded("team", contest))
     if options_of(contest).joining_code:
-        yield Check(DONE, f"Teams join with a code: {count} so far", "Show the code", address)
+        yield Check(DONE, worded(f"Teams join with a code: {count} so far", contest), "Show the code", address)
         return
     if contest.enrolment_open:
-        yield Check(DONE, f"Anyone may join: {many(count, 'team')} so far", "Show", address)
+        yield Check(DONE, f"Anyone may join: {teams} so far", "Show", address)
         return
-    yield Check(DONE, many(count, "team")) if count else Check(TO_DO, "No teams yet", "Add teams", address)
+    if count:
+        yield Check(DONE, teams)
+    else:
+        yield Check(TO_DO, worded("No teams yet", contest), worded("Add teams", contest), address)
     if count and contest.sheet_made_at is None:
         address = reverse("admin:contests_activity_print_passwords", args=[contest.id])
         yield Check(TO_DO, "Passwords not printed", "Print", address, "dialog", "contests.reset_team_password")
 
 
-def _machines(rows: Sequence[Row]) -> Check:
+def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
     """Return how many machines are free for every problem, or which problem no machine can judge."""
     machines, fleet = reverse("admin:runners_runner_changelist"), queries.squads()
     able = {}
@@ -148,7 +157,7 @@ def _machines(rows: Sequence[Row]) -> Check:
         able[row.balloon.letter] = strength(Need(lane.problem_type, lane.external, frozenset(lane.pools)), fleet)
     lacking = [letter for letter, found in able.items() if not found.connected]
     if lacking:
-        what = "this contest" if len(lacking) == len(able) else ", ".join(lacking)
+        what = worded("this contest", contest) if len(lacking) == len(able) else ", ".join(lacking)
         return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
     words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
@@ -158,7 +167,7 @@ def _machines(rows: Sequence[Row]) -> Check:
 def _languages(contest: Activity) -> Iterator[Check]:
     if lacking := missing(contest):
         names = ", ".join(language.title for language in lacking)
-        words = f"No runner can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}"
+        words = worded(f"No runner can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}", contest)
         yield Check(WARNING, words, "Runners", reverse("admin:runners_runner_changelist"))
 
 
@@ -185,6 +194,8 @@ def _published(contest: Activity, results: str) -> Check:
 
 def _ceremony(viewer: Viewer) -> list[Check]:
     """Offer the ceremony while the freeze still hides results."""
+    if is_class(viewer.contest):
+        return []
     address = reverse("jury_ceremony", args=[viewer.contest.slug])
     offer = Check(TO_DO, "Optional: show the results on a projector first", "Award ceremony", address, permission="judging.view_submission")
     return [offer] if is_frozen(viewer.contest, at=viewer.now) else []
@@ -198,6 +209,7 @@ def after_end(viewer: Viewer) -> list[Check]:
     everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
     package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
     questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
+    archive = worded("Sources, results, teams and clarifications as one ZIP", contest)
     on_hold = held_rejudgings(contest).count()
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
     return [
@@ -220,8 +232,8 @@ def after_end(viewer: Viewer) -> list[Check]:
         *_ceremony(viewer),
         Check(TO_DO, _hidden(contest), "Reveal the scoreboard", reveal, "dialog", "contests.change_activity")
         if is_frozen(contest, at=viewer.now)
-        else Check(DONE, f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard"),
+        else Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest)),
         _published(contest, ready.sum),
-        Check(DONE, "Sources, results, teams and clarifications as one ZIP", "Download everything", everything, permission=READ_SOURCE),
-        Check(DONE, "The contest for the ICPC tools or another system", "Export contest package", package, permission=CHANGE_PACKAGES),
+        Check(DONE, archive, "Download everything", everything, permission=READ_SOURCE),
+        Check(DONE, worded("The contest for the ICPC tools or another system", contest), "Export contest package", package, permission=CHANGE_PACKAGES),
     ]

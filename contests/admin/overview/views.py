@@ -22,7 +22,9 @@ from contests.admin.shared.taken import matter_of, takers
 from contests.admin.submissions.rows import contest_time, rows_of
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
+from contests.admin.teams import progress
 from contests.models import Activity, Clarification, ContestSubmission, options_of
+from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import jury_rows
 from contests.site.colors import stylesheet
@@ -49,9 +51,10 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if viewer.phase == "before" or not _is_set_up(viewer.contest):
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     checks = allowed(after_end(viewer), request.user) if viewer.phase == "ended" else []
-    return shown(
-        request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **facts(viewer, public=is_public(request))
-    )
+    context = facts(viewer, public=is_public(request))
+    if is_class(viewer.contest):
+        context["progress"] = progress.first_rows(viewer, TOP)
+    return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
 
 
 def _is_set_up(contest: Activity) -> bool:
@@ -160,7 +163,7 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
         job = held[runner.id]
         away = not queries.answers(runner)
         if job:
-            state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id)), "busy")
+            state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id), by_name=is_class(viewer.contest)), "busy")
         else:
             lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
             silent = ("silent", "alarm" if lately else "off")
@@ -169,9 +172,9 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     return found
 
 
-def _judges(sent: ContestSubmission | None) -> str:
+def _judges(sent: ContestSubmission | None, *, by_name: bool) -> str:
     """Return what a machine judges; nothing is told of other contests."""
     if sent is None or sent.team is None:
         return "judging"
-    team = f"team {sent.team.number}" if sent.team.number else sent.team.name
+    team = f"team {sent.team.number}" if sent.team.number and not by_name else sent.team.name
     return f"{team}, {sent.assignment.slug}"

@@ -20,9 +20,11 @@ from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget
 
+from contests.admin.shared.dialog_wording import word_fields
 from contests.admin.shared.row_contest import contest_of
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.site.wording import worded
 from judging.errors import Refusal
 from judging.text import REASON_LENGTH
 from judging.transactions import signed
@@ -83,6 +85,12 @@ NO_REASON = "No reason given."
 """Stored for a reason that was left empty, because records and pages always show one."""
 
 
+def make_optional(reason: forms.Field) -> None:
+    """Let a form's reason be left empty, and say so."""
+    reason.required = False
+    reason.label = "Reason (optional)"
+
+
 class Reason(Dialog):
     """Why it is done. `readers` says who reads the reason besides operators. In a class it is optional: a teacher decides alone."""
 
@@ -100,8 +108,7 @@ class Reason(Dialog):
             del self.fields["reason"].widget.attrs["placeholder"]
         self.is_reason_optional = is_class(self.own_contest)
         if self.is_reason_optional:
-            self.fields["reason"].required = False
-            self.fields["reason"].label = "Reason (optional)"
+            make_optional(self.fields["reason"])
 
     def clean_reason(self) -> str:
         """Return the reason, or a sentence in place of one that a teacher left out."""
@@ -138,9 +145,13 @@ class Asking:
     form: type[Dialog]
     variant: ActionVariant
 
-    @property
-    def words(self) -> dict[str, str]:
-        return {"title": self.title, "text": self.text, "submit": self.submit, "variant": self.variant.value}
+    def shown_with(self, form: Dialog) -> dict[str, Any]:
+        """Return the dialog and its form for the template, both in the words of their contest."""
+        contest = form.own_contest
+        word_fields(form, contest)
+        texts = {"title": self.title, "text": self.text, "submit": self.submit}
+        dialog = {name: worded(text, contest) for name, text in texts.items()}
+        return {"dialog": {**dialog, "variant": self.variant.value}, "form": form}
 
 
 def actor(request: HttpRequest) -> str:
@@ -197,7 +208,7 @@ def _ask_or_do(verb: Act, page: Any, request: HttpRequest, row: Model | None, *,
         except Refusal as refusal:
             said.add_error(None, refusal.detail)
     if done is None:
-        return TemplateResponse(request, "operators/shared/dialog.html", {"dialog": asking.words, "form": said, "row": row})
+        return TemplateResponse(request, "operators/shared/dialog.html", {**asking.shown_with(said), "row": row})
     address = _back(request, row) or _next(page, row, then)
     if isinstance(done, Secret):
         return TemplateResponse(request, "operators/shared/secret.html", {"secret": done, "next": address})

@@ -142,8 +142,7 @@ def _gone(request: HttpRequest, rows: list[Any]) -> int:
 
 def _ask(page: Any, request: HttpRequest, rows: list[Any], form: Dialog, *, asking: Asking, **more: object) -> HttpResponse:
     context = {
-        "dialog": asking.words,
-        "form": form,
+        **asking.shown_with(form),
         "rows": rows,
         "labels": [page.label(row) for row in rows],
         "opts": page.opts,

@@ -32,7 +32,7 @@ def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpReques
         def opened(request: HttpRequest, slug: str, *args: P.args, **kwargs: P.kwargs) -> Answer:
             if not any(request.user.has_perm(permission) for permission in permissions):
                 raise PermissionDenied
-            contest = contests_of(request).filter(slug=slug).first()
+            contest = contests_of(request).select_related("options").filter(slug=slug).first()
             if contest is None:
                 raise Http404
             # A page that fetches itself again in another window is not opened anew.

@@ -7,7 +7,9 @@ from django.http import Http404, HttpRequest, HttpResponse
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
+from contests.admin.teams.progress import progress_rows
 from contests.models import Participant
+from contests.models.options import is_class
 from contests.scoreboard.board import board_of
 from contests.site.cells import jury_rows
 from contests.site.parts import part_view
@@ -28,7 +30,7 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
     sent = submissions_in(viewer.contest, author=found.id, evidence=True).newest(MOST_SENT)
     times = viewer.contest.timetable(found.id)
     parts = [part_view(times, part, str(found.id), at=viewer.now) for part in times.parts]
-    facts = {
+    facts: dict[str, object] = {
         "times": [one for one in parts if one.minutes or one.extra_minutes],
         "team": found,
         "board": board,
@@ -36,4 +38,6 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
         "rows": rows_of(sent, board, now=viewer.now),
         "asked": found.questions.select_related("about"),
     }
+    if is_class(viewer.contest):
+        facts["progress"] = progress_rows(viewer.contest, board, [found], board.balloons)
     return shown(request, "operators/teams/detail.html", viewer, found.called, **facts)

@@ -9,12 +9,13 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import PersonalTime
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 
 
 @contest_page("contests.view_participant")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show every team."""
-    return shown(request, "operators/teams/list.html", viewer, "Teams", **facts(request, viewer))
+    return shown(request, "operators/teams/list.html", viewer, worded("Teams", viewer.contest), **facts(request, viewer))
 
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:

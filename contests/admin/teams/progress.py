@@ -1,0 +1,195 @@
+"""The teacher's view: pupils against problems, with points, tries and last activity, and who is stuck on which test."""
+
+from collections import defaultdict
+from collections.abc import Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any
+from uuid import UUID
+
+from django.core.paginator import Paginator
+from django.db.models import QuerySet
+from django.db.models.functions import Lower
+from django.http import HttpRequest, HttpResponse
+
+from contests.access import EVERYTHING
+from contests.admin.shared.page import contest_page, shown
+from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
+from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
+from contests.site.board_pages import group_of, query_for
+from contests.site.viewer import Viewer
+from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
+from contests.standings.points import format_points
+from judging.json_documents import read_object
+from judging.models import Result
+
+PAGE_SIZE = 100
+COLUMNS = ("team", "lane", "created_at", "kind", "late", "verdict", "result")
+"""The view computes only the columns that a query names."""
+
+
+@dataclass
+class ProgressCell:
+    """One pupil's work on one problem. `result` is the scoreboard's cell, and `sent` has the oldest submission first."""
+
+    team: Participant
+    balloon: Balloon
+    board: Board
+    result: Cell
+    sent: Sequence[ContestSubmission]
+    failed_test: int | None = None
+
+    @property
+    def latest(self) -> ContestSubmission:
+        return self.sent[-1]
+
+    @property
+    def counting(self) -> list[ContestSubmission]:
+        return [one for one in self.sent if one.kind == SubmissionKind.COUNTING]
+
+    @property
+    def tries(self) -> int:
+        return len(self.counting)
+
+    @property
+    def not_counted(self) -> int:
+        """Return the number of submissions that are practice, came too late or were left out."""
+        return len(self.sent) - self.tries
+
+    @property
+    def headline(self) -> str:
+        """Return the points, or a word where solved problems decide."""
+        if self.board.has_points:
+            return format_points(self.result.score)
+        return "solved" if self.result.solved else "open"
+
+    @property
+    def is_stuck(self) -> bool:
+        """Return True if the latest program was rejected, and the pupil has no right one."""
+        if not self.sent or self.result.solved or self.latest.verdict in (None, ACCEPTED):
+            return False
+        if self.board.scoring is Scoring.LAST:
+            return True
+        # A right program can lack points because it came late. Its author needs no help.
+        return all(one.verdict != ACCEPTED for one in self.sent)
+
+    @property
+    def tone(self) -> str:
+        """Return the cell's colour."""
+        if self.result.solved:
+            return "good"
+        if self.latest.verdict is None:
+            return "info"
+        if self.result.score:
+            return "warn"
+        return "bad" if self.is_stuck else "off"
+
+
+@dataclass(frozen=True, slots=True)
+class ProgressRow:
+    """One pupil. `total` is over all problems, and empty for a pupil who is disqualified."""
+
+    team: Participant
+    total: str
+    cells: Sequence[ProgressCell]
+    last_sent_at: datetime | None
+
+
+@dataclass(frozen=True, slots=True)
+class Obstacle:
+    """A test, or a verdict without a test, at which pupils are stuck."""
+
+    balloon: Balloon
+    test: int | None
+    verdict: str
+    cells: Sequence[ProgressCell]
+
+
+@contest_page("judging.view_submission")
+def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Show the progress of a page of pupils. It fetches itself again."""
+    return shown(request, "operators/teams/progress.html", viewer, "Progress", **facts(request, viewer))
+
+
+def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
+    """Return what the address asks for: all pupils or a `group`, all problems or those of a `part`."""
+    contest = viewer.contest
+    board = board_of(contest, EVERYTHING, now=viewer.now)
+    group = group_of(request, contest)
+    pupils = Paginator(_pupils(contest, group), PAGE_SIZE).get_page(request.GET.get("page"))
+
+    part_of_lane = {str(task.lane_id): task.round for task in assignments_of(contest)}
+    parts = list(dict.fromkeys(part_of_lane.values()))
+    part = next((one for one in parts if str(one.position) == request.GET.get("part")), None)
+    balloons = [one for one in board.balloons if part in (None, part_of_lane.get(one.id))]
+
+    rows = progress_rows(contest, board, list(pupils), balloons)
+    return {
+        "board": board,
+        "balloons": balloons,
+        "rows": rows,
+        "obstacles": obstacles_of(rows),
+        "pupils": pupils,
+        "parts": parts,
+        "part": part,
+        "group": group,
+        "group_query": query_for(group),
+    }
+
+
+def first_rows(viewer: Viewer, count: int) -> list[ProgressRow]:
+    """Return the rows of the first pupils, for the overview."""
+    board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
+    pupils = list(_pupils(viewer.contest, None)[:count])
+    return progress_rows(viewer.contest, board, pupils, board.balloons)
+
+
+def _pupils(contest: Activity, group: str | None) -> QuerySet[Participant]:
+    found = contest.participants.order_by(Lower("name"), "id")
+    return found.filter(groups__contains=[group]) if group else found
+
+
+def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant], balloons: Sequence[Balloon]) -> list[ProgressRow]:
+    """Return a row for each of these pupils, with two queries. All points are the board's."""
+    sent_by_cell: dict[tuple[UUID | None, str], list[ContestSubmission]] = defaultdict(list)
+    last_sent_at = {}
+    for sent in contest.submissions.existing().filter(team__in=teams).only("contest", *COLUMNS).order_by("created_at", "id"):
+        sent_by_cell[sent.team_id, str(sent.lane_id)].append(sent)
+        last_sent_at[sent.team_id] = sent.created_at
+
+    rows = []
+    for team in teams:
+        ranked = board.row_of(team.id)
+        cells = []
+        for balloon in balloons:
+            result = ranked.cells[balloon.id] if ranked else EMPTY
+            cells.append(ProgressCell(team, balloon, board, result, sent_by_cell[team.id, balloon.id]))
+        total = ""
+        if ranked:
+            total = str(ranked.solved) if board.scoring is Scoring.ICPC else format_points(ranked.score)
+        rows.append(ProgressRow(team, total, cells, last_sent_at.get(team.id)))
+    _add_failed_tests(_stuck_cells(rows))
+    return rows
+
+
+def _stuck_cells(rows: Sequence[ProgressRow]) -> list[ProgressCell]:
+    return [cell for row in rows for cell in row.cells if cell.is_stuck]
+
+
+def _add_failed_tests(cells: Sequence[ProgressCell]) -> None:
+    """Read the first failed test from the runners' reports. A verdict by hand has no report."""
+    results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells])
+    reports: dict[UUID | None, str] = dict(results.values_list("id", "props"))
+    for cell in cells:
+        test = read_object(reports.get(cell.latest.result_id, "")).get("failedTest")
+        if isinstance(test, int):
+            cell.failed_test = test
+
+
+def obstacles_of(rows: Sequence[ProgressRow]) -> list[Obstacle]:
+    """Return where pupils are stuck, the commonest place first."""
+    by_place: dict[tuple[Balloon, int | None, str], list[ProgressCell]] = defaultdict(list)
+    for cell in _stuck_cells(rows):
+        by_place[cell.balloon, cell.failed_test, cell.latest.verdict or ""].append(cell)
+    obstacles = [Obstacle(*place, cells) for place, cells in by_place.items()]
+    return sorted(obstacles, key=lambda one: (-len(one.cells), one.balloon.letter, one.test or 0))
