@@ -17,8 +17,9 @@ class ContestsConfig(AppConfig):
     default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
-        """Have the audit compare what results are computed from, add a step to the sweep, and ask to be told when migrations have run."""
+        """Have the audit compare what results are computed from, add steps to the sweep, and ask to be told when migrations have run."""
         from contests import audited  # noqa: PLC0415 - models are not there while apps load
+        from contests.accounts.login_addresses import delete_old_logins  # noqa: PLC0415 - as above
         from judging import sql  # noqa: PLC0415 - as above
         from judging.ledger import covered  # noqa: PLC0415 - as above
         from judging.queue import sweep_steps  # noqa: PLC0415 - as above
@@ -27,6 +28,7 @@ class ContestsConfig(AppConfig):
         sql.FOLDERS.append(SQL)
         sweep_steps.STEPS.append(_follow_generating)
         sweep_steps.STEPS.append(_cancel_waiting_runs)
+        sweep_steps.STEPS.append(delete_old_logins)
         post_migrate.connect(_install_functions, sender=self)
 
 

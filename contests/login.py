@@ -18,6 +18,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from contests.accounts import demo_passwords, logins
 from contests.accounts.guessing import Guesser, remember_browser
+from contests.accounts.login_addresses import note_login
 from contests.accounts.passwords import is_generated
 from contests.accounts.registration import awaiting_approval
 
@@ -48,7 +49,7 @@ class NameAndPassword(ModelBackend):
 
 
 class LoginPolicy:
-    """Middleware: an operator stays logged in for a shift, and the account knows the browser from now on."""
+    """Middleware: an operator stays logged in for a shift, the account knows the browser from now on, and its address is noted."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
         self._get_response = get_response
@@ -63,6 +64,7 @@ class LoginPolicy:
             if account.is_staff:
                 request.session.set_expiry(settings.OPERATOR_SESSION)
             remember_browser(response, account)
+            note_login(request, account)
         return response
 
 

@@ -6,7 +6,20 @@ from typing import Any
 from django.http import HttpRequest
 from django.templatetags.static import static
 
-STYLE_SHEETS = ("base", "sidebar", "queue", "dialogs", "controls", "overview", "scoreboard", "progress", "submissions", "setup", "drops", "print")
+STYLE_SHEETS = (
+    "base",
+    "sidebar",
+    "queue",
+    "dialogs",
+    "controls",
+    "overview",
+    "scoreboard",
+    "progress",
+    "submissions",
+    "setup",
+    "drops",
+    "print",
+)
 """In the order of the cascade."""
 
 

@@ -9,6 +9,7 @@ from django.shortcuts import redirect, render
 from contests.admin.shared.actions import actor
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import contest_time
+from contests.models.options import is_class
 from contests.onsite import balloons, printing
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -34,7 +35,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         .order_by("-delivered_at")
         .defer("text")[:MOST_DELIVERED],
     }
-    return shown(request, "operators/onsite/balloons.html", viewer, "Balloons and printing", **facts)
+    title = "Printing" if is_class(viewer.contest) else "Balloons and printing"
+    return shown(request, "operators/onsite/balloons.html", viewer, title, **facts)
 
 
 @contest_page(DELIVER)

@@ -44,6 +44,7 @@ CONTEST = (
     Page("Scoreboard", "leaderboard", "jury_scoreboard", "judging.view_submission"),
     Page("Balloons and printing", "celebration", "jury_balloons", "contests.deliver_balloon"),
     Page("Rejudgings", "replay", "jury_rejudgings", "judging.view_rejudging"),
+    Page("Similar programs", "difference", "jury_similar", "judging.view_submission"),
     Page("Shadow", "compare", "jury_shadow", "judging.view_submission"),
     Page("Problems", "menu_book", "jury_problems", "contests.view_assignment"),
     Page("Teams", "groups", "jury_teams", "contests.view_participant"),

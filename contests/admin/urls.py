@@ -18,7 +18,7 @@ from contests.admin.submissions import detail_view as submission
 from contests.admin.submissions import list_view as submissions
 from contests.admin.teams import detail_view as team
 from contests.admin.teams import list_view as teams
-from contests.admin.teams import progress
+from contests.admin.teams import login_addresses, progress
 from contests.admin.writing import urls as writing
 
 ONE = "<slug:slug>/submissions/<uuid:submission>/"
@@ -62,6 +62,7 @@ urlpatterns = [
     path("<slug:slug>/clarifications/", clarifications.page, name="jury_clarifications"),
     path("<slug:slug>/take", taken.take, name="jury_take"),
     path("<slug:slug>/teams/", teams.page, name="jury_teams"),
+    path("<slug:slug>/teams/addresses/", login_addresses.page, name="jury_login_addresses"),
     path("<slug:slug>/teams/<uuid:team>/", team.page, name="jury_team"),
     path("<slug:slug>/results.csv", tables.download, {"ending": "csv"}, name="jury_results_csv"),
     path("<slug:slug>/results.xlsx", tables.download, {"ending": "xlsx"}, name="jury_results_xlsx"),

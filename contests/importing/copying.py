@@ -1,20 +1,28 @@
 """Copy teams and problems of an earlier contest into another one."""
 
+from dataclasses import replace
+from datetime import datetime
 from itertools import count
 from uuid import UUID
+from zoneinfo import ZoneInfo
 
-from contests.access import Role, access_to, has_started
+from contests.access import Role, access_to, clock_start, has_started
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
+from contests.models.options import is_class
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
+from contests.schedule.copied_times import AddParts, Shift
 from contests.schedule.part_changes import AddProblems
 from contests.schedule.plan import Consent, Plan
-from contests.schedule.store import AS_REQUESTED, lock_contest, save_change
-from contests.schedule.values import PlacedProblem
+from contests.schedule.store import AS_REQUESTED, lock_contest, save_change, schedule_of
+from contests.schedule.values import PartTimes, PlacedProblem, Schedule
 from contests.scoreboard.board import assignments_of
 from judging.transactions import one_transaction
 from runners.database import database_now
+from runners.keys import new_id
+
+PROBLEM_SETTINGS = ("submission_limit", "color", "points")
 
 
 def copy_teams(contest: UUID, *, source: Activity) -> int:
@@ -45,38 +53,92 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
 
 
 def problems_to_copy(contest: Activity, *, source: Activity, part: Round | None = None) -> AddProblems:
-    """Return the problems of another contest that this one lacks, with the letters that they get. Each has its id in the source."""
+    """Return the problems of another contest that this one lacks, all for one part. Each has its id in the source."""
     target = part or contest.rounds.first()
     if target is None:
         return AddProblems(())
-    mine = assignments_of(contest)
-    taken = set(mine.values_list("slug", flat=True))
-    letters = (letter for letter in map(letter_at, count(mine.count())) if letter not in taken)
-    tasks = list(assignments_of(source).exclude(problem__in=mine.values("problem")))
+    lacking = _lacking(contest, source)
     now = database_now()
     access = access_to(source, Role.TEAM, at=now)
     return AddProblems(
-        problems=tuple(PlacedProblem(task.id, next(letters), target.id) for task in tasks),
+        problems=tuple(PlacedProblem(task.id, letter, target.id) for task, letter in lacking),
         # Copying one of these gives away a later day or week, whose part does not come along.
-        secret=frozenset(task.id for task in tasks if has_started(source, at=now) and not access.shows(task.round, at=now)),
+        secret=frozenset(task.id for task, _ in lacking if has_started(source, at=now) and not access.shows(task.round, at=now)),
     )
 
 
+def parts_to_copy(contest: Activity, *, source: Activity) -> AddParts:
+    """Return the problems that this contest lacks in their own parts, with times counted from its start. Raises TimesRefused."""
+    lacking = _lacking(contest, source)
+    needed = {task.round_id for task, _ in lacking}
+    shift = shift_to(source, start=clock_start(contest), time_zone=contest.time_zone)
+    mine = schedule_of(contest)
+    position = max((part.position for part in mine.parts), default=0)
+    unused = _unused_part(mine)
+    parts: dict[UUID, PartTimes] = {}
+    for part in shift.source.parts:
+        if part.id not in needed:
+            continue
+        if unused and not parts:
+            new_part = unused.id
+        else:
+            new_part = new_id()
+            position += 1
+        parts[part.id] = replace(shift.moved_part(part), id=new_part, position=position)
+    problems = tuple(PlacedProblem(task.id, letter, parts[task.round_id].id) for task, letter in lacking)
+    return AddParts(list(parts.values()), problems)
+
+
+def shift_to(source: Activity, *, start: datetime, time_zone: str) -> Shift:
+    """Return what moves the source's times to this start."""
+    return Shift(schedule_of(source), start, ZoneInfo(time_zone), is_class(source))
+
+
+def _unused_part(schedule: Schedule) -> PartTimes | None:
+    """Return the part with which a contest was made, if it is still the only one and has neither problems nor times of its own."""
+    if len(schedule.parts) != 1 or schedule.problems:
+        return None
+    part = schedule.parts[0]
+    return part if part == PartTimes(part.id, part.position, part.title) else None
+
+
+def _lacking(contest: Activity, source: Activity) -> list[tuple[Assignment, str]]:
+    """Return the source's problems that the contest lacks, with the letters that they get."""
+    mine = assignments_of(contest)
+    taken = set(mine.values_list("slug", flat=True))
+    letters = (letter for letter in map(letter_at, count(mine.count())) if letter not in taken)
+    return [(task, next(letters)) for task in assignments_of(source).exclude(problem__in=mine.values("problem"))]
+
+
 def copy_problems(contest: UUID, consent: Consent = AS_REQUESTED, *, source: Activity, part: Round | None = None) -> Plan:
-    """Use the problems of another contest in this one too, after its own. Raises Unconfirmed."""
+    """Use the problems of another contest in one part of this one, after its own. Raises Unconfirmed."""
     with one_transaction():
         row = lock_contest(contest)
         part = part or row.rounds.first() or Round.objects.create(activity=row, title="Contest")
-        change = problems_to_copy(row, source=source, part=part)
-        plan = save_change(row, change, consent)
-        tasks = assignments_of(source).select_related("lane", "version").in_bulk()
-        ids = problem_ids(source)
-        for position, problem in enumerate(change.problems, start=len(plan.before.problems) + 1):
-            task = tasks[problem.id]
-            made = assign(part, task.problem, slug=problem.letter, position=position, version=task.version, config=task.lane.config)
-            more = {"submission_limit": task.submission_limit, "color": task.color, "points": task.points}
-            Assignment.objects.filter(id=made.id).update(**more)
-            keep_problem_id(made, ids[task.id])
-            for pdf in task.statement_pdfs.all():
-                made.statement_pdfs.create(language=pdf.language, file_id=pdf.file_id)
+        return _add(row, problems_to_copy(row, source=source, part=part), consent, source=source)
+
+
+def copy_parts(contest: UUID, consent: Consent = AS_REQUESTED, *, source: Activity) -> Plan:
+    """Use the problems of another contest in this one too, each in a copy of its part. Raises TimesRefused, Unconfirmed."""
+    with one_transaction():
+        row = lock_contest(contest)
+        return _add(row, parts_to_copy(row, source=source), consent, source=source)
+
+
+def _add(row: Activity, change: AddProblems | AddParts, consent: Consent, *, source: Activity) -> Plan:
+    plan = save_change(row, change, consent)
+    tasks = assignments_of(source).select_related("lane", "version").in_bulk()
+    parts = row.rounds.in_bulk()
+    ids = problem_ids(source)
+    for position, problem in enumerate(change.problems, start=len(plan.before.problems) + 1):
+        copy_assignment(tasks[problem.id], parts[problem.part], letter=problem.letter, position=position, external_id=ids[problem.id])
     return plan
+
+
+def copy_assignment(task: Assignment, part: Round, *, letter: str, position: int, external_id: str) -> None:
+    """Use a problem in another contest's part, with its limits, points, colour and PDFs."""
+    made = assign(part, task.problem, slug=letter, position=position, version=task.version, config=task.lane.config)
+    Assignment.objects.filter(id=made.id).update(**{name: getattr(task, name) for name in PROBLEM_SETTINGS})
+    keep_problem_id(made, external_id)
+    for pdf in task.statement_pdfs.all():
+        made.statement_pdfs.create(language=pdf.language, file_id=pdf.file_id)

@@ -1,1 +1,19 @@
 """The addresses from which accounts logged in."""
+
+from django.db import models
+
+from contests.models.teams import Participant
+
+
+class LoginAddress(models.Model):
+    """One login of a team's account. Each contest of the account has its own row, which goes when that team is erased."""
+
+    team = models.ForeignKey(Participant, on_delete=models.CASCADE, related_name="logins")
+    address = models.GenericIPAddressField()
+    at = models.DateTimeField(db_index=True)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"login of {self.team}"

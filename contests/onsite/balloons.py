@@ -6,6 +6,7 @@ from uuid import UUID
 
 from contests.access import EVERYTHING, Feedback, is_frozen, withheld_parts
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
+from contests.models.options import is_class
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.standings.compute import ACCEPTED
 from judging.errors import NotFound
@@ -30,11 +31,13 @@ def held_since(contest: Activity, *, now: datetime) -> datetime | None:
 
 
 def _board(contest: Activity, now: datetime) -> Board:
+    """Return the results that win balloons. A class has none, so its board is without teams."""
     withheld: frozenset[str] = frozenset()
     if contest.feedback_level == Feedback.EXAM:
         # A balloon would tell its team the verdict.
         withheld = withheld_parts(contest.feedback_level, contest.timetable(), at=now)
-    return board_of(contest, replace(EVERYTHING, frozen_since=held_since(contest, now=now), withheld=withheld), now=now)
+    access = replace(EVERYTHING, frozen_since=held_since(contest, now=now), withheld=withheld, scoreboard=not is_class(contest))
+    return board_of(contest, access, now=now)
 
 
 def balloons_of(contest: Activity, *, now: datetime) -> list[Due]:

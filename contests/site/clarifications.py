@@ -1,16 +1,22 @@
 """A team asks the jury, and reads what it answers."""
 
+from collections.abc import Iterable
 from typing import Any
 from uuid import UUID
 
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
+from django.utils.translation import gettext_noop
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from contests import clarifications
+from contests.models import Activity, Assignment
+from contests.models.clarifications import Category
+from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of
 from contests.site.refusals import unsent
 from contests.site.viewer import Viewer, viewer_of
+from contests.site.wording import translated
 from judging.errors import Refusal
 
 
@@ -22,7 +28,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     if viewer.team is None:
         raise Http404
-    topics = clarifications.topics(task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now))
+    topics = topics_in(viewer.contest, [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)])
     about = request.POST.get("about") or request.GET.get("about", "")
     refused = ""
     if request.method == "POST":
@@ -44,6 +50,16 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
         **unread(viewer),
     }
     return render(request, "site/clarifications.html", context, status=422 if refused else 200)
+
+
+def topics_in(contest: Activity, tasks: Iterable[Assignment]) -> dict[str, clarifications.Topic]:
+    """Return what can be asked about. A class has no staff for computers or organization."""
+    topics = clarifications.topics(tasks)
+    if not is_class(contest):
+        return topics
+    general = clarifications.Topic(translated(gettext_noop("The contest in general"), contest), category=Category.GENERAL)
+    problems = {value: topic for value, topic in topics.items() if topic.about}
+    return {f".{Category.GENERAL}": general, **problems}
 
 
 @require_POST

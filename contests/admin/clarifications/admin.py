@@ -1,6 +1,7 @@
 """Clarifications: what teams ask, the jury's answers, and announcements."""
 
 from collections.abc import Iterable
+from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -22,6 +23,8 @@ from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Activity, Clarification, PersonalTime, WindowLength
 from contests.scoreboard.board import assignments_of
+from contests.site.clarifications import topics_in
+from contests.site.wording import worded
 from contests.visibility import JURY, may
 from judging.text import many
 
@@ -98,7 +101,7 @@ class ChangeCategory(Dialog):
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.topics = clarifications.topics(assignments_of(self.row.activity))
+        self.topics = topics_in(self.row.activity, assignments_of(self.row.activity))
         reads_titles = may(self.request.user, JURY)
         choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
         self.fields["category"].choices = choices  # type: ignore[attr-defined]
@@ -134,12 +137,17 @@ class Announcement(Dialog):
         if self.waiting:
             self.fields["before_start"] = _before_start_field()
 
+    @cached_property
+    def own_contest(self) -> Activity | None:
+        """Return the contest on whose page the dialog opened."""
+        return current_contest(self.request)
+
     def effects(self) -> Iterable[object]:
         """Yield who reads it when."""
         if not self.waiting:
-            yield "Every team of the contest sees this at once."
+            yield worded("Every team of the contest sees this at once.", self.own_contest)
             return
-        yield "Teams see this at once, except those that have yet to start a personal window."
+        yield worded("Teams see this at once, except those that have yet to start a personal window.", self.own_contest)
         for contest, count in self.waiting.items():
             yield f"{contest.title}: {_who_waits(count)}"
 
@@ -203,7 +211,7 @@ class ClarificationPages(WithJuryPage, Watched):
         before_start = said.get("before_start", False)
         clarifications.announce(said["contest"], said["text"], by=actor(request), before_start=before_start)
         waiting = 0 if before_start else clarifications.teams_yet_to_start(said["contest"])
-        return f"Announced. {_who_waits(waiting)}" if waiting else "Announced to all teams."
+        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all teams.", said["contest"])
 
     says = column("Question", str)
     sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")

@@ -10,9 +10,9 @@ from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.shared.taken import matter_of, takers
 from contests.admin.shared.teams_field import TeamsField
-from contests.clarifications import topics
 from contests.models import Activity, Clarification
 from contests.scoreboard.board import assignments_of
+from contests.site.clarifications import topics_in
 from contests.site.viewer import Viewer
 
 MOST_ANSWERED = 200
@@ -23,7 +23,7 @@ class ClarificationFilter(forms.Form):
 
     def __init__(self, data: QueryDict, contest: Activity) -> None:
         super().__init__(data)
-        self.topics = topics(assignments_of(contest))
+        self.topics = topics_in(contest, assignments_of(contest))
         choices = [(value, topic.short_label) for value, topic in self.topics.items()]
         self.fields["teams"] = TeamsField(contest)
         self.fields["category"] = forms.MultipleChoiceField(choices=choices, required=False, widget=forms.CheckboxSelectMultiple)

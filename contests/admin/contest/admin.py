@@ -8,31 +8,33 @@ from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
 
 from contests import publishing
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
+from contests.admin.contest.copy_dialog import Copying
 from contests.admin.contest.importing import Importing
 from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
 from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundsOf, save_part
-from contests.admin.contest.source import ProblemSource, Source
+from contests.admin.contest.source import ProblemSource, Source, takes_parts
 from contests.admin.contest.times import ByMinutes, CountingLate, Ending, Revealing, Starting, Times
 from contests.admin.results.publishing import Publishing, latest
 from contests.admin.runners.pool_fields import Routed, Settled, ability, following
 from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
 from contests.admin.shared import html
-from contests.admin.shared.actions import Done, Said, act, actor
+from contests.admin.shared.actions import Done, Made, Said, act, actor
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import Erasing, Removing
 from contests.admin.teams.participant_import import Roster
 from contests.admin.teams.team_sheet import Renewing, after_import, renew_all
-from contests.importing import copying, import_contest, participant_import
+from contests.importing import contest_copy, copying, import_contest, participant_import
 from contests.importing.drops import contest_reading
 from contests.models import Activity
 from contests.models.contest_api import postponed
@@ -115,6 +117,7 @@ class ActivityPages(Settled):
         "take_in",
         "copy_teams",
         "copy_problems",
+        "copy_contest",
         "add_part",
         "print_passwords",
         "reveal",
@@ -268,16 +271,35 @@ class ActivityPages(Settled):
     @act(
         "Copy problems from another contest",
         permission="contests.add_assignment",
-        text="Its problems are used in this contest too, with their limits and colours. They all go into one part, and get its times.",
+        text="Its problems are used in this contest too, with their limits and colours.",
         submit="Copy its problems",
         form=ProblemSource,
         icon="content_copy",
     )
     def copy_problems(self, request: HttpRequest, row: Activity, said: Said) -> str:
         """Use the problems of an earlier contest."""
-        saved: SavedChange = said["save"](partial(copying.copy_problems, row.id, source=said["source"], part=said.get("part")))
+        if takes_parts(said):
+            copy = partial(copying.copy_parts, row.id, source=said["source"])
+        else:
+            copy = partial(copying.copy_problems, row.id, source=said["source"], part=said.get("part"))
+        saved: SavedChange = said["save"](copy)
         added = len(saved.plan.after.problems) - len(saved.plan.before.problems)
         return saved.message(f"{many(added, 'problem')} added to {row.title}.")
+
+    @act(
+        "Copy this contest",
+        permission="contests.add_activity",
+        text="The copy has the same settings, parts and problems, and its times count from its own start. "
+        "It has no teams and no submissions. A joining code is replaced by a new one.",
+        submit="Copy it",
+        form=Copying,
+        icon="content_copy",
+    )
+    def copy_contest(self, request: HttpRequest, row: Activity, said: Said) -> Done:
+        copy = contest_copy.copy_contest(row, title=said["title"], start=said["opens_at"], with_pools=said["with_pools"])
+        self.log_addition(request, copy, f"Copied from {row.title}")
+        words = f"{row.title} was copied as {copy.title}. Check the times of its parts."
+        return Made(words, reverse("jury_problems", args=[copy.slug]))
 
     @act(
         "Add a part",

@@ -112,6 +112,8 @@ class SettingsForm(forms.ModelForm, OptionsForm):
             del self.fields["reason"]
         elif is_class(self.instance):
             make_optional(self.fields["reason"])
+        if is_class(self.instance):
+            self.fields["printing"].help_text = "What they send appears on the page Printing."
         word_fields(self, self.instance)
 
     def effects(self) -> tuple[str, ...]:

@@ -8,10 +8,11 @@ from unfold.widgets import UnfoldAdminSelectWidget
 
 from contests.admin.shared.actions import Dialog, Said
 from contests.admin.shared.part_field import PartField
-from contests.admin.shared.time_change import TimeChange
+from contests.admin.shared.time_change import TimeChange, switch
 from contests.importing import copying
 from contests.models import Activity
 from contests.schedule.values import Change
+from judging.errors import Refusal
 
 
 class Source(Dialog):
@@ -25,16 +26,42 @@ class Source(Dialog):
         self.fields["source"].queryset = pages.get_queryset(self.request).exclude(id=self.row.id)  # type: ignore[attr-defined]
 
 
+def takes_parts(said: Said) -> bool:
+    """Return True if the source's parts are to be copied. A part that was chosen for the problems goes before the switch."""
+    return bool(said["with_parts"] and not said.get("part") and said["source"].rounds.count() > 1)
+
+
 class ProblemSource(TimeChange, Source):
-    """Also asks for the part that gets the problems, if there are several, and says which of them open now."""
+    """Also asks whether the parts come along, or which part gets the problems, and says which of them open now."""
+
+    with_parts = switch(
+        "Its parts come along",
+        "If it has several days or weeks, their times count from the start of this contest. Otherwise all problems go into one part.",
+        initial=True,
+    )
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if self.row.rounds.count() > 1:
-            self.fields["part"] = PartField(self.row.rounds.all(), label="Into the part")
+            self.fields["part"] = PartField(self.row.rounds.all(), label="Or into the part", required=False)
+
+    def clean(self) -> dict[str, Any]:
+        """Refuse parts that cannot be copied, and ask for a part where it is open which one gets the problems."""
+        said = self.cleaned_data
+        if "source" in said and takes_parts(said):
+            if not self.request.user.has_perm("contests.add_round"):
+                raise forms.ValidationError("Your account cannot add parts. Switch off Its parts come along.")
+        elif "part" in self.fields and "part" not in self.errors and not said.get("part"):
+            self.add_error("part", "Choose the part that gets the problems.")
+        try:
+            return super().clean()
+        except Refusal as refusal:
+            raise forms.ValidationError(refusal.detail) from refusal
 
     def proposed(self) -> Change | None:
         return None
 
     def describe(self, said: Said) -> Change:
+        if takes_parts(said):
+            return copying.parts_to_copy(self.contest, source=said["source"])
         return copying.problems_to_copy(self.contest, source=said["source"], part=said.get("part"))

@@ -28,6 +28,7 @@ from contests.problems.limits import limits_of
 from contests.publishing import held_rejudgings
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.languages import missing
+from contests.site.wording import worded
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.health import queries
@@ -175,7 +176,7 @@ def _languages(contest: Activity) -> Iterator[Line]:
     used = set(sent.values_list("language", flat=True).distinct()) if lacking else set()
     if names := ", ".join(language.title for language in lacking if any(language.is_called(name) for name in used)):
         address = reverse("admin:runners_runner_changelist")
-        rest = "Teams have sent such programs."
+        rest = worded("Teams have sent such programs.", contest)
         yield Line("languages", f"No runner can judge {names}.", rest, "Open runners", address, red=False)
 
 
@@ -187,11 +188,11 @@ def _versions(contest: Activity) -> Versions:
 
 
 def _without_limit(contest: Activity, versions: Versions, now: datetime) -> Iterator[Line]:
-    """Problems of a running contest whose every submission would be a judge error."""
+    """Problems of a running contest whose submissions wait for a time limit."""
     if has_ended(contest, at=now):
         return
     if letters := ", ".join(task.slug for task, version in versions.items() if _needs_limit(task, version)):
-        rest = "Nothing is judged without one. Set it, then rejudge what teams have sent."
+        rest = "Submissions wait until you set one."
         yield Line("time limits", f"No time limit for {letters}.", rest, "Open problems", reverse("jury_problems", args=[contest.slug]))
 
 
@@ -209,7 +210,8 @@ def _packages(contest: Activity, versions: Versions) -> Iterator[Line]:
         what = "got another verdict than expected" if tally.broken else "could not be judged"
         rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
         address = reverse("admin:judging_verification_change", args=[trial.id])
-        yield Line(f"trial {task.id}", f"Jury solutions of {task.slug}:", rest, "Look at them", address, red=False)
+        bold = worded("Jury solutions of {}:", contest).format(task.slug)
+        yield Line(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
     for task, version in versions.items():
         if count := not_rejudged(task, version):
             bold, rest = f"The package of {task.slug} was replaced.", f"Not rejudged with it: {many(count, 'submission')}."

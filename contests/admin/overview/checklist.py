@@ -210,6 +210,7 @@ def after_end(viewer: Viewer) -> list[Check]:
     package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
     questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
     archive = worded("Sources, results, teams and clarifications as one ZIP", contest)
+    for_tools = worded("The contest for the ICPC tools or another system", contest)
     on_hold = held_rejudgings(contest).count()
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
     return [
@@ -235,5 +236,11 @@ def after_end(viewer: Viewer) -> list[Check]:
         else Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest)),
         _published(contest, ready.sum),
         Check(DONE, archive, "Download everything", everything, permission=READ_SOURCE),
-        Check(DONE, worded("The contest for the ICPC tools or another system", contest), "Export contest package", package, permission=CHANGE_PACKAGES),
+        Check(
+            DONE,
+            for_tools,
+            "Export contest package",
+            package,
+            permission=CHANGE_PACKAGES,
+        ),
     ]

@@ -4,6 +4,7 @@ from collections.abc import Iterator, Mapping
 
 from contests.models import Assignment
 from contests.problems import trials
+from contests.problems.same_judging import versions_alike
 from judging import verification
 from judging.models import ProblemVersion, Verification
 from judging.verification import Tally
@@ -14,9 +15,10 @@ Versions = Mapping[Assignment, ProblemVersion]
 
 def failed_trials(versions: Versions) -> Iterator[tuple[Assignment, Verification, Tally]]:
     """Yield each latest run of the jury's solutions in which one got an unexpected verdict, or none."""
-    batches = list(Verification.objects.filter(version__in=list(versions.values())).select_related("lane"))
+    alike = versions_alike(versions.values())
+    batches = list(Verification.objects.filter(version__in=set().union(*alike.values())).select_related("lane"))
     tallies = verification.tallies(batches)
     for task, version in versions.items():
-        trial, _ = trials.latest(task, (batch for batch in batches if batch.version_id == version.id))
+        trial, _ = trials.latest(task, (batch for batch in batches if batch.version_id in alike[version.id]))
         if trial and (tallies[trial.id].broken or tallies[trial.id].unjudged):
             yield task, trial, tallies[trial.id]

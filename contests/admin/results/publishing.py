@@ -17,9 +17,11 @@ from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Seen
 from contests.admin.shared.replaced import not_rejudged
 from contests.models import Activity
+from contests.models.options import is_class
 from contests.publishing import Override, Readiness
 from contests.publishing.medals import proposed_medals
 from contests.scoreboard.board import assignments_of
+from contests.site.wording import worded
 from judging.models import present_versions
 from judging.text import many
 
@@ -66,6 +68,9 @@ class Publishing(Seen, Reason):
             del self.fields[f"despite_{each}"]
         self.medals = proposed_medals(self.row)
         self.initial.update(asdict(self.medals))
+        if is_class(self.row):
+            for name in asdict(self.medals):
+                self.fields[name].widget = forms.HiddenInput()
 
     @cached_property
     def ready(self) -> Readiness:
@@ -91,11 +96,13 @@ class Publishing(Seen, Reason):
             yield html.part("results/on_hold", contest=self.row, rejudging=one)
         yield from _replaced(self.row)
         yield from _audited(ready)
-        yield (
+        yield worded(
             "Everybody who reads the results can download the contest's audit log. It shows the reasons that the jury gave for "
-            "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages."
+            "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
+            self.row,
         )
-        yield from cut_offs(self.row, self.medals)
+        if not is_class(self.row):
+            yield from cut_offs(self.row, self.medals)
 
 
 def _replaced(contest: Activity) -> Iterator[str]:

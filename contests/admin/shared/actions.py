@@ -54,7 +54,15 @@ class Secret:
         return f"data:text/csv;charset=utf-8,{quote(chr(0xFEFF) + self.text)}"
 
 
-Done = str | Secret
+@dataclass(frozen=True, slots=True)
+class Made:
+    """What an act made that has a page of its own, which opens next; `words` say what was done."""
+
+    words: str
+    address: str
+
+
+Done = str | Secret | Made
 Act = Callable[[Any, HttpRequest, Any, Said], Done]
 """(page, request, row or None, what the form says) -> what was done, in a sentence. May raise a Refusal."""
 
@@ -104,7 +112,7 @@ class Reason(Dialog):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if self.readers:
-            self.fields["reason"].help_text = self.readers
+            self.fields["reason"].help_text = worded(self.readers, self.own_contest)
             del self.fields["reason"].widget.attrs["placeholder"]
         self.is_reason_optional = is_class(self.own_contest)
         if self.is_reason_optional:
@@ -209,6 +217,8 @@ def _ask_or_do(verb: Act, page: Any, request: HttpRequest, row: Model | None, *,
             said.add_error(None, refusal.detail)
     if done is None:
         return TemplateResponse(request, "operators/shared/dialog.html", {**asking.shown_with(said), "row": row})
+    if isinstance(done, Made):
+        return go(request, done.address)
     address = _back(request, row) or _next(page, row, then)
     if isinstance(done, Secret):
         return TemplateResponse(request, "operators/shared/secret.html", {"secret": done, "next": address})
@@ -258,7 +268,7 @@ def do(verb: Act, page: Any, request: HttpRequest, row: Model | None, said: Said
     with signed(actor(request)):
         done = verb(page, request, row, said)
     words = done if isinstance(done, str) else done.words
-    if isinstance(done, str):
+    if not isinstance(done, Secret):
         # A sentence that holds a link stays one: joined to nothing, since the sum would be plain text again.
         messages.success(request, words if isinstance(words, SafeString) and not name else f"{name}{words}")
     if row is not None:

@@ -32,6 +32,7 @@ from judging import queue, rejudging
 from judging.errors import Refusal
 from judging.models import Submission
 from judging.queue import exclude
+from runners.agent.running import RUN_TYPE
 
 
 class LeavingOut(Reason):
@@ -76,6 +77,8 @@ class SubmissionPages(WithJuryPage, Downloads):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Submission]:
         found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version", f"lane__{ACTIVITY}")
+        # Only its team reads a run.
+        found = found.exclude(lane__problem_type=RUN_TYPE)
         judged = JSONObject(**{name: name for name in ("verdict", "by_hand", "state", "attempt", "voided")})
         return found.select_related("manual_verdict").annotate(judged=in_contest(judged), sender=sender("id"))
 

@@ -9,6 +9,7 @@ from contests.admin.shared.teams_field import TeamsField
 from contests.admin.shared.time_fields import MomentField
 from contests.models import Activity
 from contests.site.languages import name_of
+from contests.site.wording import worded
 from judging.models import Delivery
 from runners.agent.judging.language_table import languages
 
@@ -27,6 +28,7 @@ class MoreFilters(forms.Form):
         super().__init__(data)
         self.contest = contest
         self.fields["teams"] = TeamsField(contest)
+        self.fields["teams"].label = worded("Teams", contest)
         self.order_fields(NAMES)
 
     def condition(self) -> Q:

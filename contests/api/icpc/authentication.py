@@ -13,6 +13,7 @@ from django.http import HttpRequest
 from django.utils.crypto import salted_hmac
 
 from contests.accounts.demo_passwords import is_local
+from contests.accounts.login_addresses import note_login
 from contests.accounts.logins import account_named
 from contests.api.icpc.keys import find_key
 from contests.models import ApiKey
@@ -22,6 +23,8 @@ Login = ApiKey | User | None
 
 REMEMBERED_SECONDS = 60
 """A client that polls would otherwise keep a processor busy with hashing its password."""
+NOTED_SECONDS = 600
+"""Such a client logs in with every request. Its address is noted only this often."""
 WRONG = "Wrong name or password. A tool needs a key from the contest's settings as its password."
 
 
@@ -50,7 +53,7 @@ def _credentials(header: str) -> tuple[str, str]:
 
 
 def _account(request: HttpRequest, name: str, password: str) -> User:
-    key = salted_hmac(__name__, repr((name, password, is_local(request))), algorithm="sha256").hexdigest()
+    key = salted_hmac(__name__, repr((name, password, is_local(request), request.META.get("REMOTE_ADDR"))), algorithm="sha256").hexdigest()
     checked = cache.get(key)
     known = account_named(name) if checked else None
     if known and known.password == checked and known.is_active:
@@ -62,4 +65,6 @@ def _account(request: HttpRequest, name: str, password: str) -> User:
     if not isinstance(user, User) or user.is_staff:
         raise Unauthenticated(WRONG)
     cache.set(key, user.password, REMEMBERED_SECONDS)
+    if cache.add(f"noted:{key}", True, NOTED_SECONDS):
+        note_login(request, user)
     return user

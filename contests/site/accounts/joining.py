@@ -10,6 +10,7 @@ from django.shortcuts import redirect
 from django.utils.translation import gettext as _
 
 from contests.accounts import joining
+from contests.accounts.login_addresses import note_login
 from contests.errors import EnrolmentClosed
 from contests.models import Activity
 from contests.site import contest as contest_pages
@@ -62,6 +63,7 @@ class Join(AccountPage):
         except EnrolmentClosed as refusal:
             form.add_error("name", refusal.detail)
             return self.form_invalid(form)
+        note_login(self.request, self.account, contest=form.contest)
         return redirect("contest", form.contest.slug)
 
 

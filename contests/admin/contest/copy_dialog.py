@@ -1,0 +1,43 @@
+"""The dialog that copies a whole contest or class."""
+
+from collections.abc import Iterator
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.utils import timezone
+from unfold.widgets import UnfoldAdminTextInputWidget
+
+from contests.admin.shared import html
+from contests.admin.shared.actions import Dialog
+from contests.admin.shared.time_fields import MomentField
+from contests.importing.contest_copy import own_pools
+
+
+class Copying(Dialog):
+    """The copy's name and start."""
+
+    title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget)
+    opens_at = MomentField(label="Start")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.initial["title"] = self.row.title
+        self.fields["opens_at"].help_text = f"{html.zone_name()}. Choose the same day of the week, and the deadlines keep theirs."
+
+    def may_choose_pools(self) -> bool:
+        """Return True if this account could give the copy its pools by Retag."""
+        site: Any = admin.site
+        return self.request.user.has_perm("contests.retag_activity") and site.organization(self.request) is None
+
+    def effects(self) -> Iterator[object]:
+        """Yield the weekday of the present start, and a warning if other runners will judge the copy."""
+        if self.row.opens_at:
+            yield f"The original starts on a {timezone.localtime(self.row.opens_at):%A}."
+        has_pools = own_pools(self.row) or self.row.rounds.exclude(pools=[]).exists()
+        if has_pools and not self.may_choose_pools():
+            yield "The usual runners will judge the copy, because your account cannot choose runners."
+
+    def clean(self) -> dict[str, Any]:
+        """Add whether the pools come along."""
+        return (super().clean() or {}) | {"with_pools": self.may_choose_pools()}

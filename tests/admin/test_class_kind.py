@@ -1,0 +1,92 @@
+"""A class has its own defaults and words, and an existing contest keeps its own."""
+
+import pytest
+
+from contests.access import Role
+from contests.admin.shared.actions import NO_REASON
+from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
+from contests.site.wording import class_text
+from tests.support.classes import as_class
+from tests.support.reading import attributes, elements, texts, words
+
+SETTINGS = "/admin/contest/cup/settings/"
+
+
+@pytest.mark.parametrize(
+    ("text", "expected"),
+    [
+        ("The jury to your team:", "The teacher to you:"),
+        ("Place %(place)s of %(teams)s teams, {team}", "Place %(place)s of %(teams)s pupils, {team}"),
+        ("The contest's contest.yaml for the Contest API", "The class's contest.yaml for the Contest API"),
+        ("Teams without steam", "Pupils without steam"),
+    ],
+)
+def test_a_text_in_a_classs_words(text, expected):
+    assert class_text(text) == expected
+
+
+@pytest.mark.parametrize(("kind", "runs"), [("icpc", False), ("olympiad", True), ("class", True)])
+def test_a_new_contest_stores_its_kind(client, kind, runs):
+    client.post("/admin/contests/activity/add/", {"title": "New", "kind": kind, "opens_at": "2027-03-15T10:00"})
+
+    options = ContestOptions.objects.get()
+    assert (options.kind, options.runs) == (kind, runs)
+    assert (options.feedback == Feedback.FAILED_TEST) == (kind == "class")
+    assert len(options.languages) == (5 if kind == "class" else 0)
+
+
+def settings_of(page):
+    """Return what the untouched form sends."""
+    sent = {}
+    for field in elements(page, "#live form input[name]:not([type=checkbox]), #live form input[checked]"):
+        sent.setdefault(field["name"], []).append(field.get("value", "on" if field.has_attr("checked") else ""))
+    for option in elements(page, "#live form option[selected]"):
+        sent[option.parent["name"]] = option["value"]
+    return sent
+
+
+@pytest.mark.slow
+def test_the_kind_is_changed_in_the_settings_and_changes_nothing_else(cup, client):
+    before = client.get(SETTINGS)
+    assert "Teams can run programs" in words(before)
+    client.post(SETTINGS, settings_of(before) | {"kind": "class", "runs": "on", "reason": "It is one"})
+
+    after = client.get(SETTINGS)
+    assert "Pupils can run programs" in words(after)
+    assert "Gold medals" not in words(after)
+    assert client.post(SETTINGS, settings_of(after) | {"title": "7b"}).status_code == 302, "a class asks for no reason"
+    older_client = {name: value for name, value in settings_of(client.get(SETTINGS)).items() if name not in {"kind", "runs"}}
+    assert client.post(SETTINGS, older_client).status_code == 302
+
+    options = ContestOptions.objects.get()
+    assert (options.kind, options.runs, options.gold_medals, options.balloons_in_freeze) == ("class", True, 4, False)
+    assert Activity.objects.get().title == "7b"
+
+
+@pytest.mark.slow
+def test_a_reason_is_optional_only_in_a_class(cup, client):
+    address = f"/admin/contests/participant/{cup.otters.id}/disqualify/"
+    assert "This field is required." in words(client.post(address))
+
+    as_class(cup)
+
+    assert "Reason (optional)" in words(client.get(address))
+    assert client.post(address).status_code == 302
+    assert Disqualification.objects.get().reason == NO_REASON
+
+
+@pytest.mark.slow
+def test_a_class_has_dates_and_no_balloons_and_leaves_names_alone(cup, client):
+    as_class(cup).at("running")
+    Participant.objects.filter(id=cup.otters.id).update(name="Team jury")
+    sent = cup.judged(cup.otters, "Accepted")
+
+    overview = client.get("/admin/contest/cup/")
+
+    assert "Team jury" in words(overview)
+    assert "Pupil teacher" not in words(overview)
+    assert "Balloons" not in words(overview)
+    assert "Team jury" not in words(client.get("/admin/contest/cup/balloons/"))
+    assert "Award ceremony" not in words(client.get("/admin/contest/cup/scoreboard/"))
+    assert f"{sent.created_at:%H:%M}" in texts(client.get("/admin/contest/cup/submissions/"), "tbody td")[1]
+    assert attributes(cup.browser(Role.TEAM).get("/contests/cup/clarifications"), "[name=about] option", "value") == [".general", "A"]

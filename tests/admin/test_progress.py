@@ -1,0 +1,94 @@
+"""The teacher's view of pupils and problems."""
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+
+from contests.access import Role
+from contests.models import Activity
+from contests.pools.routing import assign
+from tests import factories
+from tests.factories import OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
+from tests.support.classes import as_class
+from tests.support.reading import attributes, texts
+
+PAGE = "/admin/contest/cup/progress/"
+CELLS = ".az-progress-cell a"
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def course(cup):
+    return as_class(cup)
+
+
+def accepted(course, pupil):
+    sent = course.sent(pupil)
+    course.judge("Accepted", score=1, most=1)
+    return sent
+
+
+def test_a_cell_has_points_tries_and_the_failed_test_and_leads_to_the_latest_program(course, client):
+    course.judged(course.otters, "Wrong answer", props={"failedTest": 1})
+    right = accepted(course, course.otters)
+    course.judged(course.ravens, "Wrong answer", props={"failedTest": 2})
+    wrong = course.judged(course.ravens, "Wrong answer", props={"failedTest": 3})
+    ParticipantFactory(activity=course.activity, name="Voles")
+
+    page = client.get(PAGE)
+
+    assert texts(page, CELLS) == ["A: 100 2 tries", "A: 0 2 tries fails test 3"]
+    assert attributes(page, CELLS, "href") == [f"/admin/contest/cup/submissions/{sent.id}/" for sent in (right, wrong)]
+    assert texts(page, ".az-progress-total") == ["100", "0", "0"]
+    assert texts(page, ".az-progress-last")[2] == "nothing yet"
+    assert texts(page, "#stuck p") == ["A Wrong answer on test 3: Ravens"]
+
+
+@pytest.mark.parametrize(("scoring", "points", "stuck"), [("best", "100", "Nobody is stuck."), ("last", "0", "A Runtime error: Otters")])
+def test_a_worse_program_after_a_right_one_matters_only_where_the_last_counts(course, client, scoring, points, stuck):
+    Activity.objects.update(scoring=scoring)
+    accepted(course, course.otters)
+    course.judged(course.otters, "Runtime error")
+
+    page = client.get(PAGE)
+
+    assert texts(page, f"{CELLS} b") == [points]
+    assert texts(page, "#stuck p") == [stuck]
+
+
+def test_practice_gives_no_points_and_a_waiting_program_is_not_stuck(course, client):
+    course.at("results shown")
+    accepted(course, course.otters)
+    course.sent(course.ravens)
+
+    page = client.get(PAGE)
+
+    assert texts(page, CELLS) == ["A: 0 1 not counted", "A: 0 1 not counted no verdict yet"]
+    assert texts(page, "#stuck p") == ["Nobody is stuck."]
+
+
+def test_more_pupils_and_problems_cost_no_more_queries_and_a_part_narrows_the_table(course, client):
+    def queries():
+        client.get(PAGE)
+        with CaptureQueriesContext(connection) as asked:
+            client.get(PAGE)
+        return len(asked)
+
+    course.judged(course.otters, "Wrong answer", props={"failedTest": 2})
+    few = queries()
+    for pupil in ParticipantFactory.create_batch(4, activity=course.activity):
+        course.judged(pupil, "Wrong answer", props={"failedTest": 2})
+    assign(RoundFactory(activity=course.activity, position=2), factories.work().problem, slug="B")
+
+    assert queries() == few
+    assert texts(client.get(PAGE, {"part": 2}), ".az-progress thead .az-problem") == ["B"]
+
+
+def test_only_those_who_read_this_contests_submissions_see_it(course):
+    foreign = OperatorFactory(user=StaffFactory(role="judge")).user
+
+    assert logged_in(StaffFactory(role="observer")).get(PAGE).status_code == 200
+    assert course.browser(Role.HELPER).get(PAGE).status_code == 403
+    assert course.browser(Role.TEAM).get(PAGE).status_code == 302
+    assert logged_in(foreign).get(PAGE).status_code == 404
