@@ -32,7 +32,7 @@ class VersionOrigin(models.Model):
     revision = models.PositiveSmallIntegerField(default=CONVERSION_REVISION, db_default=1)
     mistakes = ArrayField(models.CharField(max_length=40), null=True)
     refusal = models.TextField(default="", db_default="")
-    judges_like = models.CharField(max_length=64, null=True)  # noqa: DJ001 - queries fall back from NULL to the package's digest
+    judges_like = models.CharField(max_length=64, null=True)
 
     class Meta:
         default_permissions = ()

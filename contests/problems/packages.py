@@ -29,6 +29,8 @@ from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object
 from judging.models import Problem, ProblemVersion, StoredFile, Submission, present_version, present_versions
+from judging.notify.announce import announce
+from judging.notify.events import Everyone
 from judging.text import cut, storable
 from judging.transactions import one_transaction
 from runners.agent.errors import Invalid
@@ -104,7 +106,7 @@ def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: b
     contest = Activity.objects.select_for_update(no_key=True).get(id=contest.id)
     known = from_file(contest, kept.name)
     if known is None:
-        return _new(contest, package, kept, part)
+        return add_new(contest, package, kept, part)
     if is_unchanged(known, package, kept):
         return known
     if not after_start and all(has_started(one, at=database_now()) for one in (contest, known.round)):
@@ -122,15 +124,15 @@ def replace(task: Assignment, package: Package, kept: StoredFile, *, expected: P
         return use_instead(task, package, kept, expected=expected)
 
 
-def use_instead(task: Assignment, package: Package, kept: StoredFile, *, expected: ProblemVersion | None = None) -> bool:
-    """Do what `replace` does, in the caller's transaction."""
+def use_instead(task: Assignment, package: Package, kept: StoredFile, *, expected: ProblemVersion | None = None, props: str = "") -> bool:
+    """Do what `replace` does, in the caller's transaction. `props` are those of the new version."""
     Activity.objects.select_for_update(no_key=True).get(id=task.round.activity_id)
     task.refresh_from_db()
     if expected is not None and present_version(task) != expected:
         raise PackageRefused("Somebody else replaced the package at this moment. Nothing was changed.")
     if is_unchanged(task, package, kept):
         return False
-    _replace(task, package, kept)
+    _replace(task, package, kept, props=props)
     return True
 
 
@@ -142,15 +144,15 @@ def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
     return version.package.sha256 == kept.sha256 or VersionOrigin.objects.filter(version=version, digest=package.digest).exists()
 
 
-def _add_version(problem: UUID, package: Package, kept: StoredFile) -> ProblemVersion:
-    version = problem_versions.add_version(problem, package=kept, facts=package.facts)
+def _add_version(problem: UUID, package: Package, kept: StoredFile, *, props: str = "") -> ProblemVersion:
+    version = problem_versions.add_version(problem, package=kept, props=props, facts=package.facts)
     if package.digest:
         notes = [storable(note) for note in package.notes]
         VersionOrigin.objects.create(version=version, digest=package.digest, notes=notes, original=package.original)
     return version
 
 
-def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
+def _replace(task: Assignment, package: Package, kept: StoredFile, *, props: str = "") -> None:
     if task.problem.problem_type != package.problem_type:
         raise PackageRefused(
             f"It is in another format than the package of problem {task.slug}. Download that one from the problem's page and change it. "
@@ -158,7 +160,7 @@ def _replace(task: Assignment, package: Package, kept: StoredFile) -> None:
         )
     unshare(task)
     Problem.objects.filter(id=task.problem_id).update(title=package.title)
-    made = _add_version(task.problem_id, package, kept)
+    made = _add_version(task.problem_id, package, kept, props=props)
     if task.version_id:
         pin(task.id, made)
     task.refresh_from_db()
@@ -223,7 +225,8 @@ newest_version = present_version
 """Its name in earlier releases, for programs of others."""
 
 
-def _new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:
+def add_new(contest: Activity, package: Package, kept: StoredFile, part: Round | None) -> Assignment:
+    """Add a problem to a part, by default the first. The caller has a transaction and the contest's lock."""
     part = part or contest.rounds.first() or Round.objects.create(activity=contest, title="Contest")
     problem = _own_problem(contest, package, kept)
     place = Assignment.objects.filter(round=part).count()
@@ -332,6 +335,8 @@ def set_time_limit(task: Assignment, seconds: float | None) -> None:
     """Lay a time limit over the package's own, in this contest alone."""
     task.lane.config = with_time_limit(task.lane.config, seconds)
     configure(task, config=task.lane.config)
+    # Submissions may have waited for a limit.
+    announce(Everyone())
 
 
 def adjust(task: Assignment, said: Mapping[str, Any]) -> None:

@@ -24,17 +24,19 @@ def contests_with(problem: UUID) -> list[Activity]:
 
 
 def unshare(task: Assignment) -> None:
-    """Move the task to a copy of its problem if another task has it too. The caller has a transaction, and the contest's lock.
+    """Move the task to a copy of its problem if another task has it too, or if another organizer owns it.
 
+    The caller has a transaction, and the contest's lock.
     The copy has the same versions under the same numbers, with the same facts.
     Earlier submissions keep the versions that judged them.
     """
     task.refresh_from_db()
     shared = Problem.objects.select_for_update().get(id=task.problem_id)
-    if not shared.assignments.exclude(id=task.id).exists():
+    organization = task.round.activity.organization_id or shared.organization
+    if organization == shared.organization and not shared.assignments.exclude(id=task.id).exists():
         return
     keep_problem_id(task, problem_ids(task.round.activity)[task.id])  # the copy gets another short name
-    columns = {**Problem.objects.values().get(id=shared.id), "slug": free_slug(shared.organization, shared.slug)}
+    columns = {**Problem.objects.values().get(id=shared.id), "organization": organization, "slug": free_slug(organization, shared.slug)}
     own = Problem.objects.create(**{name: value for name, value in columns.items() if name not in {"id", "created_at"}})
     copies: dict[UUID | None, ProblemVersion] = {
         old.id: own.versions.create(number=old.number, package_id=old.package_id, props=old.props, created_at=old.created_at)

@@ -11,10 +11,10 @@ from contests.problems.statements.contents import KEPT, Statement, extract_again
 from judging.models import ProblemVersion
 from runners.agent.judging.language_table import languages
 
-FOLDER = "template"
+TEMPLATES = "template"
 """Below `attachments/`."""
 MAX_BYTES = 64 << 10
-PLACE = re.compile(rf"{FOLDER}/(?P<language>[^/]+)/[^/]+")
+PLACE = re.compile(rf"{TEMPLATES}/(?P<language>[^/]+)/[^/]+")
 
 
 def starter_code(version: ProblemVersion | None) -> Mapping[str, str]:

@@ -78,6 +78,8 @@ def _explain(language: str, machines: Sequence[Machine]) -> str:
         return ""
     if any(machine.fits == "no tests" for machine in asking):
         return "The problem's tests are not generated yet. The contest's list of problems says why."
+    if any(machine.fits == "no limit" for machine in asking):
+        return "The problem has no time limit. Set one in the contest's list of problems, and judging begins."
     other = f" Or start or resume {_names(able)}." if able else ""
     if old := [machine for machine in asking if machine.fits == "old"]:
         missing = sorted({feature for machine in old for feature in machine.missing_features})

@@ -4,6 +4,7 @@
 --   language  the runner declared its languages and lacks this one. A name that neither the server nor any runner knows is no
 --             obstacle: a runner then tells the author that there is no such language
 --   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
+--   no limit  it is our runner, which would refuse the job: neither the package nor the lane's configuration has a time limit
 --   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration
 --   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
@@ -15,6 +16,7 @@ DECLARE
     named text := substr(p_needs, 38);
     wanted text[];
     needed smallint;
+    lacks_limit boolean;
 BEGIN
     IF named = ANY (p_missing) THEN
         RETURN 'language';
@@ -27,12 +29,15 @@ BEGIN
     IF p_needs = '' THEN
         RETURN 'yes';
     END IF;
-    SELECT f.features INTO wanted FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
+    SELECT f.features, f.needs_time_limit INTO wanted, lacks_limit FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
     IF 'tests-to-generate' = ANY (wanted) THEN
         RETURN 'no tests';
     END IF;
     IF p_generation IS NULL THEN
         RETURN 'yes';
+    END IF;
+    IF lacks_limit AND strpos(p_config, '"timeMs"') = 0 THEN
+        RETURN 'no limit';
     END IF;
     IF NOT wanted <@ p_features THEN
         RETURN 'old';

@@ -14,12 +14,14 @@ from unfold.widgets import (
 )
 
 from contests.access import has_started
-from contests.admin.shared.actions import Reason
+from contests.admin.problems.rows import rows_of
+from contests.admin.shared.actions import Dialog, Reason
 from contests.models import HEX, Assignment, Round
 from contests.problems.limits import limits_of
-from contests.problems.packages import time_limit, with_letter
+from contests.problems.packages import MAX_SECONDS, time_limit, with_letter
 from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
+from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.standings.points import PASS_FAIL
 from judging.models import ProblemVersion, facts_of, present_version
@@ -39,21 +41,45 @@ def _has_own_points(version: ProblemVersion | None) -> bool:
     return version is not None and statement_of(version).has_own_points
 
 
+def _seconds_field(**options: Any) -> forms.DecimalField:
+    return forms.DecimalField(
+        label="Time limit in seconds",
+        min_value=Decimal("0.1"),
+        max_value=MAX_SECONDS,
+        max_digits=6,
+        decimal_places=3,
+        widget=UnfoldAdminDecimalFieldWidget,
+        **options,
+    )
+
+
+class FirstLimitForm(Dialog):
+    """The time limit of a problem that has none. It asks for no reason, since nothing could be judged until now."""
+
+    seconds = _seconds_field()
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        [listed] = [row for row in rows_of(self.row.round.activity) if row.task.id == self.row.id]
+        self.needs_limit = listed.needs_limit
+        self.initial["seconds"] = f"{listed.proposal.seconds or USUAL_SECONDS:g}"
+        self.fields["seconds"].help_text = listed.proposal.reason
+        self.fields["seconds"].widget.attrs["autofocus"] = True
+
+    def refusal(self) -> str:
+        return "" if self.needs_limit else f"Problem {self.row.slug} has a time limit. To change it, choose Change on its page."
+
+    def clean(self) -> None:
+        if not self.needs_limit:
+            raise forms.ValidationError(self.refusal())
+
+
 class Adjusting(Reason):
     """One problem of a contest. Before the start no reason is asked."""
 
     letter = forms.SlugField(label="Letter", max_length=8, widget=UnfoldAdminTextInputWidget)
     color = forms.RegexField(HEX, label="Colour of the balloon", widget=forms.TextInput({"type": "color", "class": "az-color"}))
-    seconds = forms.DecimalField(
-        label="Time limit in seconds",
-        required=False,
-        min_value=Decimal("0.1"),
-        max_value=600,
-        max_digits=6,
-        decimal_places=3,
-        widget=UnfoldAdminDecimalFieldWidget,
-        help_text="Empty: as the package says.",
-    )
+    seconds = _seconds_field(required=False, help_text="Empty: as the package says.")
     tries = forms.IntegerField(
         label="Tries of a team, at most", required=False, min_value=1, widget=UnfoldAdminIntegerFieldWidget, help_text="Empty: no limit."
     )

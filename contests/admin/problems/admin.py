@@ -10,7 +10,7 @@ from django.urls import reverse
 from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
-from contests.admin.problems.adjusting import Adjusting, Replacing, already
+from contests.admin.problems.adjusting import Adjusting, FirstLimitForm, Replacing, already
 from contests.admin.problems.converting_again import ConvertAgainForm, offer_rejudging
 from contests.admin.problems.moving import MoveForm
 from contests.admin.problems.replacing import replace_package
@@ -26,8 +26,10 @@ from contests.importing.problems import converting_again
 from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import packages as problem_packages
+from contests.problems.limits import limits_of
 from judging.health import queries
-from judging.models import ProblemVersion
+from judging.models import ProblemVersion, present_version
+from judging.transactions import one_transaction
 
 ROUND, PROBLEM = "round", "problem"
 
@@ -81,7 +83,7 @@ class AssignmentPages(WithJuryPage):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "move", "replace", "convert_again", "generate_again", "upload_pdf", "remove"]
+    actions_detail = ["adjust", "set_limit", "move", "replace", "convert_again", "generate_again", "upload_pdf", "remove"]
 
     def jury_page(self, row: Assignment) -> str:
         return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
@@ -123,6 +125,21 @@ class AssignmentPages(WithJuryPage):
     def adjust(self, request: HttpRequest, row: Assignment, said: Said) -> str:
         problem_packages.adjust(row, said)
         return f"Problem {said['letter']} was changed."
+
+    @act(
+        "Set the limit",
+        permission="contests.change_assignment",
+        text="A program gets this much time for each test. Submissions wait until it is set.",
+        submit="Save",
+        form=FirstLimitForm,
+        icon="timer",
+        fits=lambda row: limits_of(present_version(row), row.lane.config).needs_time_limit,
+    )
+    def set_limit(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        seconds = float(said["seconds"])
+        with one_transaction():
+            problem_packages.set_time_limit(row, seconds)
+        return f"Problem {row.slug} has a time limit of {seconds:g} s."
 
     @act(
         "Move to another part",

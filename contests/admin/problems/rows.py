@@ -1,16 +1,19 @@
 """The problems of a contest as its director sees them: whether each is ready, and what its jury's solutions showed."""
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 from dataclasses import dataclass
 from functools import cached_property
+from uuid import UUID
 
 from contests.importing.generating.status import Generating, generating_of
 from contests.models import Activity, Assignment
 from contests.problems import trials
 from contests.problems.review import WARNING, notes_on
+from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
+from contests.writing.opening import can_edit
 from judging import verification
 from judging.models import ProblemVersion, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.verification import Tally
@@ -37,9 +40,16 @@ class Row:
     generating: Generating | None = None
     """None if it has its tests."""
 
+    alike: Collection[UUID] = ()
+    """The versions that judge as `version` does."""
+
     @property
     def needs_limit(self) -> bool:
         return self.statement.needs_limit
+
+    @property
+    def can_edit(self) -> bool:
+        return can_edit(self.version)
 
     @property
     def fault(self) -> str:
@@ -77,10 +87,10 @@ class Row:
         return not has_solutions_left and bool(self.untried_program)
 
     def _has_given(self, *verdicts: Verdict) -> bool:
-        """Return True if this version gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""
+        """Return True if these tests gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""
         return (
-            VerificationItem.objects.filter(verification__version=self.version, found__in=verdicts).exists()
-            or Result.objects.filter(job__version=self.version, verdict__in=verdicts).exists()
+            VerificationItem.objects.filter(verification__version__in=self.alike, found__in=verdicts).exists()
+            or Result.objects.filter(job__version__in=self.alike, verdict__in=verdicts).exists()
         )
 
     @cached_property
@@ -151,18 +161,21 @@ def rows_of(contest: Activity) -> list[Row]:
     """Return the problems in their order."""
     tasks = list(assignments_of(contest).select_related("lane", "round__activity"))
     versions = present_versions(tasks)
-    batches = list(Verification.objects.filter(version__in=versions.values()).select_related("lane"))
+    alike = versions_alike(versions.values())
+    batches = list(Verification.objects.filter(version__in=set().union(*alike.values())).select_related("lane"))
     tallies = verification.tallies(batches)
     batches = [one for one in batches if not _is_void(one, tallies[one.id])]
     generating = generating_of(versions.values())
     rows = []
     for place, task in enumerate(tasks):
         version = versions.get(task.id)
-        trial, measurement = trials.latest(task, (batch for batch in batches if version and batch.version_id == version.id))
+        own = alike[version.id] if version else set()
+        trial, measurement = trials.latest(task, (batch for batch in batches if batch.version_id in own))
         statement = statement_of(version, task.lane.config) if version else Statement()
         tally = tallies[trial.id] if trial else None
         progress = generating.get(version.id) if version else None
-        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readability(version, task), progress))
+        readable = readability(version, task)
+        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own))
     return rows
 
 

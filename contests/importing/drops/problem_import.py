@@ -22,6 +22,7 @@ from contests.importing.problems.adding import (
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found, Readings
 from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models.options import is_class
 from contests.problems import packages, trials
 from contests.problems.statements import statement_of
 from contests.visibility import organization_of
@@ -172,11 +173,22 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         if drop.part_id and part is None:
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
+    _give_usual_limit(problem)
     mark(candidate, CANDIDATE_STATES[state], assignment=problem)
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
         LogEntry.objects.log_actions(user.pk, [drop.contest], CHANGE, note)
     sign(f"user:{user.pk}")
+
+
+def _give_usual_limit(problem: Assignment) -> None:
+    """Pupils see a problem at once, so in a class it gets a time limit unless there are solutions to measure one with."""
+    version = present_version(problem)
+    if version is None or not is_class(problem.round.activity):
+        return
+    statement = statement_of(version, problem.lane.config)
+    if statement.needs_limit and not statement.solutions:
+        packages.set_time_limit(problem, trials.USUAL_SECONDS)
 
 
 def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:

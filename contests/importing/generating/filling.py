@@ -6,15 +6,19 @@ from pathlib import Path
 
 import yaml
 
+from contests.importing.formats.source import listed
 from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, Plan, PlannedTest, read_plan
 from runners.agent.packages.icpc.own_file import OWN_FILE
+from runners.agent.packages.icpc.package import NEW_FOLDER
 from runners.agent.packages.sizes import size_fault
 from runners.agent.packages.yaml_documents import parse_yaml
 from runners.agent.packages.zip_reader import open_archive
+
+EMPTY_ANSWER = "warning: The solution printed nothing for"
 
 
 def fill_in_tests(root: Path, result: Path) -> list[str]:
@@ -23,7 +27,7 @@ def fill_in_tests(root: Path, result: Path) -> list[str]:
     _write_tests(root, result, plan.places)
     _allow_largest_answer(root, plan)
     _remove_plan(root)
-    return _notes_on_samples(root, plan)
+    return [*_notes_on_empty_answers(root, plan), *_notes_on_samples(root, plan)]
 
 
 def _write_tests(root: Path, result: Path, places: dict[str, list[str]]) -> None:
@@ -66,6 +70,19 @@ def _remove_plan(root: Path) -> None:
         path.write_text(yaml.safe_dump(left, allow_unicode=True, sort_keys=False), encoding="utf-8")
     else:
         path.unlink()
+
+
+def _notes_on_empty_answers(root: Path, plan: Plan) -> list[str]:
+    """A solution that forgets to print would make every right program wrong. An interactor or a checker may need no answer."""
+    if (root / NEW_FOLDER).exists():
+        return []
+    answers = {test.number: root / test.answers[0] for test in plan.tests if test.answers}
+    empty = [f"test {number}" for number, path in answers.items() if _is_blank(path)]
+    return [f"{EMPTY_ANSWER} {listed(empty)}. Only a program that prints nothing passes there."] if empty else []
+
+
+def _is_blank(path: Path) -> bool:
+    return path.stat().st_size < MIB and not path.read_bytes().strip()
 
 
 def _notes_on_samples(root: Path, plan: Plan) -> list[str]:

@@ -1,11 +1,12 @@
 """Tell the director how far the tests of a problem are."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from uuid import UUID
 
 from contests.importing.generating.runs import wanted_versions
 from contests.models.problems import GeneratorRun, GeneratorState
+from contests.problems.statements import statement_of
 from contests.tasks import why_tasks_wait
 from judging.health import queries
 from judging.health.why_waiting import URGENT, Obstacle
@@ -39,23 +40,35 @@ class Generating:
 
 def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
     """Return the state of each of these versions that lacks its tests."""
-    lacking = [version.id for version in versions if lacks_tests(version)]
+    lacking = [version for version in versions if lacks_tests(version)]
     if not lacking:
         return {}
     wanted = wanted_versions()
-    runs = GeneratorRun.objects.in_bulk(lacking)
+    runs = GeneratorRun.objects.in_bulk([version.id for version in lacking])
     jobs = Job.objects.select_related("lane", "thread").prefetch_related("delivery_set").in_bulk([run.job for run in runs.values()])
     reasons = queries.why(jobs.values())
     found = {}
     for version in lacking:
-        run = runs.get(version)
-        if run is None and version in wanted:
-            found[version] = Generating(WAITING, "The tests must be generated. The job is sent in a few seconds.")
-        elif run is None or version not in wanted:
-            found[version] = Generating(FAILED, NOT_NEWEST)
+        run = runs.get(version.id)
+        if version.id not in wanted:
+            found[version.id] = Generating(FAILED, NOT_NEWEST)
+            continue
+        if run is None:
+            state = Generating(WAITING, "The tests must be generated. The job is sent in a few seconds.")
         else:
-            found[version] = _of_run(run, jobs.get(run.job), reasons.get(run.job, []))
+            state = _of_run(run, jobs.get(run.job), reasons.get(run.job, []))
+        found[version.id] = _of_model_solution(state) if statement_of(version).has_model_solution else state
     return found
+
+
+def _of_model_solution(state: Generating) -> Generating:
+    """Say it in the words of somebody who typed the inputs, and knows nothing of generators."""
+    if state.has_failed:
+        return replace(state, text="The model solution did not give all outputs. Choose Edit and correct it. Submissions wait until then.")
+    text = "The model solution computes the outputs. Submissions wait until then."
+    if state.label == WAITING:
+        text = f"{text} {state.text}"
+    return replace(state, text=text)
 
 
 def _of_run(run: GeneratorRun, job: Job | None, reasons: list[queries.Why]) -> Generating:

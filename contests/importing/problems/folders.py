@@ -1,6 +1,7 @@
 """Copy, digest and pack a problem's folder, without holding a file in memory."""
 
 import hashlib
+import json
 import os
 import shutil
 import stat
@@ -64,6 +65,11 @@ def digests(folder: Path) -> dict[str, str]:
         with path.open("rb") as content:
             found[path.relative_to(folder).as_posix()] = hashlib.file_digest(content, "sha256").hexdigest()
     return found
+
+
+def digest_of_files(files: dict[str, str]) -> str:
+    """Return one digest of the names and contents that `digests` gives. It is the same however the files are zipped."""
+    return hashlib.sha256(json.dumps(files).encode()).hexdigest()
 
 
 def pack(folder: Path, files: dict[str, str], target: Path) -> Path:

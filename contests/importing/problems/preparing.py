@@ -1,7 +1,5 @@
 """Make a stored package of a problem that was found: convert it if runners cannot read it, and keep the original."""
 
-import hashlib
-import json
 import re
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace
@@ -11,7 +9,7 @@ from typing import IO
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
 from contests.importing.problems.finding import Found, Search
-from contests.importing.problems.folders import copy_without_links, digests, pack
+from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.shared_files import add_shared_files
 from contests.importing.problems.unpacking import Source
@@ -57,7 +55,7 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
             package = packages.read(content, name=name, title=found.entry.title, copies=folder)
             kept = packages.keep(content, name=name)
         original = None if folder == given else _keep_original(found, given, scratch)
-    digest = hashlib.sha256(json.dumps(files).encode()).hexdigest()
+    digest = digest_of_files(files)
     letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
 

@@ -6,7 +6,7 @@ import zipfile
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import lru_cache
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 from typing import Any
 
 from django.core.files.storage import default_storage
@@ -30,6 +30,8 @@ from runners.agent.packages.icpc.limits import PackageLimits
 
 KEPT = 256
 """A process remembers this many versions."""
+MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
+"""Without its ending. The form for writing problems shows this solution, and has it compute answers."""
 NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add a dialogue as a file such as 1.interaction beside them."
 
 _locks: dict[str, threading.Lock] = {}
@@ -79,6 +81,7 @@ class Statement:
 
     wants_answers: bool = False
     needs_limit: bool = False
+    has_model_solution: bool = False
 
     @property
     def limits(self) -> Limits:
@@ -166,6 +169,7 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
     statement = replace(
         _limits(package),
         samples=samples,
+        has_model_solution=any(root.glob(f"{MODEL_SOLUTION}.*")),
         samples_zip=_keep_zip(folder, offered, root.with_name("samples.zip")),
         attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),

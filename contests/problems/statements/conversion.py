@@ -59,14 +59,20 @@ def convert(sources: Download, texts: tuple[Text, ...], folder: str) -> Pages:
         fcntl.flock(lock, fcntl.LOCK_EX)
         if known := cache.read_index(folder, Pages):
             return known
-        _unpack(sources, root)
+        unpack_sources(sources, root)
         pages = dict(_pages(root, texts, pandoc, failure, folder))
         if not any(page.retry for page in pages.values()):
             cache.write_index(folder, pages)
         return pages
 
 
-def _unpack(sources: Download, root: Path) -> None:
+def convert_one(root: Path, name: str, folder: str) -> Page:
+    """Return the page of one source below `root`. Only its pictures are stored in the folder."""
+    pandoc, failure = _pandoc() if name.lower().endswith(".tex") else ("", None)
+    return failure or _page(root, name, pandoc, folder)
+
+
+def unpack_sources(sources: Download, root: Path) -> None:
     with default_storage.open(sources.path) as stream, open_archive(stream) as archive:
         for entry in archive.entries:
             path = root / entry.filename

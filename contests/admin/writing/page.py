@@ -1,0 +1,157 @@
+"""The page on which a problem is written or edited."""
+
+from collections.abc import Iterator
+from pathlib import PurePosixPath
+
+from django.contrib import messages
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods
+
+from contests.access import has_started
+from contests.admin.problems.converting_again import offer_rejudging
+from contests.admin.shared.page import contest_page, note, shown
+from contests.admin.writing.form import ProblemForm, data_of
+from contests.admin.writing.rows import TestRow
+from contests.admin.writing.subject import EDIT, WRITE, Subject, subject_of
+from contests.errors import PackageRefused
+from contests.problems.sharing import contests_with
+from contests.site.viewer import Viewer
+from contests.writing.content import MAX_TESTS, EditedMeanwhile, WrittenProblem
+from contests.writing.saving import Edit, save_edit, save_new
+from judging.errors import Refusal
+from judging.models import ProblemVersion
+
+HIDDEN_FIELDS = ("problem", "base_version", "base_title", "base_time_limit")
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite"})
+NEW_ROW_KEY = "__key__"
+"""The page's script replaces it in a copy of the empty row."""
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@contest_page(WRITE, EDIT)
+def page(request: HttpRequest, viewer: Viewer, letter: str = "") -> HttpResponse:
+    """Show the form with the operator's draft, if there is one, or save it."""
+    try:
+        subject = subject_of(request, viewer.contest, letter)
+    except PackageRefused as refusal:
+        messages.error(request, f"Problem {letter} cannot be edited. {refusal.detail}")
+        return HttpResponseRedirect(reverse("jury_problems", args=[viewer.contest.slug]))
+    if request.method != "POST":
+        return _open(request, viewer, subject)
+    if "discard" in request.POST:
+        subject.draft.discard()
+        return HttpResponseRedirect(subject.address())
+    return _save(request, viewer, subject)
+
+
+def keep_draft(request: HttpRequest, subject: Subject) -> None:
+    """Raises BadRequest for a form that could not be opened again."""
+    subject.starting_point(request.POST)
+    subject.draft.keep({name: values for name, values in request.POST.lists() if name not in NOT_IN_DRAFT})
+
+
+def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
+    drafted = subject.draft.fields()
+    if drafted:
+        data = QueryDict(mutable=True)
+        for name, values in drafted.items():
+            data.setlist(name, values)
+    else:
+        data = data_of(subject.present_content(), viewer.contest)
+        data.update(subject.starting_fields())
+    _, start = subject.starting_point(data)
+    form = ProblemForm(data, contest=viewer.contest, shown=start, is_new=subject.version is None)
+    form.hide_errors()
+    return _show(request, viewer, subject, form, has_draft=bool(drafted))
+
+
+def _save(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
+    # First, so that nothing typed is lost whatever happens next.
+    keep_draft(request, subject)
+    base, start = subject.starting_point(request.POST)
+    form = ProblemForm(request.POST, contest=viewer.contest, shown=start, is_new=base is None)
+    content = form.content()
+    if content is None:
+        return _show(request, viewer, subject, form, is_checked=True)
+    try:
+        if base is None:
+            _add(request, subject, content, form)
+        else:
+            _change(request, subject, content, base=base, start=start)
+    except Refusal as refusal:
+        is_clash = isinstance(refusal, EditedMeanwhile)
+        return _show(request, viewer, subject, form, is_checked=True, refusal=refusal.detail, is_clash=is_clash)
+    return HttpResponseRedirect(_list_address(request, viewer))
+
+
+def _list_address(request: HttpRequest, viewer: Viewer) -> str:
+    """Return the list of problems, or the step of a new contest that led here."""
+    if request.GET.get("back") == "steps":
+        return reverse("jury_overview", args=[viewer.contest.slug], query={"step": "problems"})
+    return reverse("jury_problems", args=[viewer.contest.slug])
+
+
+def _add(request: HttpRequest, subject: Subject, content: WrittenProblem, form: ProblemForm) -> None:
+    assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"))
+    note(request, subject.draft.contest, f"Problem {assignment.slug} was written")
+    messages.success(request, f"Problem {assignment.slug}, {content.title}, was saved.")
+
+
+def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, base: ProblemVersion, start: WrittenProblem) -> None:
+    assignment, present = subject.draft.assignment, subject.version
+    assert assignment is not None
+    assert present is not None
+    # The button names the version that the operator was warned of. A still later one warns again.
+    overwrites = present.number if request.POST.get("overwrite") == str(present.number) else None
+    saved = save_edit(subject.draft, Edit(base, start, content, overwrites))
+    if not saved.is_changed:
+        messages.info(request, f"Problem {assignment.slug} is unchanged.")
+        return
+
+    sentences = [f"Problem {assignment.slug} was saved."]
+    if saved.was_combined:
+        sentences.append("Somebody else had changed another part of it meanwhile, and that change is kept.")
+    if not saved.changes_judging:
+        sentences.append("Its tests are the same, so all verdicts hold.")
+    note(request, assignment, " ".join(sentences))
+    messages.success(request, " ".join(sentences))
+    if saved.changes_judging:
+        offer_rejudging(request, assignment)
+
+
+def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemForm, **state: object) -> HttpResponse:
+    """`state` tells the template of a restored draft, and of why the form was not saved."""
+    assignment = subject.draft.assignment
+    facts = {
+        "form": form,
+        "hidden": {name: form.data[name] for name in HIDDEN_FIELDS if name in form.data},
+        "assignment": assignment,
+        "version": subject.version,
+        "opened": subject.opened,
+        "kind": PurePosixPath(subject.opened.text_file).suffix.lower().removeprefix("."),
+        "addresses": {name: subject.address(name) for name in ("draft", "preview", "upload")},
+        "list_address": _list_address(request, viewer),
+        "notes": list(_notes(subject)),
+        "is_visible_at_once": has_started(assignment.round if assignment else viewer.contest, at=viewer.now),
+        "empty_row": TestRow(QueryDict(), prefix=NEW_ROW_KEY),
+        "max_tests": MAX_TESTS,
+    }
+    title = f"Edit {assignment.slug} {assignment.problem.title}" if assignment else "Write a problem"
+    return shown(request, "operators/writing/page.html", viewer, title, **facts, **state)
+
+
+def _notes(subject: Subject) -> Iterator[str]:
+    """Yield what an operator would not expect of an edit."""
+    assignment, opened = subject.draft.assignment, subject.opened
+    if assignment is None:
+        return
+    others = [contest.title for contest in contests_with(assignment.problem_id) if contest.id != subject.draft.contest.id]
+    if others:
+        yield "Other contests have this problem too. They keep it as it is."
+    if assignment.statement_pdfs.filter(language__in=["", opened.language]).exists():
+        yield "An uploaded PDF is shown in place of this text. To remove it, choose Upload statement on the problem's page."
+    elif opened.has_pdf:
+        yield "The package also has this statement as a PDF, which does not change with the text."
+    if opened.content.text is None:
+        yield f"{opened.text_file} is too large for this form, or it is not a text. Download the package to change it."

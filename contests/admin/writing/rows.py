@@ -1,0 +1,94 @@
+"""The form's rows of tests. Each is a small form of its own, whose fields begin with its key."""
+
+import secrets
+from collections.abc import Mapping
+from typing import Any
+
+from django import forms
+from django.http import QueryDict
+
+from contests.writing.content import MAX_TESTS, TestData, TestFile, WrittenTest, as_file_content, as_typed
+
+KEYS = "test"
+"""The field that lists the rows' keys, in their order."""
+
+MAX_POINTS = 1_000_000
+HINT_CHARACTERS = 200
+
+
+def code_field(**options: Any) -> forms.CharField:
+    """Return a field for text in which every character counts. A phone must not correct it."""
+    attributes = {"rows": options.pop("rows"), "spellcheck": "false", "autocapitalize": "off", "autocorrect": "off", "wrap": "off"}
+    return forms.CharField(required=False, strip=False, widget=forms.Textarea(attributes), **options)
+
+
+class TestRow(forms.Form):
+    """`input` and `output` have a typed text, or their `_file` names a file. A row has one of the two."""
+
+    input = code_field(rows=2)
+    input_file = forms.CharField(required=False)
+    output = code_field(rows=2)
+    output_file = forms.CharField(required=False)
+    sample = forms.BooleanField(required=False)
+    points = forms.IntegerField(required=False, min_value=0, max_value=MAX_POINTS)
+    subtask = forms.IntegerField(required=False, min_value=1, max_value=MAX_TESTS)
+
+    computed = ""
+    """What the model solution printed for it, which the empty field shows in grey."""
+
+    def file_of(self, side: str) -> TestFile | None:
+        return TestFile.parse(self[f"{side}_file"].value() or "")
+
+    def data_of(self, side: str) -> TestData:
+        return self.file_of(side) or as_file_content(self[side].value() or "")
+
+    @property
+    def is_empty(self) -> bool:
+        """Return True for a row that nobody filled in. It is no test."""
+        return not any(isinstance(data, TestFile) or data.strip() for data in map(self.data_of, ("input", "output")))
+
+    @property
+    def sides(self) -> list[dict[str, Any]]:
+        """Return what the template shows of the input and of the output."""
+        return [
+            {"name": "input", "label": "Input", "field": self["input"], "file": self.file_of("input")},
+            {"name": "output", "label": "Expected output", "field": self["output"], "file": self.file_of("output"), "hint": self.computed},
+        ]
+
+    def clean(self) -> None:
+        for side in ("input", "output"):
+            if self.cleaned_data.get(f"{side}_file") and not self.file_of(side):
+                raise forms.ValidationError("Its file is unknown. Remove the test, and add the file again.")
+
+
+def rows_in(data: QueryDict, known: Mapping[TestData, TestData | None]) -> list[TestRow]:
+    """Return the rows of a form. `known` has the outputs that were computed, by their inputs."""
+    rows = [TestRow(data, prefix=key) for key in dict.fromkeys(data.getlist(KEYS))]
+    for row in rows:
+        computed = known.get(row.data_of("input"))
+        if isinstance(computed, TestFile):
+            row.computed = f"Computed: {computed.size:,} bytes"
+        elif computed:
+            row.computed = _shortened(as_typed(computed))
+    return rows
+
+
+def _shortened(text: str) -> str:
+    return f"{text[:HINT_CHARACTERS]}…" if len(text) > HINT_CHARACTERS else text
+
+
+def add_row(data: QueryDict, test: WrittenTest, *, points: int | None = None) -> None:
+    """Add a test's fields to a form's data."""
+    key = f"t{secrets.token_hex(5)}"
+    data.appendlist(KEYS, key)
+    for side, content in (("input", test.input), ("output", test.answer or "")):
+        if isinstance(content, TestFile):
+            data[f"{key}-{side}_file"] = str(content)
+        else:
+            data[f"{key}-{side}"] = as_typed(content)
+    if test.is_sample:
+        data[f"{key}-sample"] = "on"
+    if points is not None:
+        data[f"{key}-points"] = str(points)
+    if test.subtask:
+        data[f"{key}-subtask"] = str(test.subtask)

@@ -1,0 +1,186 @@
+"""Write the form's tests into a package, in place of those that it has. Missing answers get placeholders and a plan for a runner."""
+
+import shutil
+from collections.abc import Mapping
+from dataclasses import replace
+from pathlib import Path
+from typing import Any
+
+import yaml
+
+from contests.errors import PackageRefused
+from contests.importing.formats.problem import Group, Problem, Test
+from contests.importing.formats.source import Source
+from contests.importing.formats.writer import write
+from contests.problems.statements.contents import MODEL_SOLUTION
+from contests.writing.content import (
+    COMPUTED_MARK,
+    MAX_TESTS_BYTES,
+    Comparison,
+    ModelSolution,
+    PointsRule,
+    TestData,
+    TestFile,
+    WrittenTests,
+)
+from runners.agent.judging.language_table import find_language
+from runners.agent.packages.features import TESTS_TO_GENERATE
+from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
+from runners.agent.packages.icpc.own_file import OWN_FILE
+from runners.agent.packages.icpc.problem_file import read_problem_file
+from runners.agent.packages.yaml_documents import parse_yaml
+
+SOLUTIONS_FILE = "submissions/submissions.yaml"
+MEMORY_MIB = 1024
+
+Files = Mapping[str, Path]
+"""The content of each TestFile, by its digest."""
+
+
+def flags_of(tests: WrittenTests) -> tuple[str, ...]:
+    """Return the arguments of the format's default output validator."""
+    return {
+        Comparison.WORDS: ("case_sensitive",),
+        Comparison.ANY_CASE: (),
+        Comparison.NUMBERS: ("case_sensitive", "float_tolerance", repr(tests.tolerance)),
+        Comparison.EXACT: ("case_sensitive", "space_change_sensitive"),
+    }[tests.comparison]
+
+
+def with_known_answers(tests: WrittenTests, earlier: WrittenTests) -> WrittenTests:
+    """Keep what the same model solution has printed for the same input, so that only new tests wait for a runner."""
+    known = {row.input: row.computed for row in earlier.rows} if tests.solution == earlier.solution else {}
+    return replace(tests, rows=tuple(replace(row, computed=known.get(row.input)) for row in tests.rows))
+
+
+def write_tests(root: Path, tests: WrittenTests, *, title: str, files: Files, scratch: Path) -> None:
+    """Replace the tests of the package at `root`, which may be empty. Raises PackageRefused, Unconvertible."""
+    given, written = scratch / "given", scratch / "written"
+    given.mkdir()
+    problem = _problem(tests, title, _test_files(tests, files, given))
+    write(problem, Source(given, scratch), written)
+
+    for folder in ("data", FOLDER):
+        if (root / folder).exists():
+            shutil.rmtree(root / folder)
+    (root / OWN_FILE).unlink(missing_ok=True)
+    for name in ("data", OWN_FILE):
+        if (written / name).exists():
+            (written / name).rename(root / name)
+    _update_settings(root, read_problem_file(written).settings)
+    _write_solution(root, tests.solution)
+    _plan_answers(root, tests)
+
+
+def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:
+    """Write each row's two files. A test is named by its row's number, which teams and runners then show too."""
+    found = []
+    for number, row in enumerate(tests.rows, start=1):
+        answer = row.answer if row.answer is not None else row.computed or ""
+        paths = folder / f"{number}.in", folder / f"{number}.ans"
+        for data, path in zip((row.input, answer), paths, strict=True):
+            _write_data(data, path, files)
+        found.append(Test(*paths, points=row.points, name=_name(number)))
+        if sum(path.stat().st_size for path in folder.iterdir()) > MAX_TESTS_BYTES:
+            raise PackageRefused(f"The tests have more than {MAX_TESTS_BYTES >> 20} MB together. Drop so large a problem as a ZIP.")
+    return found
+
+
+def _name(number: int) -> str:
+    """Tests are judged in the order of their names."""
+    return f"{number:03}"
+
+
+def _write_data(data: TestData, path: Path, files: Files) -> None:
+    if not isinstance(data, TestFile):
+        path.write_bytes(data.encode())
+    elif not data.size:
+        path.touch()
+    elif data.sha256 in files:
+        shutil.copyfile(files[data.sha256], path)
+    else:
+        raise PackageRefused(f"The file {data.name} is no longer on the server. Remove its test, and add the file again.")
+
+
+def _problem(tests: WrittenTests, title: str, files: list[Test]) -> Problem:
+    samples: list[Test] = []
+    by_subtask: dict[int, list[Test]] = {}
+    for row, test in zip(tests.rows, files, strict=True):
+        if row.is_sample:
+            samples.append(test)
+        else:
+            by_subtask.setdefault(row.subtask, []).append(test)
+
+    if tests.points_rule is PointsRule.SUBTASKS:
+        groups = [Group(str(number), by_subtask[number], points) for number, points in enumerate(tests.subtask_points, start=1)]
+    else:
+        # One subtask: where subtasks combine, a team could otherwise collect the tests with one guess for each.
+        groups = [Group("", by_subtask.get(0, samples))]
+    problem = Problem(title, groups, samples, memory_mib=MEMORY_MIB, comparison=flags_of(tests))
+    if any(row.answer is None and row.computed is None for row in tests.rows):
+        problem.features.add(TESTS_TO_GENERATE)
+    return problem
+
+
+def _update_settings(root: Path, written: dict[str, Any]) -> None:
+    """Take from the new `problem.yaml` only what depends on the tests."""
+    settings = read_problem_file(root).settings or written
+    output = max((settings.get("limits") or {}).get("output", 0), written["limits"]["output"])
+    write_settings(root, {**settings, "type": written["type"]}, limits={"output": output})
+
+
+def write_settings(root: Path, settings: Mapping[str, Any], *, limits: Mapping[str, float]) -> None:
+    """Write `problem.yaml`, with these limits laid over those of the settings."""
+    all_limits = {**(settings.get("limits") or {}), **limits}
+    for name, value in all_limits.items():
+        # The reader returns 1024 as 1024.0, and the format wants whole megabytes.
+        if isinstance(value, float) and value.is_integer():
+            all_limits[name] = int(value)
+    _write_yaml(root / "problem.yaml", {**settings, "limits": all_limits})
+
+
+def _write_yaml(path: Path, document: Mapping[str, Any]) -> None:
+    path.write_text(yaml.safe_dump(dict(document), allow_unicode=True, sort_keys=False), encoding="utf-8")
+
+
+def _write_solution(root: Path, solution: ModelSolution | None) -> None:
+    """Replace the model solution, and leave the package's other solutions."""
+    path = root / SOLUTIONS_FILE
+    described = (parse_yaml(path.read_bytes(), path.name) if path.is_file() else None) or {}
+    for old in root.glob(f"{MODEL_SOLUTION}.*"):
+        described.pop(f"accepted/{old.name}", None)
+        old.unlink()
+    if solution:
+        source = root / MODEL_SOLUTION.with_name(_file_name(solution))
+        source.parent.mkdir(parents=True, exist_ok=True)
+        source.write_bytes(solution.code.encode())
+        described[f"accepted/{source.name}"] = {"language": solution.language}
+    path.unlink(missing_ok=True)
+    if described:
+        _write_yaml(path, described)
+
+
+def _file_name(solution: ModelSolution) -> str:
+    language = find_language(solution.language)
+    assert language is not None
+    return f"{MODEL_SOLUTION.name}{language.extensions[0]}"
+
+
+def _plan_answers(root: Path, tests: WrittenTests) -> None:
+    """Mark the tests whose answers are computed, and ask for those that are not known yet."""
+    inputs = {path.stem: path.relative_to(root) for path in root.glob("data/**/*.in")}
+    planned = []
+    for number, row in enumerate(tests.rows, start=1):
+        path = inputs[_name(number)]
+        if row.answer is None:
+            (root / path.with_suffix(".yaml")).write_text(COMPUTED_MARK)
+        if row.answer is None and row.computed is None:
+            planned.append(PlannedTest(number, "", [str(path)], [str(path.with_suffix(".ans"))], command=[], from_file=""))
+    if not planned:
+        return
+    assert tests.solution is not None
+    program = PlannedProgram(f"{FOLDER}/{_file_name(tests.solution)}", [tests.solution.language], graders=[])
+    plan = Plan(planned, generators={}, validators=[], solution=program, interactor=None, resources=[])
+    (root / FOLDER).mkdir()
+    (root / program.source).write_bytes(tests.solution.code.encode())
+    (root / PLAN_FILE).write_text(plan.as_json())
