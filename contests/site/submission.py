@@ -8,12 +8,15 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
+from contests.comments.changes import MAX_CHARACTERS
+from contests.comments.threads import discussion_of
 from contests.models import ContestSubmission
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.offered import ANSWERS
 from contests.scoreboard.board import board_of
 from contests.site.clarifications import unread
 from contests.site.feedback import feedback_of
+from contests.site.listing import listing_of
 from contests.site.refusals import LoginNeeded
 from contests.site.submissions import entries, refresh_every
 from contests.site.viewer import Viewer, own_board, viewer_of
@@ -66,8 +69,17 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
         raise Http404
     problem = own_board(viewer, board).problems[str(found.lane_id)] if board.has_points else None
     feedback = feedback_of(viewer, found, problem)
-    context = {"entry": shown[0], "programs": _programs(found), "tab": "contest", **feedback, **unread(viewer)}
-    return render(request, "site/submission.html", context)
+    discussion = discussion_of(found.id)
+    programs = _programs(found)
+    listings = [listing_of(program.text, discussion, file=number, files=len(programs)) for number, program in enumerate(programs, start=1)]
+    context = {
+        "entry": shown[0],
+        "programs": list(zip(programs, listings, strict=True)),
+        "discussion": discussion,
+        "most": MAX_CHARACTERS,
+        "tab": "contest",
+    }
+    return render(request, "site/submission.html", context | feedback | unread(viewer))
 
 
 @require_safe

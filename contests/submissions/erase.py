@@ -10,6 +10,7 @@ from django.db.models import Q
 
 from contests.errors import NotATrialRun
 from contests.models import Activity, Clarification, FeedObject, Participant, Shadow
+from contests.models.comments import LineComment
 from contests.models.runs import Run
 from contests.runs.erase import erase_runs
 from judging import queue
@@ -63,5 +64,6 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
 
     def reset_windows() -> None:
         found.select_for_update().get().personal_times.update(started_at=None)
+        LineComment.objects.filter(team__activity=activity).delete()
 
     return queue.delete_work_of(lanes=lanes, by=by, reason=reason, forget_keys=True, lock_out=reset_windows)

@@ -12,17 +12,21 @@ from django.db.models import Prefetch, Q, QuerySet, prefetch_related_objects
 from django.http import Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
+from contests.admin.comments.views import comment_facts
 from contests.admin.shared.actors import actors
 from contests.admin.shared.html import spoken
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
+from contests.admin.submissions.listing import listed_files
 from contests.admin.submissions.program import program_of
 from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import history, why
+from contests.comments.threads import Discussion, discussion_of
 from contests.models import ContestSubmission, SubmissionKind
+from contests.problems.same_judging import versions_alike
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
@@ -42,6 +46,7 @@ MOST_TRIES = 20
 MOST_ATTACHMENTS = 100
 MOST_TABLES = 3
 ON_HOLD = ("on hold", "info")
+NO_COMMENTS = Discussion([], newest=0)
 
 
 @contest_page("judging.view_submission")
@@ -58,7 +63,10 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
     other = existing.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
     earlier = next((one.submission for one in tries if one.created_at < found.created_at), None)
     problem = board.problems[row.balloon.id] if board.has_points else None
-    facts = facts_of(request, found, problem=problem, earlier=earlier, other=other.submission if other else None) | {
+    discussion = discussion_of(found.id) if request.user.has_perm(READ_SOURCE) else NO_COMMENTS
+    compared = other.submission if other else None
+    facts = facts_of(request, found, problem=problem, earlier=earlier, other=compared, discussion=discussion) | {
+        **comment_facts(request, found, discussion),
         "row": row,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
@@ -83,6 +91,7 @@ def facts_of(
     problem: Problem | None = None,
     earlier: Submission | None = None,
     other: Submission | None = None,
+    discussion: Discussion = NO_COMMENTS,
 ) -> dict[str, Any]:
     """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
     _load_judgings(sent)
@@ -98,7 +107,7 @@ def facts_of(
         "judgings": judgings,
         "counting": next((one for one in judgings if one.counts), None),
         "on_hold": next((one for one in judgings if one.hold == ON_HOLD and one.job.state == JobState.COMPLETED), None),
-        "present": present_version(found.lane),
+        "newer_version": _newer_version(found, job),
         "attachments": attachments,
         **_points(sent, problem),
         **({"manual": manual, "set_by": actors([manual.by])[manual.by].name} if manual else _waiting(request, sent, job, now)),
@@ -107,7 +116,16 @@ def facts_of(
         return facts
     tables = [(one, details_of(one.file)) for one in [one for one in attachments if one.name == ROLE][:MOST_TABLES]]
     program = program_of(found, other or earlier, with_gone=other is not None)
-    return facts | _tests(job, request) | {"tables": tables, "program": program, "earlier": earlier, "other": other}
+    files = listed_files(found, program, discussion, query=urlencode(filters(request)))
+    return facts | _tests(job, request) | {"tables": tables, "files": files, "earlier": earlier, "other": other}
+
+
+def _newer_version(submission: Submission, job: Job | None) -> ProblemVersion | None:
+    """Return the problem's present version, unless it judges as the one did that judged this submission."""
+    present = present_version(submission.lane)
+    if job is None or present is None or job.version_id == present.id:
+        return None
+    return None if job.version_id in versions_alike([present])[present.id] else present
 
 
 @contest_page(READ_SOURCE)

@@ -56,6 +56,12 @@ def program_of(submission: Submission, other: Submission | None, *, with_gone: b
     return Program(source, tuple(_rows(changes or [("equal", 0, 0, 0, len(lines))], lines, gone)), is_compared=bool(changes))
 
 
+def plain_rows(source: Shown) -> tuple[Row, ...]:
+    """Return the lines of a file without colours. A file that is not text has none."""
+    lines = source.text.lines if source.text else ()
+    return tuple(Row(number, with_warnings(pieces)) for number, pieces in enumerate(lines, start=1))
+
+
 def _texts(source: Legible) -> tuple[str, ...]:
     return tuple("".join(piece.text for piece in line) for line in source.lines)
 

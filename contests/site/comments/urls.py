@@ -1,5 +1,10 @@
 """The addresses of comments, below a contest's."""
 
-from django.urls import URLPattern
+from django.urls import URLPattern, path
 
-ROUTES: list[URLPattern] = []
+from contests.site.comments import views
+
+ROUTES: list[URLPattern] = [
+    path("/submissions/<uuid:submission>/comments", views.answer, name="answer_comment"),
+    path("/submissions/<uuid:submission>/comments/read", views.read, name="read_comments"),
+]

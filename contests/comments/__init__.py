@@ -1,0 +1,1 @@
+"""Comments of the jury on the lines of a program, and the answers of its team."""
