@@ -179,6 +179,7 @@ def _prepare_start(check_arguments: Callable[[], None]) -> None:
         raise NotForThis(f"`start` runs a database of its own. Unset DATABASE_URL, or use `{COMMAND} serve` with the one that it names.")
     check_arguments()
     os.environ["ASSIZE_DATA"] = str(data_folder())
+    os.environ["ASSIZE_COLLECTS_STATIC"] = "1"
     folders.take_for_real(data_folder())
     if table := os.environ.get("ASSIZE_LANGUAGES"):
         os.environ["ASSIZE_LANGUAGES"] = str(Path(table).absolute())  # the parts run in another folder

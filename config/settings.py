@@ -329,9 +329,16 @@ def _file_storage() -> dict[str, Any]:
 
 
 STATIC_URL = "static/"
-# Names by content need a collectstatic, which only an installation does; elsewhere files are served from where they lie.
-STATIC_ROOT = (BASE_DIR if launch.IN_CHECKOUT else DATA_DIR) / "staticfiles" if PRODUCTION else None
-_static = "whitenoise.storage.CompressedManifestStaticFilesStorage" if PRODUCTION else ""
+# Names by content need a collectstatic. An installation runs it, and so does `start`, which sets ASSIZE_COLLECTS_STATIC.
+# Elsewhere files are served from where they lie.
+if PRODUCTION:
+    STATIC_ROOT = (BASE_DIR if launch.IN_CHECKOUT else DATA_DIR) / "staticfiles"
+    _static = "whitenoise.storage.CompressedManifestStaticFilesStorage"
+elif switch("ASSIZE_COLLECTS_STATIC"):
+    STATIC_ROOT = DATA_DIR / "static"
+    _static = "config.standalone.static_files.Storage"
+else:
+    _static = ""
 STORAGES: dict[str, Any] = {
     "default": _file_storage(),
     "staticfiles": {"BACKEND": _static or "django.contrib.staticfiles.storage.StaticFilesStorage"},
@@ -340,8 +347,8 @@ STORAGES: dict[str, Any] = {
 FILE_UPLOAD_TEMP_DIR = DATA_DIR
 if not PRODUCTION and not DATA_DIR.is_dir():
     SILENCED_SYSTEM_CHECKS += ["files.E001"]  # `check` needs no site, and makes no folder
-WHITENOISE_USE_FINDERS = not PRODUCTION
-WHITENOISE_AUTOREFRESH = not PRODUCTION
+WHITENOISE_USE_FINDERS = not _static
+WHITENOISE_AUTOREFRESH = not _static
 
 # ASSIZE_HANDSHAKES_A_MINUTE: calls of each kind that need no credentials, from one address: registrations of runners, their
 # challenges and tokens, and logins that cost a look at a password. A hall of runners that come back together after a power

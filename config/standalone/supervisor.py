@@ -1,6 +1,7 @@
 """Prepare an installation, start its parts, and keep them running until told to stop."""
 
 import errno
+import os
 import signal
 import time
 from collections.abc import Callable
@@ -17,6 +18,7 @@ from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
+from config.standalone.static_files import collect_if_changed
 from contests.accounts import demo_passwords
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
@@ -104,10 +106,19 @@ class Supervisor:
         log = self._logs / "migrate.log"
         log.unlink(missing_ok=True)
         child = Child("migrate", [*ASSIZE, "migrate", "--no-input"], log=log, env={"ASSIZE_DB_STATEMENT_MS": "0"})
+        self._collect_static_files()  # while the migration runs, so the start takes no longer
         while child.exit_code is None:
             time.sleep(POLL_SECONDS)
         if child.exit_code:
             raise Died(child.with_last_words("The database could not be prepared"))
+
+    def _collect_static_files(self) -> None:
+        try:
+            collect_if_changed()
+        except OSError as error:
+            # The site works without them, and the disk may be full.
+            os.environ["ASSIZE_COLLECTS_STATIC"] = "0"
+            self._say(f"The static files could not be collected ({error}), so pages load more slowly.")
 
     def _shut_out_demo(self) -> None:
         """Earlier releases let the demo add its accounts and runners to real data."""

@@ -78,6 +78,7 @@ def nginx(folder, ports):
         upstream: "\n".join(upstream.replace("8000", str(port)) for port in ports),
         "listen 80": f"listen 127.0.0.1:{plain}",
         "listen 443": f"listen 127.0.0.1:{secure}",
+        "/var/cache/assize-nginx": str(folder / "cache"),
         "/etc/letsencrypt/live/judge.example.org": str(folder),
     }
     for old, new in changes.items():
