@@ -1,6 +1,7 @@
 """A contest with its organizer, its parts and its problems."""
 
 from datetime import datetime
+from typing import Any
 from uuid import UUID
 
 from django.conf import settings
@@ -18,6 +19,7 @@ from judging.models import Lane, Problem, ProblemVersion
 from judging.models.submissions import PRIORITIES
 from judging.rules.states import Priority
 from runners.keys import new_id
+from runners.prepared import Parameter, prepared
 
 POOL_HELP = "Runners of these pools judge it. Empty: as the contest says, or `default`."
 HEX = r"^#[0-9a-fA-F]{6}$"
@@ -139,12 +141,11 @@ class Activity(models.Model):
 
         Without personal time and late work, that is one query.
         """
-        times = self.personal_times.all()
-        rounds = self.rounds.annotate(minutes=F("window_length__minutes"), is_personal=Exists(times))
-        rounds = rounds.select_related("late_period").order_by("position")
+        rounds = _timed_rounds(self.id)
         parts = tuple(part_of(self, one, minutes=one.minutes, late=one.late_penalty) for one in rounds)
         if not any(one.is_personal or one.late_penalty for one in rounds):
             return Timetable(parts)
+        times = self.personal_times.all()
         if not of_all:
             times = times.filter(Q(team=team) | Q(team__in=times.filter(extra_minutes__gt=0).values("team")))
         rows = {(str(row.team_id), str(row.round_id) if row.round_id else None): row for row in times}
@@ -154,6 +155,14 @@ class Activity(models.Model):
             starts={key: row.started_at for key, row in rows.items() if row.started_at},
             extras={key: row.extra_minutes * MINUTE for key, row in rows.items() if row.extra_minutes},
         )
+
+
+@prepared
+def _timed_rounds(contest: Parameter) -> models.QuerySet[Any]:
+    """Return a contest's parts with their windows' `minutes`. `is_personal` says if any team of the contest has its own time."""
+    has_personal_time = Exists(Activity.objects.filter(id=contest, personal_times__isnull=False))
+    rounds = Round.objects.filter(activity=contest).annotate(minutes=F("window_length__minutes"), is_personal=has_personal_time)
+    return rounds.select_related("late_period").order_by("position")
 
 
 class Interruption(models.Model):

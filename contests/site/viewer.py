@@ -113,7 +113,9 @@ class Viewer:
         """Return a text that changes when an open page must be loaded again."""
         if self.phase == "before" and self.window.start:
             return f"before {int(self.window.start.timestamp())}"
-        return " ".join([self.phase, *(one.state for one in self.parts if self.part)])
+        # The rule for late work reads differently on each day.
+        states = [f"{one.state}{one.lateness.days}" if one.lateness else one.state for one in self.parts]
+        return " ".join([self.phase, *(states if self.part else [])])
 
     @cached_property
     def seconds_left(self) -> int | None:

@@ -4,6 +4,8 @@ from datetime import datetime
 
 from django import template
 from django.utils.formats import date_format
+from django.utils.safestring import SafeString, mark_safe
+from django.utils.timezone import template_localtime
 
 from contests.models.options import is_class
 from contests.site.viewer import Viewer
@@ -17,6 +19,17 @@ def time_beside(at: datetime, other: datetime | None) -> str:
     """Return the time of day, with the date if the other moment is on another day."""
     is_same_day = other is not None and other.astimezone(at.tzinfo).date() == at.date()
     return date_format(at, "H:i" if is_same_day else "D j M, H:i")
+
+
+@register.simple_tag
+def time_element(at: datetime, *, soft: object = False, exact: object = False) -> SafeString:
+    """Return a moment as HTML, with seconds if it is `exact`. Django's filter `date` would cost a list of times a tenth of its page."""
+    local = template_localtime(at)
+    shown = local.strftime("%H:%M:%S" if exact else "%H:%M")
+    style = ' class="soft"' if soft else ""
+    seconds = " data-seconds" if exact else ""
+    moment = local.isoformat()
+    return mark_safe(f'<time{style} datetime="{moment}" data-time="{moment}"{seconds}>{shown}</time>')
 
 
 @register.filter

@@ -1,4 +1,4 @@
-"""What a page costs after one new verdict, in a contest and in one with ten times the teams."""
+"""What a page costs after one new verdict, against a tenth of the teams and against a minimal view."""
 
 import time
 from collections import defaultdict
@@ -7,20 +7,33 @@ from uuid import UUID
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.test import Client, override_settings
-from django.urls import reverse
+from django.core.handlers.wsgi import WSGIHandler
+from django.http import HttpRequest, HttpResponse
+from django.test import Client, RequestFactory, override_settings
+from django.urls import include, path, reverse
 
 from contests.access import EVERYTHING
 from contests.scoreboard.board import board_of
 from judging import queue
 from runners.database import database_now
 from tests.benchmarks.large_contest import LargeContest, large_contest
-from tests.benchmarks.measure import Figure, Spread, ratio
+from tests.benchmarks.measure import WARM, Figure, Spread, ratio
 from tests.benchmarks.scratch import scratch_database
 from tests.benchmarks.size import Size
 
 TEAMS = {"small": 20, "medium": 200, "full": 1_000}
 PUBLIC, JURY = "the scoreboard", "the jury's scoreboard"
+PERSONAL_TEAMS = {"small": 100, "medium": 2_000, "full": 2_000}
+MINIMAL = "/minimal"
+MOST_TIMES_MINIMAL = 5.0
+
+
+def minimal(request: HttpRequest) -> HttpResponse:
+    """The floor of a personal page: all middleware, the session and its account."""
+    return HttpResponse(request.user.get_username())
+
+
+urlpatterns = [path(MINIMAL.lstrip("/"), minimal), path("", include(settings.ROOT_URLCONF))]
 
 
 def scoreboard(address: str, size: Size) -> Iterator[Figure]:
@@ -34,6 +47,36 @@ def scoreboard(address: str, size: Size) -> Iterator[Figure]:
         yield Figure("scoreboard", case, "ms", cost, few[page, clock], ratio(cost, few[page, clock]), most=2.0)
     sides = many[JURY, "processor"], many[PUBLIC, "processor"]
     yield Figure("scoreboard", f"{JURY}, with its side bar, against the public's", "ms", *sides, ratio(*sides))
+    with scratch_database(durable=False, beside="_personal") as other:
+        yield from _personal_pages(large_contest(other, teams=PERSONAL_TEAMS[size.name], each=8), rounds=8 * size.rounds)
+
+
+def _personal_pages(contest: LargeContest, *, rounds: int) -> Iterator[Figure]:
+    """Each page in processor time. Every round follows a new verdict, and is the first visit of another team."""
+    home = f"/contests/{contest.activity.slug}"
+    pages = {"the team's page": home, "the problem": f"{home}/problems/A", "the logged-in scoreboard": f"{home}/scoreboard"}
+    spent = defaultdict(list)
+    with override_settings(ALLOWED_HOSTS=["*"], SECURE_SSL_REDIRECT=False, ROOT_URLCONF=__name__):
+        site = WSGIHandler()
+        for session in contest.sessions[: WARM + rounds]:
+            _solve(contest)
+            for address in (MINIMAL, *pages.values()):
+                spent[address].append(_milliseconds(site, address, session))
+    floor = Spread.of(spent[MINIMAL][WARM:])
+    for page, address in pages.items():
+        cost = Spread.of(spent[address][WARM:])
+        case = f"{len(contest.teams):,} teams: {page} against a minimal logged-in view, processor"
+        yield Figure("scoreboard", case, "ms", cost, floor, ratio(cost, floor), most=MOST_TIMES_MINIMAL)
+
+
+def _milliseconds(site: WSGIHandler, address: str, session: str) -> float:
+    """Return the processor time of middleware and view. The test client's own work would count for both sides, and flatter the ratio."""
+    request = RequestFactory().get(address, HTTP_COOKIE=f"{settings.SESSION_COOKIE_NAME}={session}")
+    began = time.process_time()
+    response = site.get_response(request)
+    spent = time.process_time() - began
+    assert response.status_code == 200, address
+    return spent * 1000
 
 
 @override_settings(ALLOWED_HOSTS=["*"], SECURE_SSL_REDIRECT=False, OPERATOR_2FA=False)
@@ -44,12 +87,12 @@ def _costs(contest: LargeContest, *, rounds: int) -> dict[tuple[str, str], Sprea
     pages = {PUBLIC: (Client(), "scoreboard"), "a team's page": (team, "contest"), JURY: (jury, "jury_scoreboard")}
     spent = defaultdict(list)
     for page, (client, route) in pages.items():
-        path = reverse(route, args=[contest.activity.slug])
-        client.get(path)
+        address = reverse(route, args=[contest.activity.slug])
+        client.get(address)
         for _ in range(rounds):
             _solve(contest)
             processor, elapsed = time.process_time(), time.perf_counter()
-            assert client.get(path).status_code == 200
+            assert client.get(address).status_code == 200
             spent[page, "processor"].append((time.process_time() - processor) * 1000)
             spent[page, "elapsed"].append((time.perf_counter() - elapsed) * 1000)
     return {key: Spread.of(values) for key, values in spent.items()}

@@ -1,0 +1,63 @@
+"""Proxies may keep what a reader gets without a login, and nothing else."""
+
+import pytest
+from django.test import Client
+
+from contests.access import Role
+from tests.site.test_newcomers import shared_page
+
+PUBLIC = "public, max-age=0, s-maxage=1, stale-while-revalidate=1"
+PAGES = ["/", *(f"/contests/cup/{page}" for page in ("scoreboard", "hall", "problems", "problems/A", "statements"))]
+
+
+def is_public(answer) -> bool:
+    return "public" in answer.get("Cache-Control", "")
+
+
+def test_public_pages_set_no_cookie_and_name_what_they_depend_on(cup):
+    cup.at("running")
+
+    for path in PAGES:
+        answer = Client().get(path)
+
+        assert (answer.status_code, answer["Cache-Control"], dict(answer.cookies)) == (200, PUBLIC, {}), path
+        assert {"Cookie", "Accept-Language"} <= set(answer["Vary"].split(", ")), path
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("role", [Role.TEAM, Role.JURY])
+def test_no_page_is_public_after_a_login(cup, role):
+    cup.at("running")
+    browser = cup.browser(role)
+
+    for path in [*PAGES, "/contests/cup", "/contests/cup/colors.css", "/contests/cup/problems/A/samples.zip"]:
+        answer = browser.get(path)
+        answer.getvalue()  # closes a file
+
+        assert answer["Cache-Control"].startswith(("private", "no-store")), path
+
+
+@pytest.mark.slow
+def test_neither_a_refusal_nor_a_form_is_public(cup):
+    cup.at("before")
+    paths = ["/login", "/contests/cup/problems/A", "/contests/cup/colors.css", "/contests/unknown"]
+    assert [path for path in paths if is_public(Client().get(path))] == []
+
+    cup.activity.public = False
+    cup.at("running")
+
+    assert [path for path in PAGES if is_public(Client().get(path))] == ["/"]
+
+
+@pytest.mark.slow
+def test_of_the_shared_pages_only_those_without_blanks_are_public(cup):
+    cup.at("running")
+
+    strangers = dict(shared_page(Client(), "/scoreboard").headers)
+    login = dict(shared_page(Client(), "/login").headers)
+    teams = [dict(shared_page(cup.browser(Role.TEAM), door).headers) for door in ("/problems/A", "/colors.css")]
+
+    assert strangers[b"cache-control"] == PUBLIC.encode()
+    assert {b"Cookie", b"Accept-Language", b"Accept-Encoding"} <= set(strangers[b"vary"].split(b", "))
+    assert b"set-cookie" not in strangers
+    assert [b"private" in headers[b"cache-control"] for headers in (login, *teams)] == [True, True, True]
