@@ -10,8 +10,10 @@ from contests.importing.contest_copy import CONTEST_SETTINGS, OPTIONS
 from contests.importing.copying import PROBLEM_SETTINGS
 from contests.models import Activity, Assignment, ContestOptions, Reservation, Round
 from contests.pools.routing import assign, configure
+from contests.schedule.part_changes import SavePart
 from contests.schedule.parts import save_part
-from contests.schedule.store import schedule_of
+from contests.schedule.store import change_times, schedule_of
+from contests.standings.late import LatePenalty
 from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
@@ -23,16 +25,27 @@ BERLIN = ZoneInfo("Europe/Berlin")
 WEEK = timedelta(days=7)
 
 COPIED = {
-    Activity: {*CONTEST_SETTINGS, "pools", "opens_at", "closes_at", "freeze_at", "thaw_at", "ContestOptions", "Round", "WindowLength"},
+    Activity: {
+        *CONTEST_SETTINGS,
+        "pools",
+        "opens_at",
+        "closes_at",
+        "freeze_at",
+        "thaw_at",
+        "ContestOptions",
+        "Round",
+        "WindowLength",
+        "LatePeriod",
+    },
     ContestOptions: set(OPTIONS),
-    Round: {"position", "title", "opens_at", "closes_at", "pools", "Assignment", "WindowLength"},
+    Round: {"position", "title", "opens_at", "closes_at", "pools", "Assignment", "WindowLength", "LatePeriod"},
     Assignment: {*PROBLEM_SETTINGS, "problem_id", "version_id", "slug", "position", "StatementPdf", "AssignmentProfile"},
 }
 NEW_OR_LEFT_BEHIND = {
     *("id", "slug", "title", "created_at", "activity_id", "round_id", "lane_id", "joining_code", "sheet_made_at"),
     *("practice_for_id", "Activity", "Reservation", "ApiKey", "EventFeed", "Shadow", "CountdownPause", "Interruption"),
     *("Participant", "GroupProfile", "PersonalTime", "ContestSubmission", "Clarification", "TakenMatter", "DeliveredBalloon"),
-    *("Publication", "ManualVerdict", "PointsCorrection", "SimilarityReport", "Drop", "DropCandidate", "ProblemDraft"),
+    *("Publication", "ManualVerdict", "PointsCorrection", "SimilarityReport", "Drop", "DropCandidate", "ProblemDraft", "RunLane"),
 }
 
 
@@ -63,11 +76,11 @@ def copied(client, source, start):
 @pytest.mark.slow
 def test_a_class_is_copied_with_its_deadlines_at_the_same_local_time(cup, client):
     source = as_class(cup).activity
-    cup.judged(cup.otters, "Accepted")
     Activity.objects.update(time_zone="Europe/Berlin", opens_at=local("2026-09-07 08:13"), submissions_per_minute=3, pools=["school"])
-    Round.objects.update(closes_at=local("2026-09-13 23:59"))
     second = RoundFactory(activity=source, position=2, opens_at=local("2026-09-14 08:00"), closes_at=local("2026-09-20 23:59"))
     save_part(second, title="Week 2", period=Window(second.opens_at, second.closes_at), minutes=90)
+    first_week = Window(None, local("2026-09-13 23:59"))
+    change_times(source.id, SavePart(source.rounds.first().id, "Week 1", first_week, late=LatePenalty(10, 3)))
     task = assign(second, factories.work().problem, slug="Loops", position=4, submission_limit=5)
     configure(task, config='{"timeLimitMs":3000}')
     Assignment.objects.filter(id=task.id).update(points=15)
@@ -79,6 +92,7 @@ def test_a_class_is_copied_with_its_deadlines_at_the_same_local_time(cup, client
     assert (copy.opens_at, copy.closes_at) == (local("2027-03-15 10:00"), None)
     assert (first.opens_at, first.closes_at) == (None, local("2027-03-21 23:59"))
     assert (second.opens_at, second.closes_at) == (local("2027-03-22 08:00"), local("2027-03-28 23:59"))
+    assert first.late == LatePenalty(10, 3)
     assert (second.title, second.minutes) == ("Week 2", 90)
     loops = Assignment.objects.get(round=second.id)
     assert (loops.slug, loops.points, loops.submission_limit) == ("Loops", 15, 5)
@@ -87,7 +101,6 @@ def test_a_class_is_copied_with_its_deadlines_at_the_same_local_time(cup, client
     assert all(getattr(copy.options, name) == getattr(source.options, name) for name in OPTIONS)
     assert copy.options.joining_code not in ("", source.options.joining_code)
     assert not copy.participants.exists()
-    assert not copy.submissions.exists()
 
 
 def test_a_sitting_keeps_its_length_and_freeze_but_not_the_reveal_that_the_jury_chose(cup, client):

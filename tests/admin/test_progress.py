@@ -1,16 +1,22 @@
 """The teacher's view of pupils and problems."""
 
+from datetime import timedelta
+
 import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
-from contests.access import Role
+from contests.access import Role, Window
 from contests.models import Activity
 from contests.pools.routing import assign
+from contests.schedule.part_changes import SavePart
+from contests.schedule.store import change_times
+from contests.standings.late import LatePenalty
+from runners.database import database_now
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
 from tests.support.classes import as_class
-from tests.support.reading import attributes, texts
+from tests.support.reading import attributes, texts, words
 
 PAGE = "/admin/contest/cup/progress/"
 CELLS = ".az-progress-cell a"
@@ -55,6 +61,20 @@ def test_a_worse_program_after_a_right_one_matters_only_where_the_last_counts(co
 
     assert texts(page, f"{CELLS} b") == [points]
     assert texts(page, "#stuck p") == [stuck]
+
+
+def test_a_right_program_that_came_late_has_fewer_points_and_is_not_stuck(course, client):
+    deadline = database_now() - timedelta(hours=30)
+    Activity.objects.update(opens_at=deadline - timedelta(days=7))
+    change_times(course.activity.id, SavePart(course.activity.rounds.get().id, "Week 1", Window(None, deadline), late=LatePenalty(10, 3)))
+    accepted(course, course.otters)
+    course.judged(course.otters, "Wrong answer")
+
+    page = client.get(PAGE)
+
+    assert texts(page, CELLS) == ["A: 80 2 tries last try 2 days late"]
+    assert texts(page, "#stuck p") == ["Nobody is stuck."]
+    assert "2 days late: 20% is deducted" in words(client.get("/admin/contest/cup/submissions/"))
 
 
 def test_practice_gives_no_points_and_a_waiting_program_is_not_stuck(course, client):

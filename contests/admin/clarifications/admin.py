@@ -120,7 +120,7 @@ class Message(Dialog):
 class Announcement(Dialog):
     """The text of an announcement to every team."""
 
-    contest = forms.ModelChoiceField(Activity.objects.none(), widget=UnfoldAdminSelectWidget)
+    contest = forms.ModelChoiceField(Activity.objects.none(), label="Contest", widget=UnfoldAdminSelectWidget)
     text = TypedText(label="Announcement")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:

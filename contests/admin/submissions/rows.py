@@ -10,6 +10,7 @@ from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.languages import name_of
 from contests.standings.compute import Submission as Sent
+from contests.standings.late import Lateness
 
 
 @dataclass(frozen=True, slots=True)
@@ -27,6 +28,7 @@ class Row:
     state: Shown
     is_disqualified: bool
     outside: Outside | None
+    lateness: Lateness | None
 
 
 def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: datetime) -> list[Row]:
@@ -48,6 +50,7 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
             state=state_of(sent, board.problems[lane] if board.has_points else None, now=now),
             is_disqualified=disqualification_of(sent.team) is not None,
             outside=outside_time(sent, board.rules, board.start),
+            lateness=sent.lateness(board.rules, board.start),
         )
         rows.append(row)
     return rows

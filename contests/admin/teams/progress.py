@@ -19,12 +19,13 @@ from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
 from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
+from contests.standings.late import Lateness
 from contests.standings.points import format_points
 from judging.json_documents import read_object
 from judging.models import Result
 
 PAGE_SIZE = 100
-COLUMNS = ("team", "lane", "created_at", "kind", "late", "verdict", "result")
+COLUMNS = ("team", "lane", "created_at", "kind", "verdict", "result")
 """The view computes only the columns that a query names."""
 
 
@@ -55,6 +56,12 @@ class ProgressCell:
     def not_counted(self) -> int:
         """Return the number of submissions that are practice, came too late or were left out."""
         return len(self.sent) - self.tries
+
+    @property
+    def lateness(self) -> Lateness | None:
+        """Return how late the last try that counts was; None if it came in time."""
+        counting = self.counting
+        return counting[-1].lateness(self.board.rules, self.board.start) if counting else None
 
     @property
     def headline(self) -> str:
