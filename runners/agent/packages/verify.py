@@ -117,7 +117,8 @@ class Verification:
         """Make the precompiled files that enough of the submissions can use. One that cannot be made only costs time."""
         for language in self.trial.toolchains.languages.values():
             users = Counter[Precompiler]()
-            for path in (one.files[one.source] for one in promised if one.language == language.id):
+            paths = [one.files[one.source] for one in promised if one.language == language.id]
+            for path in paths:
                 with contextlib.closing(Blob.of_file(path)) as text:
                     best = precompilers_for(language, Source(path.name, {path.name: text}))[:1]
                 users.update(best)
