@@ -45,11 +45,13 @@ class Viewer:
         """Return the same reader with the clock of this part."""
         if not any(one.part.id == part_id for one in self.parts):
             return self
-        looking = replace(self, part_id=part_id)
-        # It does not depend on the part, and reading it again would cost a query.
-        if "problem_set" in vars(self):
-            vars(looking)["problem_set"] = self.problem_set
-        return looking
+        read = {name: value for name, value in vars(self).items() if name in ("problem_set", "interruptions")}
+        return replace(self, part_id=part_id).having(**read)
+
+    def having(self, **read: object) -> Self:
+        """Return this reader with cached properties that the caller has read already, so that they cost no second query."""
+        vars(self).update(read)
+        return self
 
     @cached_property
     def problem_set(self) -> ProblemSet:
@@ -179,9 +181,9 @@ def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
     times = contest.timetable(own)
     now = database_now()
     access = access_to(contest, role, at=now, team=own, timetable=times)
-    # Few contests have an interruption, and this query is the cheaper one.
-    stopped = contest.interruption_at(now) if _interruptions(contest.id) else None
-    return Viewer(contest, role, team, access, now, stopped, times)
+    interruptions = _interruptions(contest.id)
+    stopped = contest.interruption_at(now) if interruptions else None
+    return Viewer(contest, role, team, access, now, stopped, times).having(interruptions=interruptions)
 
 
 def _newcomer(request: HttpRequest, contest: Activity) -> Viewer:
