@@ -29,6 +29,7 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemVersionFactory, UserFactory, logged_in
 from tests.support.checker import checked, publish
+from tests.support.contest_api import Tool
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.runs import ADD, SUM, connected, packed
 from tests.support.soundness import assert_sound
@@ -119,7 +120,7 @@ def test_results_the_api_and_the_proof_know_no_run(lesson, tmp_path):
     proof = chief.get("/contests/school/results/ledger.jsonl")
     assert proof.status_code == 200
     assert run not in proof.getvalue().decode() + json.dumps(document)
-    assert len(chief.get("/api/contests/school/submissions").json()) == 1
+    assert len(Tool.with_key(lesson.contest).get("submissions")) == 1
 
 
 def test_the_buttons_need_a_connected_runner_that_can_run(lesson):

@@ -8,9 +8,9 @@ from django import forms
 from django.conf import settings
 from django.utils.translation import gettext as _
 
-from contests.runs.runnable import Runnable, has_runner
+from contests.runs.runnable import Runnable, has_runner, runnable
 from contests.runs.start import require_allowance, start_run
-from contests.site.runs.offer import may_run, offer_for
+from contests.site.runs.offer import may_run
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer
 from contests.submissions.sources import Source, store_sources
@@ -53,7 +53,7 @@ class RunForm(SubmitForm):
         assignment, language = given["task"], given["tool"]
         if not may_run(self._viewer, assignment):
             raise forms.ValidationError(_("You cannot run programs for this problem now."))
-        problem = offer_for(self._viewer, assignment)
+        problem = runnable(assignment, self.versions.get(assignment.id))
         if problem is None:
             raise forms.ValidationError(_("Programs for this problem cannot be run at the moment. You can still submit."))
         if not has_runner(assignment, problem.version, language=language.id):

@@ -1,10 +1,9 @@
-"""Decide whether a reader can run programs at a problem. The buttons and the view that starts a run both ask here."""
+"""Decide whether a reader can run programs at a problem."""
 
 from contests.access import Phase
 from contests.models import Assignment, disqualification_of, options_of
 from contests.runs.runnable import Runnable, runnable
 from contests.site.viewer import Viewer
-from judging.models import present_version
 
 
 def may_run(viewer: Viewer, assignment: Assignment) -> bool:
@@ -20,7 +19,7 @@ def may_run(viewer: Viewer, assignment: Assignment) -> bool:
 
 
 def offer_for(viewer: Viewer, assignment: Assignment) -> Runnable | None:
-    """Return the problem if this reader may run programs at it, and a runner would take them."""
+    """Return the problem if this reader may run programs at it, and a runner would take them. One query, or none if runs are off."""
     if not may_run(viewer, assignment):
         return None
-    return runnable(assignment, present_version(assignment))
+    return runnable(assignment, viewer.problem_set.versions.get(assignment.id))
