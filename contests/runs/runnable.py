@@ -3,13 +3,13 @@
 from dataclasses import dataclass
 
 from django.conf import settings
-from django.db import connection
 
 from contests.models import Assignment
 from contests.problems.statements import Sample, statement_of
 from judging.models import ProblemVersion
 from runners.agent.packages import icpc, standard_io
 from runners.agent.running import MOST_SAMPLES, RUN_TYPE
+from runners.database import prepared_cursor
 
 RUNNABLE_TYPES = (icpc.TYPE, standard_io.TYPE)
 
@@ -37,10 +37,10 @@ class Runnable:
     samples: dict[int, Sample]
 
 
-def runnable(assignment: Assignment, version: ProblemVersion | None) -> Runnable | None:
+def runnable(assignment: Assignment, version: ProblemVersion | None, *, language: str = "") -> Runnable | None:
     """Return None if the problem takes no program that reads an input, or if no runner would take a run now.
 
-    `version` is the present one. One query, if the assignment's lane is loaded.
+    `version` is the present one. Without a `language`, a runner with any will do. One query, if the assignment's lane is loaded.
     """
     if version is None or assignment.lane.problem_type not in RUNNABLE_TYPES:
         return None
@@ -48,7 +48,7 @@ def runnable(assignment: Assignment, version: ProblemVersion | None) -> Runnable
     # An interactor's input is the jury's secret, and a team's own input must never reach the jury's programs.
     if statement.own_program == "interactor" or statement.wants_answers:
         return None
-    if not statement.tests or statement.needs_limit or not has_runner(assignment, version):
+    if not statement.tests or statement.needs_limit or not _has_runner(assignment, version, language):
         return None
     return Runnable(assignment, version, samples_of(version))
 
@@ -60,8 +60,7 @@ def samples_of(version: ProblemVersion) -> dict[int, Sample]:
     return dict(shown[:MOST_SAMPLES])
 
 
-def has_runner(assignment: Assignment, version: ProblemVersion, *, language: str = "") -> bool:
-    """Return True if a connected runner would take a run of this problem, in this language if one is named."""
+def _has_runner(assignment: Assignment, version: ProblemVersion, language: str) -> bool:
     values = {
         "assignment": assignment.id,
         "lane": assignment.lane_id,
@@ -69,6 +68,6 @@ def has_runner(assignment: Assignment, version: ProblemVersion, *, language: str
         "needs": f"{version.id} {language.lower()}",
         "seen": str(settings.LIMITS.connected_within),
     }
-    with connection.cursor() as cursor:
+    with prepared_cursor() as cursor:
         cursor.execute(_HAS_RUNNER, values)
         return bool(cursor.fetchone()[0])

@@ -8,6 +8,7 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
+from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
 from contests.errors import NotEnrolled, ProblemUnknown
@@ -23,6 +24,7 @@ from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE, sample_digest
 from runners.database import Clock
+from runners.prepared import Parameter, prepared
 
 # Erasing a team and resetting a trial run lock these rows, so they wait for a run that is being started.
 _HOLD_PLACE = """
@@ -102,11 +104,16 @@ def _hold_place(team: Participant) -> None:
             raise NotEnrolled
 
 
+@prepared
+def _with_both_lanes(assignment: Parameter) -> QuerySet[RunLane]:
+    return RunLane.objects.select_related("lane", "assignment__lane").filter(assignment=assignment)
+
+
 def _lane_for(assignment: Assignment) -> UUID:
     """Return the lane of a problem's runs, set up as the problem's own lane is now."""
-    link = RunLane.objects.select_related("lane", "assignment__lane").filter(assignment=assignment).first()
-    if link and _is_set_up_as(link.lane, link.assignment.lane):
-        return link.lane_id
+    for known in _with_both_lanes(assignment.id):
+        if _is_set_up_as(known.lane, known.assignment.lane):
+            return known.lane_id
     # The lock orders this against a retag, and against another team's first run.
     judged_in = Lane.objects.select_for_update(no_key=True).filter(id=assignment.lane_id).first()
     if judged_in is None:

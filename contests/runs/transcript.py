@@ -3,11 +3,14 @@
 from dataclasses import dataclass
 from typing import Any
 
+from django.db.models import QuerySet
+
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job
 from runners.agent.running import MOST_SAMPLES, OUTPUT_ROLE
 from runners.agent.text import printable
+from runners.prepared import Parameter, prepared
 
 MOST_BYTES = 16 << 20
 MOST_CHARACTERS = 64 << 10
@@ -47,10 +50,10 @@ class Transcript:
 
 def transcript_of(job: Job) -> Transcript | None:
     """Return the transcript from the runner that reported; None if it sent none. Raises StorageUnavailable."""
-    kept = Attachment.objects.filter(delivery=job.result.token, name=OUTPUT_ROLE).select_related("file").first()
-    if kept is None:
+    kept = _attached(job.result.token)
+    if not kept:
         return None
-    with open_file(kept.file) as stream:
+    with open_file(kept[0].file) as stream:
         document = read_object(stream.read(MOST_BYTES).decode(errors="replace"))
     compilation = _object(document.get("compilation"))
     if not compilation:
@@ -64,6 +67,11 @@ def transcript_of(job: Job) -> Transcript | None:
         refusal=_text(document.get("refusal")),
         executions=tuple(_execution(_object(test)) for test in tests),
     )
+
+
+@prepared
+def _attached(lease: Parameter) -> QuerySet[Attachment]:
+    return Attachment.objects.filter(delivery=lease, name=OUTPUT_ROLE).select_related("file")
 
 
 def _execution(test: dict[str, Any]) -> Execution:

@@ -6,9 +6,10 @@ from uuid import UUID
 
 from django import forms
 from django.conf import settings
+from django.http import QueryDict
 from django.utils.translation import gettext as _
 
-from contests.runs.runnable import Runnable, has_runner, runnable
+from contests.runs.runnable import Runnable, runnable
 from contests.runs.start import require_allowance, start_run
 from contests.site.runs.offer import may_run
 from contests.site.submit import SubmitForm
@@ -29,8 +30,10 @@ class RunForm(SubmitForm):
     input = forms.CharField(required=False, strip=False)
     run = forms.ChoiceField(choices=[(SAMPLES, SAMPLES), (OWN_INPUT, OWN_INPUT)], required=False)
 
-    def __init__(self, viewer: Viewer, *arguments: Any, **options: Any) -> None:
-        super().__init__(viewer, *arguments, **options)
+    def __init__(self, viewer: Viewer, data: QueryDict, uploads: Any) -> None:
+        # Bound only afterwards: the form then takes the problems that this process keeps, and a run only reads them.
+        super().__init__(viewer)
+        self.is_bound, self.data, self.files = True, data, uploads
         self._viewer = viewer
 
     def _ask(self, given: dict[str, Any]) -> None:
@@ -53,13 +56,13 @@ class RunForm(SubmitForm):
         assignment, language = given["task"], given["tool"]
         if not may_run(self._viewer, assignment):
             raise forms.ValidationError(_("You cannot run programs for this problem now."))
-        problem = runnable(assignment, self.versions.get(assignment.id))
-        if problem is None:
-            raise forms.ValidationError(_("Programs for this problem cannot be run at the moment. You can still submit."))
-        if not has_runner(assignment, problem.version, language=language.id):
+        version = self.versions.get(assignment.id)
+        if problem := runnable(assignment, version, language=language.id):
+            return problem
+        if runnable(assignment, version):
             words = _("%(language)s cannot be run at the moment. You can still submit.")
             raise forms.ValidationError(words % {"language": language.title})
-        return problem
+        raise forms.ValidationError(_("Programs for this problem cannot be run at the moment. You can still submit."))
 
     def _own_input(self, typed: str) -> bytes:
         """Return the input as a test has it. Browsers send CR LF, and people do not end their last line."""

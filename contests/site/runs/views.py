@@ -4,13 +4,14 @@ from http import HTTPStatus
 from typing import Any
 from uuid import UUID
 
+from django.db.models import QuerySet
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
-from contests.models.runs import Run, RunLane
+from contests.models.runs import Run
 from contests.site.clarifications import unread
 from contests.site.refusals import LoginNeeded, unsent
 from contests.site.runs.form import RunForm
@@ -25,6 +26,7 @@ from judging.models import Job, SubmissionFile
 from judging.notify import Poll
 from judging.rules.states import OPEN
 from runners.agent.running import INPUT_ROLE
+from runners.prepared import Parameter, prepared
 
 WAIT_SECONDS = 10
 """How long the server holds a request for a result. It holds only addresses with `waitSeconds` (config/server/long_poll.py)."""
@@ -66,23 +68,31 @@ def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
     """Show a run to the team that started it. For everybody else it does not exist."""
     if not request.user.is_authenticated:
         raise LoginNeeded
-    own = Run.objects.filter(submission=run, team__user=request.user.pk, team__activity__slug=slug).values("submission")
-    job = Job.objects.filter(submission__in=own, submission__deleted_at=None).select_related("result").first()
-    if job is None:
+    jobs = _own_jobs(run, request.user.pk, slug)
+    if not jobs:
         raise Http404
+    job = jobs[0]
     if job.state in OPEN:
         return _unfinished(request, slug, job)
     viewer = viewer_of(request, slug)
-    link = RunLane.objects.select_related("assignment__round").filter(lane=job.lane_id).first()
-    if link is None or not viewer.access.shows(link.assignment.round, at=viewer.now):
+    # The result quotes the samples, so it is hidden whenever the problem is.
+    problem = next((one for one in viewer.assignments if one.id == job.lane.runs_of.assignment_id), None)
+    if problem is None:
         raise Http404
     context: dict[str, Any] = {"run_result": result_of(job)}
     if _wants_fragment(request):
         return render(request, "site/run_result.html", context)
     texts = _texts_of(job)
     language = str(read_object(job.submission.props).get("language"))
-    form = SubmitForm(viewer, problem=link.assignment.slug, program=(texts["source"], language))
+    form = SubmitForm(viewer, problem=problem.slug, program=(texts["source"], language))
     return _page(request, viewer, context | {"form": form, "run_input": texts.get(INPUT_ROLE, "")})
+
+
+@prepared
+def _own_jobs(run: Parameter, account: Parameter, slug: Parameter) -> QuerySet[Job]:
+    own = Run.objects.filter(submission=run, team__user=account, team__activity__slug=slug).values("submission")
+    jobs = Job.objects.filter(submission__in=own, submission__deleted_at=None, lane__runs_of__isnull=False)
+    return jobs.select_related("result", "version", "lane__runs_of")
 
 
 def _unfinished(request: HttpRequest, slug: str, job: Job) -> HttpResponse:

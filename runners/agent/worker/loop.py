@@ -136,7 +136,8 @@ class Worker:
                 _journal(claim, "dropped" if keeper.lost() else "released", time.monotonic() - began)
                 return
             self.phase = Phase.DELIVERING
-            place = self._outbox.put(finished)
+            # A run is not kept on disk: after a restart, its team has stopped waiting.
+            place = None if claim.problem_type == RUN_TYPE else self._outbox.put(finished)
             delivered = self._outbox.send(place, finished, self._courier(keeper))
         _journal(claim, delivered, time.monotonic() - began, finished)
 
