@@ -1,6 +1,7 @@
 """Compare all programs of a contest in the background, and keep a report for each problem."""
 
 from collections.abc import Mapping
+from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TypedDict
@@ -9,12 +10,14 @@ from django.db import transaction
 
 from contests.models import Assignment
 from contests.models.similarity import SimilarityReport
+from contests.problems.starter_code import starter_code
 from contests.similarity.matches import Outline, closest_pairs, groups_of, matching_lines, outline_of
-from contests.similarity.programs import chosen_submissions, tokens_of_submission
+from contests.similarity.programs import chosen_submissions, name_for_lexer, tokens_of_submission
 from contests.similarity.scores import DEFAULT_MIN_SCORE, MAX_PROGRAMS, Pair, count_programs, similar_pairs, weight_of, weights_of
-from contests.similarity.tokens import NotComparable, Token
+from contests.similarity.tokens import NotComparable, Token, tokens_of
 from contests.tasks import Queue, task
 from judging.errors import Unprocessable
+from judging.models.present import present_version
 from runners.database import database_now
 
 MAX_PAIRS = 1000
@@ -71,7 +74,7 @@ def _read_programs(assignment: Assignment) -> ProblemPrograms:
     submissions = chosen_submissions(assignment)
     if len(submissions) > MAX_PROGRAMS:
         raise Unprocessable(f"Problem {assignment.slug} has more than the limit of {MAX_PROGRAMS:,} programs.")
-    starter_code = _starter_tokens(assignment)
+    given = _starter_tokens(assignment)
     problem = ProblemPrograms(assignment)
     for submission in submissions:
         try:
@@ -80,12 +83,16 @@ def _read_programs(assignment: Assignment) -> ProblemPrograms:
             problem.left_out[str(submission.id)] = str(error)
         else:
             problem.submissions.append(str(submission.id))
-            problem.outlines.append(outline_of(tokens, starter_code=starter_code))
+            problem.outlines.append(outline_of(tokens, starter_code=given))
     return problem
 
 
 def _starter_tokens(assignment: Assignment) -> list[list[Token]]:
-    return []
+    found = []
+    for language, code in starter_code(present_version(assignment)).items():
+        with suppress(NotComparable):
+            found.append(tokens_of(code.encode(), name_for_lexer(language, "")))
+    return found
 
 
 def _report_on(problem: ProblemPrograms, in_all_problems: Mapping[int, int], made_at: datetime) -> SimilarityReport:

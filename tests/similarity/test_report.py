@@ -71,6 +71,14 @@ def test_neither_a_later_disguise_nor_a_later_failure_hides_a_copy(cup, jury):
     assert pairs_on(compared(jury)) == [f"{REPORT}{original.id}/{copy.id}/"]
 
 
+def test_the_starter_code_does_not_count(cup, jury):
+    cup.new_version({"attachments/template/python/starter.py": ORIGINAL.encode()})
+    send(cup, cup.ravens, ORIGINAL + "print(limit * 2)\n")
+    send(cup, cup.otters, ORIGINAL + "while limit:\n    limit -= 1\n")
+
+    assert "No two programs resemble each other." in words(compared(jury))
+
+
 def test_a_copy_in_a_second_file_is_found_and_marked_there(cup, jury):
     send(cup, cup.ravens, ORIGINAL)
     files = []
