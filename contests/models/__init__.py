@@ -1,14 +1,15 @@
 """Contests: who organises, what is on, who takes part."""
 
 from contests.access import Feedback
-from contests.models import comments, logins, runs, similarity, writing
 from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy
 from contests.models.clarifications import Clarification, TakenMatter
+from contests.models.comments import LineComment
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of
-from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, Operator, Organization, Round
+from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, LatePeriod, Operator, Organization, Round
 from contests.models.corrections import PointsCorrection
 from contests.models.drops import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.external_ids import AssignmentProfile, GroupProfile
+from contests.models.logins import LoginAddress
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.options import ContestOptions, options_of
 from contests.models.personal_time import PersonalTime, WindowLength
@@ -16,9 +17,12 @@ from contests.models.problems import StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
 from contests.models.reservations import Reservation, ReservedRunner
 from contests.models.rulings import Disqualification, ManualVerdict, disqualification_of, manual_verdict_of
+from contests.models.runs import Run, RunLane
 from contests.models.shadow import Shadow, ShadowObject
+from contests.models.similarity import SimilarityReport
 from contests.models.submissions import AFTER_THE_END, ContestSubmission, SubmissionKind
 from contests.models.teams import Participant, TeamProfile
+from contests.models.writing import DraftFile, ProblemDraft
 
 __all__ = [
     "AFTER_THE_END",
@@ -36,6 +40,7 @@ __all__ = [
     "CountdownPause",
     "DeliveredBalloon",
     "Disqualification",
+    "DraftFile",
     "Drop",
     "DropCandidate",
     "DropPurpose",
@@ -47,6 +52,9 @@ __all__ = [
     "GroupProfile",
     "Interruption",
     "KeyRole",
+    "LatePeriod",
+    "LineComment",
+    "LoginAddress",
     "ManualVerdict",
     "Operator",
     "Organization",
@@ -55,6 +63,7 @@ __all__ = [
     "PersonalTime",
     "PointsCorrection",
     "Printout",
+    "ProblemDraft",
     "Publication",
     "PublicationWithdrawal",
     "Registration",
@@ -63,8 +72,11 @@ __all__ = [
     "Reservation",
     "ReservedRunner",
     "Round",
+    "Run",
+    "RunLane",
     "Shadow",
     "ShadowObject",
+    "SimilarityReport",
     "StatementPdf",
     "SubmissionKind",
     "TakenMatter",
