@@ -3,10 +3,11 @@
 from dataclasses import dataclass, field
 from uuid import UUID
 
-from django.db.models import Count, Min, Q, QuerySet
+from django.db.models import Count, F, Min, Q, QuerySet
 
-from contests.models import Activity, Participant
+from contests.models import Activity
 from contests.models.comments import LineComment
+from runners.prepared import Parameter, prepared
 
 BY_TEAM = Q(by="")
 BY_JURY = ~BY_TEAM
@@ -86,9 +87,10 @@ def discussion_of(submission: UUID) -> Discussion:
     return Discussion(list(threads.values()), newest)
 
 
-def unread_comments(team: Participant) -> QuerySet[LineComment]:
-    """Return the jury's comments that a team has not read, oldest first."""
-    return LineComment.objects.filter(BY_JURY, _UNREAD, team=team.id)
+@prepared
+def unread_comments(team: Parameter) -> QuerySet[LineComment]:
+    """Return the jury's comments that the team of this id has not read, oldest first. Each of its pages asks."""
+    return LineComment.objects.filter(BY_JURY, _UNREAD, team=team).annotate(lane=F("submission__lane"))
 
 
 def unread_answers(contest: Activity) -> list[UnreadAnswers]:

@@ -33,13 +33,13 @@ def visit(chromium, live_server):
     """
     contexts, complaints = [], []
 
-    def opened(size=LAPTOP, *, dark=False, refused="", zone="Europe/Madrid"):
+    def opened(size=LAPTOP, *, dark=False, refused="", zone="Europe/Madrid", **device):
         def complain(page, said):
             if said.type in {"error", "warning"} and not (refused and re.search(refused, said.text)):
                 complaints.append(f"{page.url}: {said.text}")
 
         scheme = "dark" if dark else "light"
-        context = chromium.new_context(viewport=size, color_scheme=scheme, base_url=live_server.url, timezone_id=zone)
+        context = chromium.new_context(viewport=size, color_scheme=scheme, base_url=live_server.url, timezone_id=zone, **device)
         context.set_default_timeout(60_000)
         page = context.new_page()
         page.on("request", lambda request: complaints.append(request.url) if not _ours(request.url, live_server.url) else None)

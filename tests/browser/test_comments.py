@@ -43,6 +43,8 @@ def test_a_teacher_comments_on_a_line_and_the_pupil_answers(visit, log_in, shoot
     teacher.get_by_text("The pupil has answered a comment:").wait_for()
     teacher.locator("#L1").click(position={"x": 100, "y": 8})
     shoot(teacher, "comment-teacher")
+    teacher.set_viewport_size(PHONE)
+    shoot(teacher, "comment-teacher-phone")
     teacher.get_by_label("Reply at line 3").fill("Yes.")
     teacher.keyboard.press("Control+Enter")
     teacher.get_by_text("The pupil has answered a comment:").wait_for(state="detached")

@@ -13,6 +13,11 @@ __all__ = ["contest"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 PROBLEM = "/contests/cup/problems/A"
 PROGRAM = "secret = 'žluť'\nprint(secret)"
+DROP = """editor => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(["int main() {}"], "A.cpp"));
+    editor.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true, composed: true }));
+}"""
 STARTERS = {"attachments/template/python/a.py": b"n = int(input())\n", "attachments/template/cpp/a.cpp": b"int main() {\n}\n"}
 
 
@@ -76,16 +81,23 @@ def test_a_program_is_written_and_sent_by_keyboard_and_stays(visit, shoot, lesso
     page.get_by_role("button", name="Use the editor").click()
     expect(page.locator(".cm-content")).to_be_focused()
 
+    page.locator(".cm-content").evaluate(DROP)
+    page.get_by_text("A.cpp, 13 B").wait_for()
+    holds(page, written)
+
 
 def test_only_the_same_pupil_gets_a_draft_back(visit, shoot, lesson):
     lesson.otters.user.set_password(PASSWORD)
     lesson.otters.user.save()
-    page = visit(PHONE, dark=True)
+    page = visit(PHONE, dark=True, is_mobile=True, has_touch=True)
     # As over plain HTTP.
     page.add_init_script("delete Crypto.prototype.subtle")
     log_in(page)
     page.evaluate("localStorage.setItem('assize-draft-cup/Ravens/', 'print(\"secret of 0.3\")')")
     opened(page).fill(PROGRAM)
+    page.get_by_role("button", name="Indent", exact=True).tap()
+    holds(page, PROGRAM.replace("print", "    print"))
+    page.get_by_role("button", name="Unindent").tap()
     wait_for_draft(page)
     shoot(page, "editor-phone")
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")

@@ -30,7 +30,9 @@ from contests.problems.same_judging import versions_alike
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from contests.standings.compute import ACCEPTED, FREE, Scoring
+from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
@@ -73,7 +75,7 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
         "tries": rows_of(tries, board, now=viewer.now),
         "next": _neighbour(narrowed(viewer, request), found, newer=False),
         "previous": _neighbour(narrowed(viewer, request), found, newer=True),
-        "worth": _worth(viewer, row),
+        "worth": _worth(viewer, row, found.lateness(board.rules, board.start)),
     }
     return shown(request, "operators/submissions/detail.html", viewer, f"{row.name}, {row.team}", **facts)
 
@@ -210,13 +212,16 @@ def _ended(job: Job) -> Shown:
     return Shown(str(job.get_state_display()).capitalize(), "off", "remove")
 
 
-def _worth(viewer: Viewer, row: Row) -> str:
+def _worth(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
     """Return what a verdict means for the team's place."""
     sent, contest = row.submission, viewer.contest
     if row.is_disqualified:
-        return "Not counted: the team is disqualified"
+        return worded("Not counted: the team is disqualified", contest)
     if sent.kind != SubmissionKind.COUNTING or sent.verdict is None:
         return ""
+    if lateness:
+        days = "1 day" if lateness.days == 1 else f"{lateness.days} days"
+        return f"Counts: {days} late, {lateness.percent}% of these points are deducted"
     if contest.scoring != Scoring.ICPC or sent.verdict == ACCEPTED:
         return "Counts"
     if sent.verdict in FREE and not contest.compile_errors_cost:

@@ -4,7 +4,6 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from contests.comments.threads import Place, unread_comments
-from contests.models import Assignment
 from contests.site.viewer import Viewer
 
 
@@ -22,13 +21,11 @@ def comment_notices(viewer: Viewer) -> list[CommentNotice]:
     """Return one notice for each such submission whose page the team can open now."""
     if viewer.team is None:
         return []
-    unread = list(unread_comments(viewer.team).values_list("id", "submission", "submission__lane", "file", "line"))
-    if not unread:
-        return []
-    assignments = Assignment.objects.filter(round__activity=viewer.contest).select_related("round")
-    letters = {one.lane_id: one.slug for one in assignments if viewer.access.shows(one.round, at=viewer.now)}
     notices: dict[UUID, CommentNotice] = {}
-    for comment, submission, lane, file, line in unread:
-        if lane in letters:
-            notices.setdefault(submission, CommentNotice(submission, letters[lane], Place(file, line), comment))
+    for comment in unread_comments(viewer.team.id):
+        problems = {one.lane_id: one for one in viewer.problem_set.assignments}
+        problem = problems.get(comment.lane)  # type: ignore[attr-defined]
+        if problem and viewer.access.shows(problem.round, at=viewer.now):
+            notice = CommentNotice(comment.submission_id, problem.slug, Place(comment.file, comment.line), comment.id)
+            notices.setdefault(comment.submission_id, notice)
     return list(notices.values())

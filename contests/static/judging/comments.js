@@ -24,6 +24,11 @@
     openAt(line);
   });
 
+  document.addEventListener("submit", (event) => {
+    const question = event.target.dataset.removal;
+    if (question && !confirm(question)) event.preventDefault();
+  });
+
   document.addEventListener("keydown", (event) => {
     const form = event.target.closest?.(".az-comment-form");
     if (!form) return;

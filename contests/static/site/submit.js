@@ -207,7 +207,7 @@ document.addEventListener("DOMContentLoaded", () => {
     return "sent";
   }
 
-  // The browser kept this page for its Back button. The person who presses it may be the next one at this computer.
+  // The person who comes back to this page may be the next one at this computer. The server says whose login it is.
   async function showAgain() {
     form.hidden = true;
     if (await Drafts.open(form.dataset.keyAddress, team)) {
@@ -339,6 +339,7 @@ document.addEventListener("DOMContentLoaded", () => {
   window.addEventListener("beforeunload", (event) => {
     if (isUnkept && !form.dataset.sent) event.preventDefault();
   });
+  for (const name of ["focus", "pointerdown"]) window.addEventListener(name, () => form.hidden && showAgain());
   window.addEventListener("storage", ({ key, newValue }) => {
     // A tab that was left open must not show the code after a logout, or to another team.
     if (key === PRESENT) form.hidden = newValue !== teamTag;
