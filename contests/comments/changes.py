@@ -87,7 +87,7 @@ def _thread(sent: ContestSubmission, place: Place) -> QuerySet[LineComment]:
 
 
 def _require_line(submission: Submission, place: Place) -> None:
-    """Refuse a line that the jury's page does not show: nobody would ever see its comment."""
+    """Refuse a line that the jury's page does not show: the jury could not read the thread there."""
     files = list(submission.files.select_related("file"))
     if not 1 <= place.file <= len(files):
         raise Unprocessable("This submission has no such file.")

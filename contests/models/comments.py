@@ -8,7 +8,7 @@ from judging.models import Submission
 
 
 class LineComment(models.Model):
-    """What the jury wrote at a line of a submission, or the team's answer. Only these two read it.
+    """A comment of the jury at a line of a submission, or the team's answer. Only that team and the jury read it.
 
     Files and lines count from 1. The ids of one team's comments have the order in which they were committed.
     """

@@ -148,6 +148,22 @@ def test_an_edited_old_program_does_not_replace_work_that_was_never_sent(visit, 
     holds(page, PROGRAM)
 
 
+def test_a_draft_that_cannot_be_opened_is_not_replaced(visit, lesson):
+    page = visit(refused="ERR_FAILED")
+    log_in(page)
+    opened(page).fill(PROGRAM)
+    wait_for_draft(page)
+
+    page.route("**/draft-key", lambda route: route.abort())
+    opened(page).fill("# meanwhile")
+    page.get_by_text("Your draft cannot be kept now.").wait_for()
+
+    page.unroute("**/draft-key")
+    page.keyboard.type("!")
+    holds(page, f"{PROGRAM}\n# meanwhile!")
+    page.get_by_text("Your draft cannot be kept now.").wait_for(state="hidden")
+
+
 def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, contest):
     contest.at("running")
     page = visit()

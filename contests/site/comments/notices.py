@@ -21,9 +21,12 @@ def comment_notices(viewer: Viewer) -> list[CommentNotice]:
     """Return one notice for each such submission whose page the team can open now."""
     if viewer.team is None:
         return []
+    unread = unread_comments(viewer.team.id)
+    if not unread:
+        return []
+    problems = {one.lane_id: one for one in viewer.problem_set.assignments}
     notices: dict[UUID, CommentNotice] = {}
-    for comment in unread_comments(viewer.team.id):
-        problems = {one.lane_id: one for one in viewer.problem_set.assignments}
+    for comment in unread:
         problem = problems.get(comment.lane)  # type: ignore[attr-defined]
         if problem and viewer.access.shows(problem.round, at=viewer.now):
             notice = CommentNotice(comment.submission_id, problem.slug, Place(comment.file, comment.line), comment.id)
