@@ -8,10 +8,12 @@ from dataclasses import dataclass
 
 from contests.models import Assignment, options_of
 from contests.problems.packages import MAX_SECONDS, with_time_limit
-from contests.problems.statements import Statement
+from contests.problems.statements import Statement, statement_of
 from judging import queue, verification
+from judging.errors import Refusal
 from judging.json_documents import read_object
-from judging.models import ProblemVersion, PromiseState, Verification, VerificationState
+from judging.models import ProblemVersion, PromiseState, Verification, VerificationState, present_version
+from judging.models.facts import lacks_tests
 from judging.verification.expected import may_lose_points
 from judging.verification.progress import Row
 from runners.agent.judging.verdicts import Verdict
@@ -59,6 +61,16 @@ def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
     _stop_measuring(task, version, by=by)
     verification.begin(version.id, by=by, wanted=_wanted(task, f"Before {task.round.activity.title}", task.lane.config))
+
+
+def try_model_solution(assignment: Assignment, *, by: str) -> None:
+    """Have a problem's model solution judged, once it has all its tests. It may be too slow, or contradict a typed output."""
+    version = present_version(assignment)
+    if version is None or lacks_tests(version) or not statement_of(version).has_model_solution:
+        return
+    # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
+    with suppress(Refusal):
+        begin(assignment, version, by=by)
 
 
 def _stop_measuring(task: Assignment, version: ProblemVersion, *, by: str) -> None:

@@ -19,6 +19,7 @@ MAX_TYPED_BYTES = 4000
 """A longer input or output is shown as a file, so that the whole form fits into a request."""
 
 USUAL_POINTS = 100
+MAX_POINTS = 10**9
 
 COMPUTED_MARK = "description: The answer is computed by the model solution.\n"
 """The settings file of a test whose output was not typed. So an edit knows which answers to compute again."""

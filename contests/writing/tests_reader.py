@@ -8,6 +8,7 @@ from typing import Any
 from contests.problems.statements.contents import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
+    MAX_POINTS,
     MAX_TESTS,
     MAX_TESTS_BYTES,
     Comparison,
@@ -147,7 +148,7 @@ def _with_points(tests: WrittenTests, rows: dict[str, WrittenTest], package: Pac
     if not isinstance(secret, Folder) or secret.name != SECRET:
         raise NotEditable(OTHER_POINTS)
     subtasks = [subtask for subtask in package.subtasks if subtask.folder.startswith(SECRET)]
-    if sum(_whole(subtask.points) for subtask in subtasks) != package.max_score:
+    if sum(_whole(subtask.points) for subtask in subtasks) != package.max_score or not package.max_score:
         raise NotEditable(OTHER_POINTS)
 
     if len(subtasks) == 1 and _adds_tests(secret, points):
@@ -184,6 +185,6 @@ def _points_of_tests(folder: Folder, points: Points) -> Iterator[tuple[Case, flo
 
 
 def _whole(points: float) -> int:
-    if not float(points).is_integer():
+    if not float(points).is_integer() or not 0 <= points <= MAX_POINTS:
         raise NotEditable(OTHER_POINTS)
     return int(points)

@@ -35,9 +35,7 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     Image.new("RGB", (160, 40), "teal").save(png, "PNG")
     page = visit({"width": 1366, "height": 900})
     log_in(page, "/admin/contest/cup/problems/")
-    shoot(page, "writing-list")
     page.get_by_role("link", name="Write a problem").click()
-    shoot(page, "writing-empty")
 
     page.get_by_label("Title").fill("Sum")
     page.get_by_label("Text", exact=True).fill("Add $a_1 + \\frac{b}{2}$.\n\n## Input\n\n- two numbers")
@@ -59,7 +57,7 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
 
     phone = visit(PHONE, dark=True)
     log_in(phone, "/admin/contest/cup/problems/write")
-    told(phone, "This is your draft.")
+    told(phone, "This is your draft")
     phone.get_by_role("button", name="Save the problem").click()
     told(phone, "Type the expected output")
     assert phone.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]

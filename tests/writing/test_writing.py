@@ -15,6 +15,7 @@ from contests.models.writing import ProblemDraft
 from contests.pools import routing
 from contests.problems import packages
 from contests.problems.starter_code import starter_code
+from contests.problems.statements import statement_of
 from contests.schedule.kinds import KINDS
 from judging import queue
 from judging.files import open_file
@@ -312,7 +313,6 @@ def test_an_edit_leaves_what_others_have(client, contest, has_other_owner):
 def compute(sandbox, folder):
     """Do a runner's part for the waiting job."""
     queue.sweep()
-    assert not isinstance(queue.claim(factories.box(problem_types=("icpc@1",)).id), queue.ClaimedJob)
     job, parts = factories.claimed(factories.box(problem_types=(GENERATING_TYPE,))), []
     try:
         with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
@@ -335,7 +335,10 @@ def answers():
 
 @pytest.mark.box
 def test_a_model_solution_computes_the_empty_outputs_again_when_they_would_change(client, sandbox, tmp_path):
-    the_sum(client).row(2, output="").row(3, output="").fill(solution=f"{SUM}\nassert False, 'oops'").save()
+    the_sum(client).row(2, output="", sample="on").row(3, output="").fill(solution=f"{SUM}\nassert False, 'oops'").save()
+    queue.sweep()
+    assert not isinstance(queue.claim(our_runner().id), queue.ClaimedJob), "A runner that cannot generate gets nothing."
+    assert [sample.output for sample in statement_of(version()).samples] == ["3\n"]
     compute(sandbox, tmp_path)
     shown = words(client.get(LIST))
     assert "The model solution did not give all outputs." in shown
@@ -346,6 +349,7 @@ def test_a_model_solution_computes_the_empty_outputs_again_when_they_would_chang
     opened_meanwhile = Form(client, EDIT)
     compute(sandbox, tmp_path)
     assert answers() == ["3\n", "4\n", "4\n"]
+    assert version().verifications.count() == 1, "The solution is tried against the limit and the typed outputs."
     assert attributes(client.get(EDIT), "[data-rows] [data-side=output] textarea", "placeholder") == ["", "4", "4"]
 
     opened_meanwhile.row(4, input="9 9", output="18").save()
@@ -390,3 +394,14 @@ def test_a_class_gives_a_plain_folder_a_limit_and_the_form_changes_it_with_the_t
     Form(client, EDIT).fill(time_limit="0.5").row(3, input="5 5", output="10").save()
     assert (packages.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 500)
     assert answers() == ["3\n", "4\n", "10\n"]
+
+
+def test_a_class_s_usual_limit_gives_way_to_that_of_a_new_package(client, contest):
+    KINDS["class"].create_options(contest)
+    drop(client, contest, sum=PLAIN)
+    task = Assignment.objects.get()
+
+    package = SimpleUploadedFile("sum.zip", archive(problem("Sum", "limits: {time_limit: 7}")))
+    client.post(reverse("admin:contests_assignment_replace", args=[task.id]), {"package": package})
+
+    assert (packages.time_limit(Assignment.objects.get()), version().facts.time_limit_ms) == (None, 7000)

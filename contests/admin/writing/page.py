@@ -10,11 +10,13 @@ from django.views.decorators.http import require_http_methods
 
 from contests.access import has_started
 from contests.admin.problems.converting_again import offer_rejudging
+from contests.admin.shared.actions import actor
 from contests.admin.shared.page import contest_page, note, shown
 from contests.admin.writing.form import ProblemForm, data_of
 from contests.admin.writing.rows import TestRow
 from contests.admin.writing.subject import EDIT, WRITE, Subject, subject_of
 from contests.errors import PackageRefused
+from contests.problems import trials
 from contests.problems.sharing import contests_with
 from contests.site.viewer import Viewer
 from contests.writing.content import MAX_TESTS, EditedMeanwhile, WrittenProblem
@@ -60,10 +62,10 @@ def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpRespons
     else:
         data = data_of(subject.present_content(), viewer.contest)
         data.update(subject.starting_fields())
-    _, start = subject.starting_point(data)
+    base, start = subject.starting_point(data)
     form = ProblemForm(data, contest=viewer.contest, shown=start, is_new=subject.version is None)
     form.hide_errors()
-    return _show(request, viewer, subject, form, has_draft=bool(drafted))
+    return _show(request, viewer, subject, form, has_draft=bool(drafted), is_outdated=base != subject.version)
 
 
 def _save(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
@@ -94,6 +96,7 @@ def _list_address(request: HttpRequest, viewer: Viewer) -> str:
 
 def _add(request: HttpRequest, subject: Subject, content: WrittenProblem, form: ProblemForm) -> None:
     assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"))
+    trials.try_model_solution(assignment, by=actor(request))
     note(request, subject.draft.contest, f"Problem {assignment.slug} was written")
     messages.success(request, f"Problem {assignment.slug}, {content.title}, was saved.")
 
@@ -117,6 +120,7 @@ def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, 
     note(request, assignment, " ".join(sentences))
     messages.success(request, " ".join(sentences))
     if saved.changes_judging:
+        trials.try_model_solution(assignment, by=actor(request))
         offer_rejudging(request, assignment)
 
 

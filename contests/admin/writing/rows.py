@@ -7,12 +7,11 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from contests.writing.content import MAX_TESTS, TestData, TestFile, WrittenTest, as_file_content, as_typed
+from contests.writing.content import MAX_POINTS, MAX_TESTS, TestData, TestFile, WrittenTest, as_file_content, as_typed
 
 KEYS = "test"
 """The field that lists the rows' keys, in their order."""
 
-MAX_POINTS = 1_000_000
 HINT_CHARACTERS = 200
 
 

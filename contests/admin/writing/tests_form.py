@@ -9,10 +9,11 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from contests.admin.writing.rows import MAX_POINTS, TestRow, add_row, code_field, rows_in
+from contests.admin.writing.rows import TestRow, add_row, code_field, rows_in
 from contests.importing.formats.problem import whole_shares
 from contests.problems.packages import MAX_SECONDS
 from contests.writing.content import (
+    MAX_POINTS,
     MAX_TESTS,
     USUAL_POINTS,
     Comparison,
@@ -47,7 +48,7 @@ class TestsForm(forms.Form):
     subtask_points = forms.CharField(
         label="Points of the subtasks",
         required=False,
-        max_length=10 * MAX_TESTS,
+        max_length=12 * MAX_TESTS,
         widget=forms.TextInput({"placeholder": "30, 70"}),
         help_text="In their order. A subtask gives its points if all its tests pass.",
     )
@@ -129,7 +130,7 @@ class TestsForm(forms.Form):
 
     def _subtask_points(self, secret: list[TestRow]) -> tuple[int, ...]:
         words = re.findall(r"[^\s,;+]+", self.cleaned_data["subtask_points"])
-        are_numbers = all(re.fullmatch(r"[0-9]{1,7}", word) for word in words)
+        are_numbers = all(re.fullmatch(r"[0-9]{1,10}", word) for word in words)
         points = tuple(map(int, words)) if are_numbers else ()
         if not 0 < max(points, default=0) <= MAX_POINTS:
             self.add_error("subtask_points", "Type a whole number for each subtask, such as 30, 70.")

@@ -173,7 +173,8 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
         if drop.part_id and part is None:
             raise PackageRefused("The part that was to get it has been removed. Drop it again.")
         state, problem = use_prepared(drop.contest, prepared, after_start=False, part=part)
-    _give_usual_limit(problem)
+    if state is not State.UNCHANGED and "timeMs" not in prepared.limits:
+        _follow_usual_limit(problem)
     mark(candidate, CANDIDATE_STATES[state], assignment=problem)
     if state is not State.UNCHANGED:
         note = f"Problem {problem.slug} from {candidate.name}"
@@ -181,14 +182,20 @@ def _add(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> Non
     sign(f"user:{user.pk}")
 
 
-def _give_usual_limit(problem: Assignment) -> None:
+def _follow_usual_limit(problem: Assignment) -> None:
     """Pupils see a problem at once, so in a class it gets a time limit unless there are solutions to measure one with."""
     version = present_version(problem)
     if version is None or not is_class(problem.round.activity):
         return
-    statement = statement_of(version, problem.lane.config)
-    if statement.needs_limit and not statement.solutions:
-        packages.set_time_limit(problem, trials.USUAL_SECONDS)
+    own, seconds = statement_of(version), packages.time_limit(problem)
+    if own.needs_limit:
+        if seconds is None and not own.solutions:
+            packages.set_time_limit(problem, trials.USUAL_SECONDS)
+        return
+    # The usual limit must not hide the one that a new package brings.
+    had_no_limit = version.problem.versions.filter(number=version.number - 1, facts__needs_time_limit=True).exists()
+    if had_no_limit and seconds == trials.USUAL_SECONDS:
+        packages.set_time_limit(problem, None)
 
 
 def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:

@@ -7,12 +7,12 @@ from uuid import UUID
 
 from contests.errors import PackageRefused
 from contests.importing.generating.filling import fill_in_tests
-from contests.importing.generating.runs import end_run, wanted_versions
+from contests.importing.generating.runs import SYSTEM, end_run, wanted_versions
 from contests.importing.problems.folders import digests, pack
 from contests.models import Assignment, VersionOrigin
 from contests.models.problems import GeneratorRun, GeneratorState
 from contests.pools.routing import pin
-from contests.problems import packages
+from contests.problems import packages, trials
 from contests.tasks import LimitExceeded, Queue, limited, scratch, task
 from judging import queue
 from judging.files import open_file
@@ -56,6 +56,8 @@ def build_version(*, version: str, job: str) -> None:
     with one_transaction():
         _add_version(run, package)
     queue.carry_over()
+    for assignment in Assignment.objects.filter(problem=run.version.problem_id):
+        trials.try_model_solution(assignment, by=SYSTEM)
 
 
 def _building(version: str, job: str) -> GeneratorRun | None:

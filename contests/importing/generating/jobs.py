@@ -5,7 +5,7 @@ from uuid import UUID
 from django.db.models import QuerySet
 
 from contests.importing.generating.building import build_version
-from contests.importing.generating.runs import end_run, wanted_versions
+from contests.importing.generating.runs import SYSTEM, end_run, wanted_versions
 from contests.models import Assignment
 from contests.models.problems import GeneratorRun, GeneratorState
 from judging import queue
@@ -17,7 +17,6 @@ from judging.rules.states import OPEN, JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
 
-SYSTEM = "system"
 NOT_WANTED = "no contest waits for these tests any more"
 
 

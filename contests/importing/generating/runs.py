@@ -11,6 +11,8 @@ from judging.models.facts import versions_without_tests
 from judging.rules.states import FINISHED
 from judging.text import storable
 
+SYSTEM = "system"
+
 
 def wanted_versions() -> dict[UUID, list[str]]:
     """Return the versions whose tests a contest waits for, with the pools of those contests.

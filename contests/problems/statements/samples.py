@@ -7,6 +7,8 @@ from itertools import groupby
 from pathlib import Path
 from typing import Any
 
+from runners.agent.packages.features import TESTS_TO_GENERATE
+
 MOST_SAMPLE = 64 * 1024
 MOST_SHOWN = 1024 * 1024
 """Bytes on the page: of one file, and of all samples together."""
@@ -55,7 +57,13 @@ def sample_files(package: Any) -> list[SampleFiles]:
         groups = {group.group for group in package.config.groups if group.examples}
         stems = {test.input.with_suffix(""): test.answer for test in package.tests if test.group in groups}
     found = (_files(stem, answer, secret=has_dialogues(package)) for stem, answer in stems.items() if stem.is_relative_to(package.root))
-    return [files for files in found if files.offered]
+    lacks_tests = hasattr(package, "declared") and TESTS_TO_GENERATE in package.declared.features
+    return [files for files in found if files.offered and not (lacks_tests and _has_placeholder(files))]
+
+
+def _has_placeholder(files: SampleFiles) -> bool:
+    """Teams would take an answer that is yet to be generated for an empty output."""
+    return "ans" in files.shown and not files.shown["ans"].stat().st_size
 
 
 def _stems(folder: Path) -> list[Path]:

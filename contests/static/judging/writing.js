@@ -297,13 +297,19 @@
     else if (rows) addTests(files);
   });
 
-  form.addEventListener("change", ({ target: field }) => {
-    if (!field.dataset.upload || !field.files.length) return;
+  function addChosenFiles(event) {
+    const field = event.target;
+    if (!field.dataset.upload) return;
+    // Unfold listens to every file field, and fails on one that is not its own widget.
+    event.stopPropagation();
+    if (!field.files.length) return;
     const add = field.dataset.upload === "picture" ? addPicture : addTests;
     add([...field.files]);
     // The same file can be chosen again.
     field.value = "";
-  });
+  }
+
+  form.addEventListener("change", addChosenFiles, { capture: true });
 
   form.addEventListener("click", ({ target }) => {
     if (target.dataset.do === "add-test") addTest();
