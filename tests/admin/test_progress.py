@@ -8,6 +8,7 @@ from django.test.utils import CaptureQueriesContext
 
 from contests.access import Role, Window
 from contests.models import Activity
+from contests.models.comments import LineComment
 from contests.pools.routing import assign
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times
@@ -75,6 +76,16 @@ def test_a_right_program_that_came_late_has_fewer_points_and_is_not_stuck(course
     assert texts(page, CELLS) == ["A: 80 2 tries last try 2 days late"]
     assert texts(page, "#stuck p") == ["Nobody is stuck."]
     assert "2 days late: 20% is deducted" in words(client.get("/admin/contest/cup/submissions/"))
+
+
+def test_a_pupils_answer_to_a_comment_is_listed_until_it_is_read(course, client):
+    sent = course.judged(course.ravens, "Wrong answer")
+    LineComment.objects.create(submission=sent, team=course.ravens, file=1, line=1, text="Why?", written_at=database_now())
+
+    assert texts(client.get(PAGE), "#answers a") == ["Ravens, A"]
+    assert "1 program with unread answers to comments." in words(client.get("/admin/contest/cup/"))
+    LineComment.objects.update(is_read=True)
+    assert texts(client.get(PAGE), "#answers a") == []
 
 
 def test_practice_gives_no_points_and_a_waiting_program_is_not_stuck(course, client):

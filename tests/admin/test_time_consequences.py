@@ -207,7 +207,7 @@ def test_copied_problems_that_open_now_are_named_first(cup, start, client, clock
 
     assert "Problems A, B open now." in said(client.post(address, {"source": cup.activity.id})), "B is secret where it comes from"
     assert not other.rounds.get().assignments.exists()
-    confirmed(client, address, source=cup.activity.id)
+    confirmed(client, address, source=cup.activity.id, with_parts="")
     assert other.rounds.get().assignments.count() == 2
 
 

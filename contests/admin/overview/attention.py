@@ -22,6 +22,7 @@ from contests.admin.shared.replaced import not_rejudged
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
+from contests.comments.threads import unread_answers
 from contests.models import Activity, Assignment, Clarification, ContestSubmission, Participant, SubmissionKind
 from contests.onsite import balloons, printing
 from contests.problems.limits import limits_of
@@ -59,10 +60,19 @@ def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     found = [*_silent(contest, now), *stuck, *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
     found += [*_packages(contest, versions), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
-    found += drop_matters(contest)
+    found += [*drop_matters(contest), *_unread_answers(contest)]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
         found += [*_languages(contest), *_on_hold(contest), *_to_bring(contest, board, now)]
     return sorted(found, key=lambda line: not line.red)
+
+
+def _unread_answers(contest: Activity) -> Iterator[Line]:
+    """Yield a line that leads to the answer to a comment that has waited longest."""
+    unread = unread_answers(contest)
+    if unread:
+        bold = f"{many(len(unread), 'program')} with unread answers to comments."
+        address = reverse("jury_submission", args=[contest.slug, unread[0].submission])
+        yield Line("unread answers", bold, "", "Read the oldest", address, red=False, icon="comment")
 
 
 def _jobs(contest: Activity) -> dict[str, object]:

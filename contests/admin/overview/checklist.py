@@ -206,11 +206,7 @@ def after_end(viewer: Viewer) -> list[Check]:
     contest = viewer.contest
     ready = readiness(contest)
     submissions = reverse("jury_submissions", args=[contest.slug])
-    everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
-    package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
     questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
-    archive = worded("Sources, results, teams and clarifications as one ZIP", contest)
-    for_tools = worded("The contest for the ICPC tools or another system", contest)
     on_hold = held_rejudgings(contest).count()
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
     return [
@@ -235,12 +231,14 @@ def after_end(viewer: Viewer) -> list[Check]:
         if is_frozen(contest, at=viewer.now)
         else Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest)),
         _published(contest, ready.sum),
-        Check(DONE, archive, "Download everything", everything, permission=READ_SOURCE),
-        Check(
-            DONE,
-            for_tools,
-            "Export contest package",
-            package,
-            permission=CHANGE_PACKAGES,
-        ),
+        *_downloads(contest),
     ]
+
+
+def _downloads(contest: Activity) -> Iterator[Check]:
+    everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
+    words = worded("Sources, results, teams and clarifications as one ZIP", contest)
+    yield Check(DONE, words, "Download everything", everything, permission=READ_SOURCE)
+    package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
+    words = worded("The contest for the ICPC tools or another system", contest)
+    yield Check(DONE, words, "Export contest package", package, permission=CHANGE_PACKAGES)

@@ -14,6 +14,7 @@ from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
+from contests.comments.threads import unread_answers
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
 from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
 from contests.site.board_pages import group_of, query_for
@@ -136,6 +137,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "balloons": balloons,
         "rows": rows,
         "obstacles": obstacles_of(rows),
+        "answered": _with_unread_answers(contest),
         "pupils": pupils,
         "parts": parts,
         "part": part,
@@ -149,6 +151,12 @@ def first_rows(viewer: Viewer, count: int) -> list[ProgressRow]:
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     pupils = list(_pupils(viewer.contest, None)[:count])
     return progress_rows(viewer.contest, board, pupils, board.balloons)
+
+
+def _with_unread_answers(contest: Activity) -> list[ContestSubmission]:
+    """Return the submissions whose authors have answered a comment, until the teacher reads that."""
+    found = contest.submissions.filter(id__in=[one.submission for one in unread_answers(contest)])
+    return list(found.select_related("team", "assignment").only("contest", "team", "assignment").order_by("created_at"))
 
 
 def _pupils(contest: Activity, group: str | None) -> QuerySet[Participant]:
