@@ -8,7 +8,7 @@ from contests.models.contests import Activity
 
 
 class ContestKind(models.TextChoices):
-    """What a contest is. It sets the defaults of a new one, and the words of its pages. It decides no result."""
+    """The kind of a contest. It sets the defaults of a new one, and the words of its pages. It decides no result."""
 
     UNSTATED = "", "Contest"
     ICPC = "icpc", "ICPC contest"

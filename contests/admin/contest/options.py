@@ -128,7 +128,8 @@ class OptionsForm(forms.Form):
             changed["languages"] = []
         if changed:
             ContestOptions.objects.update_or_create(activity_id=self.options.activity_id, defaults=changed)
-        if shared := {name: changed[name] for name in FOLLOWED_OPTIONS if name in changed}:
+        shared = {name: changed[name] for name in FOLLOWED_OPTIONS if name in changed}
+        if shared:
             ContestOptions.objects.filter(activity__practice_for=self.options.activity_id).update(**shared)
 
 

@@ -27,7 +27,7 @@ class Source(Dialog):
 
 
 def takes_parts(said: Said) -> bool:
-    """Return True if the source's parts are to be copied. A part that was chosen for the problems goes before the switch."""
+    """Return True if the source's parts come along. A part that was chosen for the problems overrides the switch."""
     return bool(said["with_parts"] and not said.get("part") and said["source"].rounds.count() > 1)
 
 

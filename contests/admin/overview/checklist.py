@@ -114,7 +114,7 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     if with_some and not untried and tally.total and tally.kept == tally.total:
         yield Check(DONE, worded(f"All {tally.total} jury solutions fared as expected", contest))
     without = [row.balloon.letter for row in rows if not row.statement.solutions]
-    # A teacher often has only tests, so that is no open task in a class.
+    # A teacher often has only tests, so a class does not need solutions.
     if without and not is_class(contest):
         yield Check(TO_DO, f"No jury solution in the package of {', '.join(without)}")
 

@@ -56,7 +56,7 @@ class Secret:
 
 @dataclass(frozen=True, slots=True)
 class Made:
-    """What an act made that has a page of its own, which opens next; `words` say what was done."""
+    """The result of an act that made a new row: the sentence that reports it, and the address of the page that opens next."""
 
     words: str
     address: str

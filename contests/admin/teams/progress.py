@@ -4,6 +4,7 @@ from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from itertools import chain
 from typing import Any
 from uuid import UUID
 
@@ -188,7 +189,8 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
 
 
 def _stuck_cells(rows: Sequence[ProgressRow]) -> list[ProgressCell]:
-    return [cell for row in rows for cell in row.cells if cell.is_stuck]
+    cells = chain.from_iterable(row.cells for row in rows)
+    return [cell for cell in cells if cell.is_stuck]
 
 
 def _add_failed_tests(cells: Sequence[ProgressCell]) -> None:
