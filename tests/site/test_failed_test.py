@@ -1,0 +1,86 @@
+"""The level of feedback for classes shows the first failed test as a sample is shown, and never more than samples show."""
+
+import pytest
+
+from contests.access import Feedback, Role
+from contests.models import ContestOptions
+from contests.site.differences import Excerpt, explain
+from tests.support.reading import texts, words
+from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS, isolated_box, really_judged, toolchains
+
+__all__ = ["isolated_box", "really_judged", "toolchains"]
+VALIDATOR = "output_validator/check.py"
+CHECKER = """#!/usr/bin/env python3
+import sys
+wanted = open(sys.argv[2]).read().split()[0]
+open(sys.argv[3] + "judgemessage.txt", "w").write("the jury's hint")
+sys.exit(42 if sys.stdin.read().split() == [wanted] else 43)
+"""
+INTERACTOR = """#!/usr/bin/env python3
+import sys
+print(open(sys.argv[1]).read(), end="", flush=True)
+sys.exit(42 if input() == open(sys.argv[2]).read().strip() else 43)
+"""
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_only_this_level_shows_the_first_failed_test(cup, really_judged):
+    address = really_judged(SUM_OF_ABSOLUTES, Feedback.FAILED_TEST)
+    pupil = cup.browser(Role.TEAM)
+
+    page = pupil.get(address)
+    assert "Test 3: Wrong answer Expected -397, found 403 in line 1 of your output." in words(page)
+    assert texts(page, ".failed-run pre") == ["3 -400 1 2", "-397", "403"]
+    assert "-900" not in words(page)
+    for level in set(Feedback) - {Feedback.FAILED_TEST}:
+        ContestOptions.objects.update(feedback=level)
+        shown = " ".join(texts(pupil.get(address), "main"))
+        assert not any(secret in shown for secret in ("-400", "-397", "found 403")), level
+
+    crashed = pupil.get(really_judged(CRASH, Feedback.FAILED_TEST))
+    [error] = texts(crashed, ".failed-run > div:last-child pre")
+    assert "Sample 1: Runtime error" in words(crashed)
+    assert 'File "main.py", line 3' in error
+    assert error.endswith("unsupported operand type(s) for +=: 'int' and 'str'")
+
+
+@pytest.mark.slow
+@pytest.mark.box
+@pytest.mark.parametrize(
+    ("files", "yaml", "shown"),
+    [
+        ({VALIDATOR: CHECKER}, "", ["3 -400 1 2", "-397", "403"]),
+        ({VALIDATOR: CHECKER, "data/sample/1.ans": "7 hint\n", "data/sample/1.out": "7\n"}, "", ["3 -400 1 2", "403"]),
+        ({VALIDATOR: INTERACTOR}, "type: interactive\n", []),
+    ],
+    ids=["checker", "answers with hints", "interactive"],
+)
+def test_a_secret_test_shows_only_the_files_that_samples_show(cup, really_judged, files, yaml, shown):
+    address = really_judged(SUM_OF_ABSOLUTES, Feedback.FAILED_TEST, files=SUM_OF_NUMBERS | files, yaml=yaml)
+    page = cup.browser(Role.TEAM).get(address)
+
+    assert "Test 3: Wrong answer" in words(page)
+    assert texts(page, ".failed-run pre") == shown
+    assert "hint" not in words(page)
+
+
+@pytest.mark.parametrize(
+    ("reason", "output", "sentence"),
+    [
+        ("token 1 is wrong", Excerpt("How many?\n7 8"), "Expected 7, found How in line 1 of your output."),
+        ("token 2 is wrong", Excerpt("7\r\n\n9\n"), "Expected 8, found 9 in line 3 of your output."),
+        ("token 1 is missing", Excerpt(""), "Expected 7, but your program wrote nothing."),
+        ("token 2 is missing", Excerpt("7"), "Expected 8, but your output ends before that."),
+        ("token 3 is one too many", Excerpt("7 8 bye"), "Expected nothing more, found bye in line 1 of your output."),
+        ("token 2 is wrong", Excerpt("7 8", is_cut=True), "Your output differs from the expected one at word 2."),
+        ("exit code 1", Excerpt(""), "exit code 1"),
+    ],
+)
+def test_a_difference_is_told_with_its_tokens(reason, output, sentence):
+    assert explain(reason, expected=Excerpt("7 8\n"), output=output) == sentence
+
+
+def test_long_tokens_are_quoted_where_they_differ():
+    sentence = explain("token 1 is wrong", expected=Excerpt("1" * 500 + "2"), output=Excerpt("1" * 500 + "3"))
+    assert sentence.startswith(f"Expected …{'1' * 20}2, found …{'1' * 20}3")
