@@ -311,6 +311,23 @@ def test_headers_give_the_same_program_and_the_same_errors(real):
 
 @pytest.mark.box
 @pytest.mark.slow
+def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(real):
+    needs.languages("cpp11")
+    language = find_language("cpp11")
+    body = "int main(int n, char **) { assert(n); std::cout << std::vector<int>(n).size(); }"
+    before = compiled(real, HEADER + body, language=language, how="build")
+    real.precompile(language, usable_files(HEADER)[0], never)
+
+    assert compiled(real, HEADER + body, language=language) == before
+    assert compiled(real, HEADER + HEADER + "int main() {}", language=language)[0]
+    real.box.run = lambda command, cancelled: real.box.box.run(replace(command, argv=(*command.argv, "-H")), cancelled)
+    for opening in (HEADER, including("cstdio") + HEADER):
+        assert compiled(real, opening + "int main() {}", language=language)[1].startswith("! ")
+    assert not real.missed
+
+
+@pytest.mark.box
+@pytest.mark.slow
 def test_javac_gives_the_same_program_with_its_archive(real):
     needs.languages("java")
     java = find_language("java")

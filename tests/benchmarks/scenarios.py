@@ -17,6 +17,7 @@ from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
 from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
+from tests.benchmarks.runs import runs
 from tests.benchmarks.scoreboard import scoreboard
 from tests.benchmarks.scratch import scratch_database
 from tests.benchmarks.size import Size
@@ -39,6 +40,7 @@ SCENARIOS = {
     "judging": Scenario("usual submissions, against the same compiler and runs with no sandbox", judging, needs_database=False),
     "rarer-judging": Scenario("Java, a checker, a dialogue and a large input, against the same", rarer_judging, needs_database=False),
     "compiling": Scenario("compilers with their precompiled files, against without", compiling, needs_database=False),
+    "runs": Scenario("from Run to the output, alone and for a whole class, against compiling and running bare", runs),
     "claims": Scenario("the claim as the queue grows, against a bare SKIP LOCKED claim", claims),
     "pairs": Scenario("claims and reports over HTTP, against half the rate of a view that only authenticates", pairs),
     "waits": Scenario("waiting claims and work that trickles in, against a raw ASGI handler waiting the same way", waits),

@@ -28,16 +28,16 @@ JOINED_LINES = re.compile(rb"(?:\\|\?\?/)[ \t\f\v\0]*[\r\n]")
 """These can move the end of a comment, so reading stops at the first."""
 
 
-def opening_headers(source: bytes) -> set[str]:
+def opening_headers(source: bytes) -> list[str]:
     """Return the standard headers that have only comments and other standard headers before them."""
     text = JOINED_LINES.split(source, maxsplit=1)[0]
-    headers = set()
+    headers = []
     position = 0
     while include := INCLUDE.match(text, position):
         name = (include[1] or include[2]).decode()
         if name not in STANDARD_HEADERS:
             break
-        headers.add(name)
+        headers.append(name)
         # GCC ignores a second `#include` in the same line.
         end = END_OF_LINE.match(text, include.end())
         if end is None:

@@ -79,7 +79,10 @@ class Headers(Precompiler):
         if any(PurePosixPath(name).name in HEADER_FILE_NAMES for name in source.files):
             return False  # The compiler could take that file for the standard header.
         compiled = [blob for name, blob in source.files.items() if name in (source.name, *source.others)]
-        return all(self._names <= opening_headers(blob.read(OPENING_BYTES)) for blob in compiled)
+        return all(self._suits_opening(opening_headers(blob.read(OPENING_BYTES))) for blob in compiled)
+
+    def _suits_opening(self, headers: list[str]) -> bool:
+        return self._names.issubset(headers)
 
     def making(self, argv: tuple[str, ...]) -> tuple[str, ...]:
         words = (NAME if before == "-o" else "c++-header" if before == "-x" else word for before, word in pairwise(argv))
@@ -88,6 +91,23 @@ class Headers(Precompiler):
     def using(self, command: Command, file: Blob) -> Command:
         # The source's own lines for these headers then add nothing, because of the headers' include guards.
         return replace(command, argv=(*command.argv, "-include", NAME), data={f"{NAME}.gch": file})
+
+
+class AllHeadersFirst(Headers):
+    """The same file as for `bits/stdc++.h` among other headers, but GCC takes it in place of the source's first line.
+
+    That header has no include guard, so reading it a second time would add a tenth to the compilation.
+    """
+
+    def __init__(self) -> None:
+        super().__init__([ALL_HEADERS])
+
+    def _suits_opening(self, headers: list[str]) -> bool:
+        return headers[:1] == [ALL_HEADERS]
+
+    def using(self, command: Command, file: Blob) -> Command:
+        data = {f"{NAME}/{ALL_HEADERS}.gch": file}
+        return replace(command, argv=(*command.argv, "-isystem", NAME), folders=(f"{NAME}/bits",), data=data)
 
 
 class ClassArchive(Precompiler):
@@ -113,7 +133,7 @@ class BuildCache(Precompiler):
 
 GO_SAMPLE = "package main\n" + "".join(f'import _ "{name}"\n' for name in GO_PACKAGES.split()) + "func main() {}\n"
 PRECOMPILERS: dict[str, list[Precompiler]] = {
-    "g++": [Headers(names.split()) for names in HEADER_LISTS],
+    "g++": [AllHeadersFirst(), *(Headers(names.split()) for names in HEADER_LISTS)],
     "javac": [ClassArchive(JAVA_SAMPLE, pays_from=8)],
     "go": [BuildCache(GO_SAMPLE, pays_from=2)],
 }
