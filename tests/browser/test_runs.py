@@ -1,6 +1,7 @@
 """Running a program beside the editor, in a real browser."""
 
 import pytest
+from django.conf import settings
 from playwright.sync_api import expect
 
 from contests.models import ContestOptions
@@ -12,7 +13,7 @@ __all__ = ["lesson", "workshop"]
 pytestmark = [pytest.mark.browser, pytest.mark.box]
 
 
-def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(visit, shoot, live_server, settings, lesson, workshop):
+def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(visit, shoot, live_server, lesson, workshop):
     from axe_playwright_python.sync_playwright import Axe
 
     def run(button, code):
@@ -34,7 +35,7 @@ def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(vi
 
     page.locator("#id_language").select_option("python3")
     run("Run on the samples", "print(sum(abs(int(word)) for word in input().split()))")
-    expect(result).to_contain_text("Line 1: expected 7, found 15")
+    expect(result).to_contain_text("Expected 7, found 15")
     expect(page.locator("[data-run-status]")).to_have_text("Samples passed: 1 of 2")
     assert Axe().run(page, context="[data-run]").response["violations"] == []
     shoot(page, "run-desktop")

@@ -1,10 +1,9 @@
-"""Links to lines in the messages of compilers and programs, and the first difference of an output."""
+"""Links to lines in the messages of compilers and programs."""
 
 import re
 
 import pytest
 
-from contests.site.runs.difference import difference_of
 from contests.site.runs.line_links import with_line_links
 
 
@@ -33,21 +32,3 @@ def test_only_lines_of_the_teams_file_are_links(name, message, lines):
 
 def test_a_message_stays_text():
     assert with_line_links("<b>main.c:1</b>", source_name="main.c") == '&lt;b&gt;<a href="#id_code" data-line="1">main.c:1</a>&lt;/b&gt;'
-
-
-@pytest.mark.parametrize(
-    ("output", "sentence"),
-    [
-        ("How many? 1 2\n7\n", "Line 1: expected 1, found How"),
-        ("1  2\r\n\r\n8\r\n", "Line 3: expected 7, found 8"),
-        ("1 2\n", "Your output ends too early. Expected next: 7"),
-        ("1 2\n7\nbye\n", "Line 3: expected nothing more, found bye"),
-        ("1\n2 7", "The spaces or line breaks differ."),
-    ],
-)
-def test_the_first_difference_is_named(output, sentence):
-    assert difference_of("1 2\n7\n", output, reason="", is_cut=False).sentence == sentence
-
-
-def test_an_output_that_is_shown_in_part_does_not_end_too_early():
-    assert difference_of("1 2\n7\n", "1 2", reason="", is_cut=True) is None

@@ -42,12 +42,12 @@ def test_samples_are_compared_as_they_are_judged_and_the_difference_is_marked(le
     page = ran("print(sum(abs(int(word)) for word in input().split()))")
     assert texts(page, "summary") == ["Sample 1: Passed", "Sample 2: Wrong answer"]
     assert "Samples passed: 1 of 2" in words(page)
-    assert "Line 1: expected 7, found 15" in words(page)
+    assert "Expected 7, found 15 in line 1" in words(page)
     assert texts(page, "mark") == ["7", "15"]
 
     tolerant = {"data/test_group.yaml": "output_validator_args: [float_tolerance, '0.01']\n", "data/sample/1.ans": "0.333\n5\n"}
     lesson.add(SUM | tolerant)
-    assert "Line 2: expected 5, found 6" in words(ran("print(1 / 3)\nprint(6)", problem="B"))
+    assert "Expected 5, found 6 in line 2" in words(ran("print(1 / 3)\nprint(6)", problem="B"))
 
 
 def test_own_input_arrives_as_a_test_would(ran):
@@ -76,7 +76,7 @@ def test_an_included_grader_is_compiled_with_the_program_and_its_lines_are_no_li
     in_c = {"problem": "B", "language": "c"}
 
     assert texts(ran("int add(int a, int b) { return a + b; }", own="30 12", **in_c), "[data-output]") == ["42"]
-    assert set(texts(ran("\nint add(int a, int b) { return c; }", **in_c), "[data-line]")) == {"main.c:2"}
+    assert set(texts(ran("\nint add(int a, int b) { return c; }", **in_c), "[data-line]")) == {"./main.c:2"}
 
 
 @pytest.mark.parametrize("files", [STANDARD, SUM | {"output_validator/check.py": VALIDATOR}], ids=["standard-io", "icpc"])

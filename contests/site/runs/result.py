@@ -1,15 +1,16 @@
 """Put the result of a run into the words of its page."""
 
 from dataclasses import dataclass
+from itertools import islice
 
-from django.utils.html import escape
+from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
 from contests.problems.statements import Sample, statement_of
 from contests.runs.runnable import samples_of
 from contests.runs.transcript import Execution, Transcript, transcript_of
-from contests.site.runs.difference import difference_of
+from contests.site.differences import RUNNERS_REASON, TOKEN, Excerpt, explain
 from contests.site.runs.line_links import with_line_links
 from judging.models import Job
 from judging.rules.states import JobState
@@ -25,7 +26,7 @@ class ExecutionView:
     sample: Sample | None
     title: str
     is_good: bool
-    notes: tuple[str, ...]
+    explanation: str
     expected: SafeString
     output: SafeString
     error: SafeString
@@ -44,6 +45,12 @@ class RunResult:
     notes: tuple[str, ...] = ()
     compiler_log: str = ""
     executions: tuple[ExecutionView, ...] = ()
+
+    @property
+    def opened(self) -> ExecutionView | None:
+        """Return the sample to unfold: the first that failed, or else the first."""
+        failed = [view for view in self.executions if not view.is_good]
+        return next(iter(failed or self.executions), None)
 
 
 def result_of(job: Job) -> RunResult:
@@ -84,30 +91,36 @@ def _after_compiling(job: Job, transcript: Transcript, log: str) -> RunResult:
 
 
 def _view(execution: Execution, sample: Sample | None, source_name: str, *, has_checker: bool) -> ExecutionView:
-    expected, output = escape(sample.output if sample else ""), escape(execution.output.text)
-    notes = []
-    if execution.status == STOPPED:
-        words = _("A run has %(one)d seconds for each input, and %(all)d seconds for all. A submission gets the problem's time limit.")
-        notes.append(words % {"one": ONE_INPUT_SECONDS, "all": ALL_INPUTS_SECONDS})
-    elif execution.status != Verdict.WRONG_ANSWER:
-        notes.append(execution.reason)
-    elif sample:
-        difference = difference_of(sample.output, execution.output.text, reason=execution.reason, is_cut=execution.output.is_cut)
-        if has_checker:
-            notes.append(_("The checker rejected your output. Other outputs than the expected one can be right too."))
-        if difference:
-            notes.append(difference.sentence)
-            expected, output = difference.expected, difference.output
+    named = RUNNERS_REASON.fullmatch(execution.reason)
+    token = int(named[1]) if named else None
     return ExecutionView(
         execution,
         sample,
         title=_title(execution.status),
         is_good=execution.status in {Verdict.ACCEPTED, FINISHED},
-        notes=tuple(filter(None, notes)),
-        expected=expected,
-        output=output,
+        explanation=_explanation(execution, sample, has_checker=has_checker),
+        expected=_marked(sample.output if sample else "", token),
+        output=_marked(execution.output.text, token),
         error=with_line_links(execution.error.text, source_name=source_name),
     )
+
+
+def _explanation(execution: Execution, sample: Sample | None, *, has_checker: bool) -> str:
+    if execution.status == STOPPED:
+        words = _("A run has %(one)d seconds for each input, and %(all)d seconds for all. A submission gets the problem's time limit.")
+        return words % {"one": ONE_INPUT_SECONDS, "all": ALL_INPUTS_SECONDS}
+    if execution.status == Verdict.WRONG_ANSWER and has_checker:
+        return _("The checker rejected your output. Other outputs than the expected one can be right too.")
+    expected = Excerpt(sample.output) if sample else None
+    return explain(execution.reason, expected=expected, output=Excerpt(execution.output.text, execution.output.is_cut))
+
+
+def _marked(text: str, token: int | None) -> SafeString:
+    """Return the text as HTML, with a mark on the token of this number, from 1."""
+    found = next(islice(TOKEN.finditer(text), token - 1, None), None) if token else None
+    if found is None:
+        return escape(text)
+    return format_html("{}<mark>{}</mark>{}", text[: found.start()], found[0], text[found.end() :])
 
 
 def _title(status: str) -> str:
