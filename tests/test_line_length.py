@@ -13,7 +13,8 @@ UNBREAKABLE = re.compile(r'\{% translate "[^"]*" %\}|d="[^"]*"')
 
 @pytest.mark.parametrize("pattern", ["templates/**/*.html", "contests/static/**/*.css", "contests/static/**/*.js"])
 def test_no_line_is_too_long_to_read(pattern):
-    files = sorted(ROOT.glob(pattern))
+    # What lies in vendor/ is built from libraries.
+    files = sorted(file for file in ROOT.glob(pattern) if file.parent.name != "vendor")
     too_long = [
         f"{file.relative_to(ROOT)}:{number}"
         for file in files
