@@ -79,7 +79,7 @@ class SubmitForm(forms.Form):
         field: Any = self.fields["language"]
         usable = {language.id for taken in self.taken.values() for language in taken}
         choices = [*self.languages, ANSWERS] if ANSWERS.id in usable else self.languages
-        titles = {language.id: name_of(language.id) for language in choices if language.id in usable}
+        titles = {language.id: _title(language) for language in choices if language.id in usable}
         narrower = {letter: [language.id for language in taken] for letter, taken in self.taken.items() if len(taken) < len(titles)}
         field.choices = [(language.id, language.title) for language in choices]
         field.error_messages["invalid_choice"] = NOT_OFFERED
@@ -226,6 +226,10 @@ class SubmitForm(forms.Form):
             facts = {"letter": task.slug, "languages": ", ".join(language.title for language in taken)}
             self.add_error("language", _("Problem %(letter)s takes only: %(languages)s.") % facts if taken else NONE_OFFERED)
         return found
+
+
+def _title(language: Language) -> str:
+    return name_of(ANSWERS.id) if language is ANSWERS else language.title
 
 
 def _label(viewer: Viewer, task: Assignment) -> str:
