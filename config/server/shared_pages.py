@@ -110,7 +110,7 @@ class Page:
             return cls(answer, answer, pieces)
         if len(answer.body) < COMPRESSED_FROM or not media_type.startswith(b"text/"):
             return cls(answer, answer)
-        # A proxy must not give the compressed page to a reader who cannot read it.
+        # A proxy must not give the compressed page to a browser that cannot decompress it.
         told[b"vary"] = b", ".join(filter(None, [told.get(b"vary"), b"Accept-Encoding"]))
         plain = Answer(answer.status, list(told.items()), answer.body)
         body = gzip.compress(answer.body, compresslevel=5, mtime=0)

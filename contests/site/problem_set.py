@@ -21,7 +21,7 @@ from runners.models import RunnerState
 MOST_CONTESTS = 200
 
 # This names every table that `read_problem_set` reads, and a test compares the two.
-# Each write gives a row another `xmin` or `ctid`, whoever makes it. A failover can repeat both, but is another run of the server.
+# Each write of any process gives a row another `xmin` or `ctid`. A failover can repeat both, but is another run of the server.
 # Lanes and runners are written all the time, so only their content counts.
 _STAMP = f"""
 SELECT md5(ROW({SERVER_RUN},
@@ -42,7 +42,7 @@ SELECT md5(ROW({SERVER_RUN},
 
 @dataclass(frozen=True, slots=True)
 class ProblemSet:
-    """All problems of a contest, whoever may see them. Requests share these models: only read them, and follow no further relation."""
+    """All problems of a contest, also hidden ones. Requests share these models: only read them, and follow no further relation."""
 
     assignments: Sequence[Assignment]
     """In their order, with problem, part and lane. `has_pdfs` is True for one with an uploaded statement."""
