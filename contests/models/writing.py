@@ -1,4 +1,4 @@
-"""What an operator has typed and uploaded for a problem, and not saved yet."""
+"""An operator's unsaved form of a problem, and the files that were uploaded for it."""
 
 from django.conf import settings
 from django.db import models

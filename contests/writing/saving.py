@@ -151,7 +151,8 @@ def _unpack(version: ProblemVersion, root: Path) -> None:
 def _test_files(draft: Draft, content: WrittenProblem, versions: list[ProblemVersion], scratch: Path) -> dict[str, Path]:
     """Return the files that the rows may name, by digest: those of the versions, and those that were uploaded."""
     rows = content.tests.rows if content.tests else ()
-    named = {data.sha256 for row in rows for data in (row.input, row.answer) if isinstance(data, TestFile)}
+    sides = [row.input for row in rows] + [row.answer for row in rows]
+    named = {data.sha256 for data in sides if isinstance(data, TestFile)}
     files = draft.test_files(named, scratch / "uploaded")
     for version in set(versions):
         folder = scratch / f"version-{version.id}"

@@ -62,13 +62,13 @@ class ProblemForm(forms.Form):
         return any(field.value() for field in self.starter_fields)
 
     def hide_errors(self) -> None:
-        """Show a form that nobody has tried to save: Django would mark its empty fields as invalid."""
+        """Clear the errors of a form that was only opened. Django would mark its empty fields as invalid."""
         for form in filter(None, (self, self.tests)):
             form.errors.clear()
 
     def clean_title(self) -> str:
         title: str = self.cleaned_data["title"]
-        # A title that came with a package may have spaces that nobody typed.
+        # A title that came with a package keeps its own spacing until a word changes.
         return self.shown.title if title.split() == self.shown.title.split() else " ".join(title.split())
 
     def clean_text(self) -> str:
@@ -100,7 +100,7 @@ class ProblemForm(forms.Form):
 
 
 def _starter_languages(usable: list[Language], data: QueryDict, shown: WrittenProblem) -> dict[str, Language]:
-    """Return the families that teams can use, and whatever else has starter code, each with its first language."""
+    """Return the families that teams can use, and the other languages that have starter code, each with its first language."""
     wanted = {language.family for language in usable} | set(shown.starter_code)
     found: dict[str, Language] = {}
     for language in languages():

@@ -69,7 +69,7 @@ def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpRespons
 
 
 def _save(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
-    # First, so that nothing typed is lost whatever happens next.
+    # The draft comes first, so that a refusal or a crash loses no typing.
     keep_draft(request, subject)
     base, start = subject.starting_point(request.POST)
     form = ProblemForm(request.POST, contest=viewer.contest, shown=start, is_new=base is None)

@@ -33,7 +33,7 @@ class TestRow(forms.Form):
     subtask = forms.IntegerField(required=False, min_value=1, max_value=MAX_TESTS)
 
     computed = ""
-    """What the model solution printed for it, which the empty field shows in grey."""
+    """The output of the model solution, which the empty field shows in grey."""
 
     def file_of(self, side: str) -> TestFile | None:
         return TestFile.parse(self[f"{side}_file"].value() or "")
@@ -43,7 +43,7 @@ class TestRow(forms.Form):
 
     @property
     def is_empty(self) -> bool:
-        """Return True for a row that nobody filled in. It is no test."""
+        """Return True for a blank row, which is not a test."""
         return not any(isinstance(data, TestFile) or data.strip() for data in map(self.data_of, ("input", "output")))
 
     @property

@@ -1,4 +1,4 @@
-"""What the form's script asks for while somebody writes: keeping the draft, the preview, and uploads."""
+"""Answer the form's script: keep the draft, convert the preview, and take uploads."""
 
 import re
 from collections.abc import Callable

@@ -19,7 +19,7 @@ WRITE, EDIT = "contests.add_assignment", "judging.add_problemversion"
 
 
 class StartingPoint(forms.Form):
-    """What an edit began with, in hidden fields. The title and the contest's time limit can change without a new version."""
+    """The hidden fields with the state at the start of an edit. The title and the contest's time limit can change without a new version."""
 
     base_version = forms.IntegerField(min_value=1, max_value=2**31 - 1)
     base_title = forms.CharField(strip=False, required=False)

@@ -62,7 +62,7 @@ def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
 
 
 def _of_model_solution(state: Generating) -> Generating:
-    """Say it in the words of somebody who typed the inputs, and knows nothing of generators."""
+    """Return the state in words for a teacher who typed the inputs, and knows nothing of generators."""
     if state.has_failed:
         return replace(state, text="The model solution did not give all outputs. Choose Edit and correct it. Submissions wait until then.")
     text = "The model solution computes the outputs. Submissions wait until then."
