@@ -1,8 +1,11 @@
-"""carry_over: a job that waits for generated tests is replaced by an attempt at the version that has them."""
+"""carry_over: a job that waits for generated tests or for a time limit is replaced by an attempt at the version that has them."""
 
+from functools import partial
 from uuid import UUID
 
-from judging.models import Job, Submission
+from django.db.models import Exists, OuterRef
+
+from judging.models import Job, Lane, RejudgingItem, Submission, facts_of, present_versions
 from judging.models.facts import versions_without_tests
 from judging.models.present import lanes_without_tests
 from judging.queue.batches import each_safely
@@ -14,21 +17,44 @@ from runners.keys import new_id
 
 CHUNK = 500
 REASON = "the problem has its tests now"
+LIMIT_REASON = "the problem has a time limit now"
 
 
 def carry_over(most: int = CHUNK) -> int:
-    """Replace at most so many jobs, in the order of the queue, and return their number."""
+    """Replace at most so many jobs for each cause, in the order of the queue, and return their number."""
     with one_read():
-        versions = list(versions_without_tests().values_list("id", flat=True))
-        stranded = Job.objects.filter(state=JobState.QUEUED, version__in=versions)
-        if not stranded.exists():
-            return 0
-        ready = stranded.exclude(lane__in=lanes_without_tests()).order_by("place")
-        jobs = list(ready.values_list("id", flat=True)[:most])
-    return each_safely(jobs, _replace, of="carry_over")
+        with_tests = _have_tests_now(most)
+        with_limit = _have_limit_now(most)
+    replaced = each_safely(with_tests, partial(_replace, reason=REASON), of="carry_over")
+    return replaced + each_safely(with_limit, partial(_replace, reason=LIMIT_REASON), of="carry_over")
 
 
-def _replace(job: UUID) -> bool:
+def _have_tests_now(most: int) -> list[UUID]:
+    versions = list(versions_without_tests().values_list("id", flat=True))
+    stranded = Job.objects.filter(state=JobState.QUEUED, version__in=versions)
+    if not stranded.exists():
+        return []
+    ready = stranded.exclude(lane__in=lanes_without_tests()).order_by("place")
+    return list(ready.values_list("id", flat=True)[:most])
+
+
+def _have_limit_now(most: int) -> list[UUID]:
+    """Return the jobs that wait for a time limit (judging/sql/fits.sql), although a later version has brought one."""
+    without_limit = Lane.objects.filter(active=True, problem__versions__facts__needs_time_limit=True).exclude(config__contains='"timeMs"')
+    ready = []
+    for lane, version in present_versions(without_limit.distinct()).items():
+        facts = facts_of(version)
+        if facts and not facts.needs_time_limit:
+            ready.append(lane)
+    if not ready:
+        return []
+    stranded = Job.objects.filter(state=JobState.QUEUED, lane__in=ready, version__facts__needs_time_limit=True)
+    # A rejudging may hold its results back, and a new attempt would count at once.
+    in_rejudging = RejudgingItem.objects.filter(job=OuterRef("id"))
+    return list(stranded.exclude(Exists(in_rejudging)).order_by("place").values_list("id", flat=True)[:most])
+
+
+def _replace(job: UUID, *, reason: str) -> bool:
     with one_transaction():
         locked = lock_job(job)
         row = locked.jobs[job]
@@ -43,7 +69,7 @@ def _replace(job: UUID) -> bool:
             attempt=submission.attempts + 1,
             urgent=row.urgent,
             actor="system",
-            reason=REASON,
+            reason=reason,
             priority=Priority(row.priority),
         )
         locked.write()

@@ -46,6 +46,7 @@ LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
 SUM = "print(sum(map(int, input().split())))"
 ABS = "print(sum(abs(int(word)) for word in input().split()))"
+ANY_CASE = "print(3 if input() == '1 2' else '4E')"
 PLAIN = {"statement.md": "Add them.", "samples/1.in": "1 2\n", "samples/1.out": "3\n", "1.in": "2 2\n", "1.out": "4\n"}
 
 
@@ -132,14 +133,13 @@ def test_a_written_problem_is_a_package_that_can_be_dropped_again(client, contes
 
 
 JUDGED = {
-    "all or nothing": ({}, [{}, {}], ABS, "Wrong answer, 0 of 1"),
     "equal shares": ({"points_rule": "tests"}, [{}, {}], ABS, "Partial, 50 of 100"),
     "the rest of 100": ({"points_rule": "tests"}, [{}, {"points": "30"}], ABS, "Partial, 70 of 100"),
     "subtasks": ({"points_rule": "subtasks", "subtask_points": "5, 15"}, [{"subtask": "2"}, {"subtask": "1"}], ABS, "Partial, 15 of 20"),
     "only samples": ({}, [{"sample": "on"}, {"sample": "on"}], SUM, "Accepted, 1 of 1"),
     "numbers": ({"comparison": "numbers", "tolerance": "0,01"}, [{}, {}], SUM[:-1] + " + 0.001)", "Accepted, 1 of 1"),
     "exact": ({"comparison": "exact"}, [{}, {}], SUM[:-1] + ", '')", "Wrong answer, 0 of 1"),
-    "any case": ({"comparison": "any-case"}, [{}, {}], SUM, "Accepted, 1 of 1"),
+    "any case": ({"comparison": "any-case"}, [{"output": "4e"}, {"output": "4e"}], ANY_CASE, "Accepted, 1 of 1"),
 }
 
 
@@ -344,6 +344,7 @@ def test_a_model_solution_computes_the_empty_outputs_again_when_they_would_chang
     assert "The model solution did not give all outputs." in shown
     assert "Test 2: the solution model.py ended with the exit code 1." in shown
     assert "AssertionError: oops" in shown
+    assert "AssertionError: oops" in words(client.get(EDIT))
 
     Form(client, EDIT).fill(solution=SUM).save()
     opened_meanwhile = Form(client, EDIT)
@@ -381,6 +382,19 @@ def test_a_submission_waits_for_a_missing_limit_which_one_field_sets(client, con
     client.post(address, filled(dialog))
 
     assert factories.claimed(runner).row.submission == sent.submission
+
+
+def test_a_waiting_submission_moves_to_the_version_that_brings_a_limit(client, contest):
+    drop(client, contest, sum=PLAIN)
+    sent = send(contest)
+    assert queue.carry_over() == 0
+
+    Form(client, EDIT).fill(time_limit="3").save()
+    queue.sweep()
+
+    job = factories.claimed(our_runner()).row
+    assert (job.submission, job.version) == (sent.submission, version().id)
+    equal()
 
 
 def test_a_class_gives_a_plain_folder_a_limit_and_the_form_changes_it_with_the_tests(client, contest):

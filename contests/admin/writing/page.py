@@ -16,6 +16,7 @@ from contests.admin.writing.form import ProblemForm, data_of
 from contests.admin.writing.rows import TestRow
 from contests.admin.writing.subject import EDIT, WRITE, Subject, subject_of
 from contests.errors import PackageRefused
+from contests.importing.generating.status import generating_of
 from contests.problems import trials
 from contests.problems.sharing import contests_with
 from contests.site.viewer import Viewer
@@ -137,12 +138,19 @@ def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemF
         "addresses": {name: subject.address(name) for name in ("draft", "preview", "upload")},
         "list_address": _list_address(request, viewer),
         "notes": list(_notes(subject)),
+        "failure": _failure(subject.version),
         "is_visible_at_once": has_started(assignment.round if assignment else viewer.contest, at=viewer.now),
         "empty_row": TestRow(QueryDict(), prefix=NEW_ROW_KEY),
         "max_tests": MAX_TESTS,
     }
     title = f"Edit {assignment.slug} {assignment.problem.title}" if assignment else "Write a problem"
     return shown(request, "operators/writing/page.html", viewer, title, **facts, **state)
+
+
+def _failure(version: ProblemVersion | None) -> str:
+    """Return why a runner could not compute this version's outputs; empty if nothing failed."""
+    state = generating_of([version]).get(version.id) if version else None
+    return state.output if state else ""
 
 
 def _notes(subject: Subject) -> Iterator[str]:
