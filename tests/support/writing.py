@@ -1,5 +1,6 @@
 """Fill in the form for writing a problem, and send it as a browser does."""
 
+import copy
 import io
 import zipfile
 
@@ -26,10 +27,13 @@ def fields_of(page) -> dict[str, list[str]]:
 
 
 class Form:
-    """An open page with the form."""
+    """An open page with the form. With the `fields` of an earlier one, no page is fetched."""
 
-    def __init__(self, client, address):
+    def __init__(self, client, address, fields=None):
         self.client, self.address = client, address
+        if fields:
+            self.fields = copy.deepcopy(fields)
+            return
         self.page = client.get(address)
         assert self.page.status_code == 200
         self.fields = fields_of(self.page)

@@ -70,13 +70,13 @@ def sandbox(tmp_path_factory):
     return converted_problems.Runner(tmp_path_factory.mktemp("runner"), f"w{os.getpid()}")
 
 
-def the_sum(client):
-    form = Form(client, WRITE).fill(title="Sum", text="Add $a$\nand $b$.")
+def the_sum(client, fields=None):
+    form = Form(client, WRITE, fields).fill(title="Sum", text="Add $a$\nand $b$.")
     return form.row(1, input="1 2", output="3").row(2, input="2 2", output="4").row(3, input="-1 5", output="4")
 
 
-def version():
-    return present_version(Assignment.objects.get(round__activity__slug="cup", slug="A"))
+def version(letter="A"):
+    return present_version(Assignment.objects.get(round__activity__slug="cup", slug=letter))
 
 
 def stored(of=None):
@@ -88,10 +88,10 @@ def files():
     return unzipped(stored())
 
 
-def package_in(folder):
-    root = folder / str(version().number)
+def package_in(folder, letter="A"):
+    root = folder / str(version(letter).id)
     root.mkdir()
-    unpacked(io.BytesIO(stored()), root)
+    unpacked(io.BytesIO(stored(version(letter))), root)
     return read_package(root)
 
 
@@ -144,32 +144,34 @@ JUDGED = {
 
 
 @pytest.mark.box
-@pytest.mark.parametrize("case", JUDGED.values(), ids=JUDGED)
-def test_the_runner_judges_as_the_form_says_and_an_edit_reads_the_same(client, sandbox, tmp_path, case):
-    settings, rows, program, expected = case
-    the_sum(client).fill(**settings).row(2, **rows[0]).row(3, **rows[1]).save()
+def test_the_runner_judges_as_the_form_says_and_an_edit_reads_the_same(client, sandbox, tmp_path):
+    empty = Form(client, WRITE).fields
+    for letter, (case, (settings, rows, program, expected)) in zip("ABCDEFG", JUDGED.items(), strict=True):
+        the_sum(client, empty).fill(**settings).row(2, **rows[0]).row(3, **rows[1]).save()
 
-    assert converted_problems.result(sandbox.judge(package_in(tmp_path), program)) == expected
-    edit = Form(client, EDIT)
-    assert edit.fields["points_rule"] == [settings.get("points_rule", "whole")]
-    assert edit.fields["comparison"] == [settings.get("comparison", "words")]
-    edit.save()
-    assert ProblemVersion.objects.count() == 1
+        assert converted_problems.result(sandbox.judge(package_in(tmp_path, letter), program)) == expected, case
+        edit = Form(client, f"{LIST}{letter}/edit")
+        assert edit.fields["points_rule"] == [settings.get("points_rule", "whole")], case
+        assert edit.fields["comparison"] == [settings.get("comparison", "words")], case
+        edit.save()
+        assert version(letter).number == 1, case
 
 
 def test_each_mistake_is_named_and_the_form_stays_a_draft(client):
     def refusal(form):
         return " ".join(error.get_text(" ") for error in elements(form.post(), "[role=alert], .errorlist"))
 
-    assert "Add at least one test" in refusal(Form(client, WRITE))
-    assert "Type the expected output" in refusal(the_sum(client).row(2, output=""))
-    assert "Too few of 100 points" in refusal(the_sum(client).fill(points_rule="tests").row(2, points="100"))
-    assert "subtask from 1 to 1" in refusal(the_sum(client).fill(points_rule="subtasks", subtask_points="9").row(2, subtask="1"))
-    assert "Subtask 2 has no test" in refusal(the_sum(client).fill(subtask_points="9 9").row(3, subtask="1"))
-    assert "Type a number" in refusal(the_sum(client).fill(points_rule="whole", comparison="numbers", tolerance="nan"))
-    assert "Null characters" in refusal(the_sum(client).fill(comparison="words").row(2, input="\0"))
-    assert "no longer on the server" in refusal(the_sum(client).row(2, input_file=f"{'0' * 64} 5 big.in"))
+    empty, two = Form(client, WRITE), {"points_rule": "subtasks", "subtask_points": "9 9"}
+    assert "Add at least one test" in refusal(empty)
+    assert "Type the expected output" in refusal(the_sum(client, empty.fields).row(2, output=""))
+    assert "Too few of 100 points" in refusal(the_sum(client, empty.fields).fill(points_rule="tests").row(2, points="100"))
+    assert "subtask from 1 to 2" in refusal(the_sum(client, empty.fields).fill(**two).row(2, subtask="3"))
+    assert "Subtask 2 has no test" in refusal(the_sum(client, empty.fields).fill(**two).row(2, subtask="1").row(3, subtask="1"))
+    assert "Type a number" in refusal(the_sum(client, empty.fields).fill(comparison="numbers", tolerance="nan"))
+    assert "Null characters" in refusal(the_sum(client, empty.fields).row(2, input="\0"))
+    assert "no longer on the server" in refusal(the_sum(client, empty.fields).row(2, input_file=f"{'0' * 64} 5 big.in"))
     assert not Assignment.objects.exists()
+    assert Form(client, WRITE).fields["title"] == ["Sum"]
 
 
 def test_a_draft_is_its_writer_s_alone_until_it_is_discarded(client):
