@@ -20,6 +20,7 @@ from config.standalone.local_runner import runner_of
 from contests.demo.processes import Child
 from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
+from contests.site.runs.views import WAIT_SECONDS
 from judging import files, queue
 from judging.models import Problem, ProblemVersion
 from runners.agent.errors import Unavailable
@@ -68,6 +69,8 @@ class Pupil:
         began = time.perf_counter()
         answer = self.browser.post("/contests/class/runs", data=fields)
         while "data-again" in answer.text:
+            if answer.elapsed.total_seconds() < WAIT_SECONDS / 2:
+                raise RuntimeError("the server did not hold the request for a run's result")
             answer = self.browser.get(answer.url)
         seconds = time.perf_counter() - began
         if ("123456" if own_input else "Samples passed: 2 of 2") not in answer.text:

@@ -10,6 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.test import Client
 
+from config.server.app import may_wait
 from contests.access import Window
 from contests.models import Activity, ContestOptions, Disqualification
 from contests.models.runs import Run, RunLane
@@ -22,6 +23,7 @@ from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging import queue
 from judging.errors import NotFound
 from judging.models import Attachment, Job, Lane, Submission
+from judging.notify import Poll
 from judging.rules.states import Priority
 from runners.agent.packages import icpc
 from runners.database import database_now
@@ -31,7 +33,7 @@ from tests.factories import ProblemVersionFactory, UserFactory, logged_in
 from tests.support.checker import checked, publish
 from tests.support.contest_api import Tool
 from tests.support.reading import attributes, elements, texts, words
-from tests.support.runs import ADD, SUM, connected, packed
+from tests.support.runs import ADD, FETCH, SUM, connected, packed
 from tests.support.soundness import assert_sound
 
 HOUR = timedelta(hours=1)
@@ -59,7 +61,11 @@ def test_a_run_uses_no_try_and_waits_behind_every_submission(lesson):
     Activity.objects.update(submissions_per_minute=1)
     lesson.contest.rounds.get().assignments.update(submission_limit=1)
     address = lesson.start()
-    assert texts(lesson.read(address), "[data-again]") == ["Waiting for a free computer"]
+    poll = Poll()
+    waiting = lesson.browser.get(address, headers=FETCH, **{"asgi.scope": {"assize.poll": poll}})
+    assert texts(waiting, "[data-again]") == ["Waiting for a free computer"]
+    assert may_wait({"method": "GET", "query_string": address.partition("?")[2].encode()})
+    assert (poll.found_nothing, poll.awaiting) == (True, Run.objects.get().pk)
 
     submit(lesson.browser)
 

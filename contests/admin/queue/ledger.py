@@ -13,6 +13,7 @@ from contests.admin.shared.base import FoundById, column
 from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
 from judging.models import Delivery, Job, LedgerRecord, Submission
 from judging.rules.states import OF_SUBMISSIONS
+from runners.agent.running import RUN_TYPE
 from runners.database import Clock
 
 STILL_HELD = "held"
@@ -91,12 +92,13 @@ class LedgerPages(FoundById):
     about = column("Job", lambda row: html.short(row.job))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        readable = Submission.objects.exclude(lane__problem_type=RUN_TYPE)
         return {
             "title": f"Record {row.n}: {row.type}",
             "record": row,
             "by": actors([row.actor])[row.actor],
             "job": Job.objects.filter(id=row.job).first(),
-            "submission": Submission.objects.filter(id=row.job).first() if row.type in OF_SUBMISSIONS else None,
+            "submission": readable.filter(id=row.job).first() if row.type in OF_SUBMISSIONS else None,
             "data": sorted((name, str(value)) for name, value in row.data.items()),
             "after": bytes(row.after).hex(),
             "hash": bytes(row.hash).hex(),

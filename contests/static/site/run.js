@@ -29,6 +29,13 @@
     for (const button of buttons) button.setAttribute("aria-disabled", String(value));
   }
 
+  function trouble(answer) {
+    // A page that came without an error is the login's.
+    if (answer.ok || answer.status === 403) return panel.dataset.noLogin;
+    if (answer.status === 400 || answer.status === 413) return panel.dataset.tooLarge;
+    return panel.dataset.failed;
+  }
+
   // Shows the server's answer. Returns the address to ask next, or nothing when the run is over.
   async function ask(address, options) {
     const headers = { "X-Requested-With": "fetch" };
@@ -37,8 +44,7 @@
     // A run's answer is never a whole page.
     const isResult = text.includes("data-summary") && !/<html/i.test(text);
     if (!isResult) {
-      const hasNoLogin = answer.status === 403 || answer.ok;
-      say(hasNoLogin ? panel.dataset.noLogin : panel.dataset.failed, "error");
+      say(trouble(answer), "error");
       return undefined;
     }
     result.innerHTML = text;
