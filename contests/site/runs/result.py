@@ -75,7 +75,7 @@ def _after_compiling(job: Job, transcript: Transcript, log: str) -> RunResult:
     samples = samples_of(job.version)
     statement = statement_of(job.version)
     has_checker = statement.own_program == "checker"
-    # Only what the problem's page shows is ever shown here, whatever the runner says.
+    # A runner could report any test. Only the samples of the problem's page are shown.
     known = [one for one in transcript.executions if one.sample is None or one.sample in samples]
     views = tuple(_view(one, samples.get(one.sample or 0), transcript.source_name, has_checker=has_checker) for one in known)
     if views and views[0].sample is None:
