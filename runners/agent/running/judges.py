@@ -9,6 +9,7 @@ from typing import Any, TypeVar
 
 from runners.agent.errors import Interrupted, Unjudgeable
 from runners.agent.judging.base import Trial
+from runners.agent.judging.checkers import Bench
 from runners.agent.judging.compilation import Built, Program
 from runners.agent.judging.evidence import Evidence, Written
 from runners.agent.judging.file_names import compiled_name, source_name
@@ -60,6 +61,17 @@ class LastOutput(Evidence):
     def keep(self, judged: Judged, written: Written) -> Judged:
         self.written = written
         return judged
+
+
+@dataclass(frozen=True, kw_only=True)
+class RunBench(Bench):
+    """After a compilation error, the compiler is tested once for all jobs. That must not use up the run's time."""
+
+    stopwatch: Stopwatch
+
+    def prove(self, language: Language, cancelled: Cancelled) -> None:
+        self.stopwatch.deadline = None
+        super().prove(language, cancelled)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -183,7 +195,8 @@ def run_program(
     stopwatch = Stopwatch(trial.cancelled)
     last = LastOutput()
     transcript = Transcript()
-    members = {member.name: getattr(trial, member.name) for member in fields(trial)} | {"cancelled": stopwatch, "evidence": last}
+    bench = RunBench(**_members(trial.bench), stopwatch=stopwatch)
+    members = _members(replace(trial, bench=bench, cancelled=stopwatch, evidence=last))
     judge = JUDGES[problem_type](**members, inputs=inputs, source=submission.source, stopwatch=stopwatch, last=last, transcript=transcript)
     try:
         judgement = judge.judge(package, config, submission)
@@ -195,3 +208,7 @@ def run_program(
     if judgement.verdict is Verdict.POLICY_VIOLATION:
         transcript.refusal = judgement.reason
     return transcript
+
+
+def _members(value: Trial | Bench) -> dict[str, Any]:
+    return {member.name: getattr(value, member.name) for member in fields(value)}
