@@ -1,6 +1,7 @@
 """The ASGI application: holds requests that wait, and gives everything else to Django's WSGI handler in pool threads."""
 
 import asyncio
+import re
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Executor
@@ -19,6 +20,7 @@ from judging.errors import Refusal, ServerStopping
 Asgi = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 CLAIM = "/api/v1/runner/jobs/claim"
+EVENTS = re.compile(r"/contests/(?P<contest>[-a-zA-Z0-9_]+)/events")
 
 LOGIN_SECONDS = 0.25
 """A login waits so long before its password is hashed: a caller that hangs up by then costs the server nothing."""
@@ -83,6 +85,9 @@ class Application:
 
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> None:
         assert self._process is not None, "the server must speak lifespan"
+        if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])):
+            await self._process.page_streams.serve(events["contest"], scope, receive, send)
+            return
         if shared := await self._process.shared_pages.answer(scope):
             await send_whole(shared, send)
             return

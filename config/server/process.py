@@ -6,7 +6,7 @@ import random
 import signal
 import sys
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import timedelta
 from functools import cached_property
@@ -24,7 +24,7 @@ from config.server.threads import Pools, run_verb
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
 from contests.tasks import supervisor
-from judging.notify import Hub, Listener, attach
+from judging.notify import Event, Hub, Listener, attach
 
 COLLECTING = (3_000, 10, 100)
 """When the collector runs: more seldom than it would. A full run walks through all waiting requests and all teams of the scoreboards,
@@ -46,15 +46,33 @@ UPKEEP = (
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 
+class OverheardHub(Hub):
+    """A hub that also tells the streams of open pages, once there are any, what is announced and when the process ends."""
+
+    streams: Any = None
+
+    def hear(self, events: Iterable[Event]) -> None:
+        heard = list(events)
+        super().hear(heard)
+        if self.streams:
+            self.streams.hear(heard)
+
+    def stop(self) -> None:
+        super().stop()
+        if self.streams:
+            self.streams.stop()
+
+
 class ServerProcess:
     """One server process. `client_of`, `newcomers`, `sweep` and `undo` are dotted paths: the site's, or a test's."""
 
     def __init__(self, app: Wsgi, *, client_of: str, newcomers: str, sweep: str, undo: str) -> None:
+        self._app = app
         self._sweep = sweep
         self.pools = Pools.start()
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
         self.shared_pages = SharedPages(app, self.pools.shared, newcomers=import_string(newcomers))
-        self.hub = Hub(asyncio.get_running_loop())
+        self.hub = OverheardHub(asyncio.get_running_loop())
         self.listener = Listener(self.hub, listen_parameters)
         self.long_poll = LongPoll(
             app,
@@ -69,6 +87,12 @@ class ServerProcess:
     def event_feeds(self) -> Any:
         """The open event feeds. Their module needs models, and this one is imported before there are any."""
         return import_string("config.server.event_feeds.EventFeeds")(self.hub, self.pools.shared)
+
+    @cached_property
+    def page_streams(self) -> Any:
+        """The streams of open pages. Their module needs models too."""
+        self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub)
+        return self.hub.streams
 
     def begin(self) -> None:
         """Listen to the other processes and to the signals that end this one."""

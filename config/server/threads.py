@@ -19,8 +19,8 @@ logger = logging.getLogger(__name__)
 RUNNER_PREFIXES = ("/api/v1/runner/",)
 HEALTH_PREFIX = "/api/v1/health"
 HEALTH_THREADS = 2
-SHARED_THREADS = 2
-"""One for the shared pages and one for the event feeds: each makes one call at a time."""
+SHARED_THREADS = 4
+"""For the shared pages, the event feeds, the streams of open pages, and finding their readers: each makes one call at a time."""
 FILES_PREFIXES = ("/api/v1/runner/files", "/v2/")
 OPENID_PREFIX = "/login/openid"
 LOGIN_PREFIXES = ("/api/v1/identity/login", "/admin/login", "/login", "/join", "/register", "/account")

@@ -62,6 +62,7 @@ class Connection(HttpToolsProtocol):
     def on_message_begin(self) -> None:
         super().on_message_begin()
         self.scope["assize.is_gone"] = self.transport.is_closing  # type: ignore[typeddict-unknown-key] # for Batches
+        self.scope["assize.cut_if_behind"] = self._cut_if_behind  # type: ignore[typeddict-unknown-key] # for streams
         self._stop_request_timer()
         self._time_request()
 
@@ -88,6 +89,11 @@ class Connection(HttpToolsProtocol):
         """It has taken nearly all there was."""
         super().resume_writing()
         self._stop_answer_timer()
+
+    def _cut_if_behind(self) -> None:
+        """Cut the connection if the client has not taken what was sent. Closing it would wait for that."""
+        if not self.transport.is_closing() and self.transport.get_write_buffer_size():
+            self.transport.abort()
 
     def _time_request(self) -> None:
         self._received = 0

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 from urllib.parse import urlencode
 
 from django.core.paginator import Page, Paginator
-from django.http import Http404, HttpRequest
+from django.http import Http404, HttpRequest, QueryDict
 
 from contests.models import Activity
 from contests.scoreboard.board import Board
@@ -12,6 +12,9 @@ from judging.text import storable
 
 PAGE_SIZE = 150
 """A world final fits on one page."""
+HALL_COLUMN = 30
+HALL_WIDE = 12
+"""From this many problems on, two columns would leave no room for names."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -21,6 +24,7 @@ class BoardPage:
     page: "Page[int]"
     search: str
     own: int | None
+    query: QueryDict
 
     @property
     def positions(self) -> list[int]:
@@ -40,6 +44,38 @@ class BoardPage:
         return number if self.search or number != self.page.number else None
 
 
+@dataclass(frozen=True, slots=True)
+class HallPage:
+    """The rows that a wall shows at once, of `total`. `most` would fit."""
+
+    positions: range
+    most: int
+    total: int
+
+    @property
+    def first(self) -> int:
+        """Return the number of the first row, counted from 1."""
+        return self.positions.start + 1
+
+    @property
+    def last(self) -> int:
+        return self.positions.stop
+
+    @property
+    def following(self) -> int:
+        """Return the position at which the next page begins. The first page follows the last."""
+        return self.last if self.last < self.total else 0
+
+    @property
+    def previous(self) -> int:
+        return max(0, self.positions.start - self.most)
+
+    @property
+    def columns(self) -> list[slice]:
+        """Return which of the page's rows stand in each column."""
+        return [slice(start, start + HALL_COLUMN) for start in range(0, len(self.positions), HALL_COLUMN)]
+
+
 def group_of(request: HttpRequest, contest: Activity) -> str | None:
     """Return the group that `group` asks for; None for all teams. Raises Http404 if no team is in it."""
     group = storable(request.GET.get("group", ""))
@@ -55,7 +91,25 @@ def query_for(group: str | None) -> str:
 
 def page_of(request: HttpRequest, board: Board, *, own: str | None = None) -> BoardPage:
     """Return the page that `q` and `page` ask for. A page that is gone, since teams have left, gives the last one."""
-    search = storable(request.GET.get("q", "")).strip()
+    return page_for(request.GET, board, own=own)
+
+
+def page_for(query: QueryDict, board: Board, *, own: str | None = None) -> BoardPage:
+    """As `page_of`, for an address's query."""
+    search = storable(query.get("q", "")).strip()
     positions = board.rows.search(search) if search else range(len(board.rows))
-    page = Paginator(positions, PAGE_SIZE).get_page(request.GET.get("page"))
-    return BoardPage(page, search, board.rows.position_of(own) if own else None)
+    page = Paginator(positions, PAGE_SIZE).get_page(query.get("page"))
+    return BoardPage(page, search, board.rows.position_of(own) if own else None, query)
+
+
+def hall_page(query: QueryDict, board: Board) -> HallPage:
+    """Return the hall's page that begins at the row `from`. Raises Http404 if there is no such row."""
+    try:
+        first = int(query.get("from", "0"))
+    except ValueError:
+        raise Http404 from None
+    total = len(board.rows)
+    if not 0 <= first < max(total, 1):
+        raise Http404
+    most = HALL_COLUMN if len(board.balloons) >= HALL_WIDE else 2 * HALL_COLUMN
+    return HallPage(range(first, min(first + most, total)), most, total)

@@ -1,5 +1,6 @@
 """The rows of a scoreboard as people see and hear them."""
 
+import hashlib
 import html
 import re
 from collections.abc import Iterable, Mapping, Sequence
@@ -79,6 +80,10 @@ class Line:
     jury_of: str = ""
 
     @property
+    def key(self) -> str:
+        return row_key(self.row.team.id)
+
+    @property
     def total(self) -> str:
         """Return what decides first: the problems solved, or the points."""
         return str(self.known.solved) if self.scoring is Scoring.ICPC else format_points(self.known.score)
@@ -123,6 +128,21 @@ def rows_of(
     return rendered
 
 
+def rank_cell(board: Board, position: int, language: str) -> str:
+    """Return the first cell of a row of `rows_of`."""
+    return _rank(board.rows.rank(position), board.rows.places_won(position), language, is_blank=not board.has_results)
+
+
+def result_cells(board: Board, position: int, *, affiliation: Affiliation | None, known: Row | None = None, is_own: bool = False) -> str:
+    """Return the other cells of a row of `rows_of`."""
+    return _results(_line(board, position, known=known, affiliation=affiliation, is_own=is_own), get_language())
+
+
+def row_key(team: str) -> str:
+    """Return the short name by which a page's script knows a team's row. Teams' own names need not differ."""
+    return hashlib.sha256(team.encode()).hexdigest()[:10]
+
+
 def jury_rows(contest: Activity, board: Board, positions: Iterable[int]) -> list[SafeString]:
     """Return the rendered rows at these positions, with links to the jury's pages."""
     with override("en"):
@@ -158,10 +178,10 @@ def penalty_time(row: Row, scoring: Scoring, *, decimals: int = 0) -> str:
 def _line(board: Board, position: int, *, known: Row | None = None, **more: Any) -> Line:
     row = board.rows.unplaced(position)
     first = frozenset(problem for problem, team in board.table.first.items() if team == row.team.id)
-    return Line(row, known or row, board.balloons, board.scoring, first, not board.has_results, _decimals(board, position), **more)
+    return Line(row, known or row, board.balloons, board.scoring, first, not board.has_results, decimals_at(board, position), **more)
 
 
-def _decimals(board: Board, position: int) -> int:
+def decimals_at(board: Board, position: int) -> int:
     """Return how many decimals of a second explain why a team stands above or below its neighbours."""
     if board.scoring is not Scoring.POINTS_AND_TIME:
         return 0

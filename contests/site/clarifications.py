@@ -73,7 +73,7 @@ def read(request: HttpRequest, slug: str, clarification: UUID) -> HttpResponse:
 
 @require_safe
 def news(request: HttpRequest, slug: str) -> HttpResponse:
-    """Return the unread answers, which every page of a team asks for now and then."""
+    """Return the unread answers. Open pages get them from their streams; earlier releases' pages ask here."""
     context = unread(viewer_of(request, slug).looking_at(request.GET.get("part", "")))
     return render(request, "site/news.html", context)
 

@@ -22,7 +22,7 @@ from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
 from contests.site.refusals import unsent
 from contests.site.scoreboard import final_of
-from contests.site.submissions import entries, refresh_every
+from contests.site.submissions import entries
 from contests.site.submit import SubmitForm, submit_form
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
@@ -148,7 +148,6 @@ def overview(viewer: Viewer) -> dict[str, Any]:
         "sections": by_part(viewer, listed),
         "clarifications": latest_for(team, viewer.timetable, count=SHOWN),
         "submissions": latest,
-        "refresh": refresh_every(latest),
         "sent": len(sent) if len(sent) < SHOWN else count_submissions(team),
         "timeline": timeline_of(viewer),
         "final": final_of(viewer, shown),

@@ -20,7 +20,7 @@ from contests.site.clarifications import unread
 from contests.site.contest import SHOWN, by_part, tasks
 from contests.site.statement import StatementView, layout_of, statement_view
 from contests.site.submission import program_of
-from contests.site.submissions import entries, refresh_every
+from contests.site.submissions import entries
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.visibility import latest_submissions
@@ -176,7 +176,6 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str])
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),
         "submissions": latest,
-        "refresh": refresh_every(latest),
         "form": SubmitForm(viewer, problem=task.slug, program=program),
         "clarifications": latest_for(viewer.team, viewer.timetable, count=SHOWN, about=task.id),
         **unread(viewer),

@@ -16,32 +16,28 @@ from contests import publishing
 from contests.models import Publication, TeamProfile
 from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
-from contests.site.board_pages import group_of, page_of, query_for
+from contests.site.board_pages import group_of, hall_page, page_of
 from contests.site.cells import reached, rows_of
 from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.standings.compute import MINUTE
+from contests.standings.compute import MINUTE, Row
 from judging.files import open_file
-
-HALL_COLUMN = 30
-HALL_WIDE = 12
-"""From this many problems on, two columns would leave no room for names."""
 
 
 @require_safe
 def page(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show the scoreboard; htmx asks for the same address every few seconds and gets 304 while nothing has changed."""
+    """Show the scoreboard. A page without a stream asks for the same address again, and gets 304 while nothing has changed."""
     viewer = viewer_of(request, slug)
     group = group_of(request, viewer.contest)
     board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
     paging = page_of(request, board, own=str(viewer.team.id) if viewer.team else None)
-    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group, "group_query": query_for(group)}
+    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group}
     tag = _tag(request, context, paging.page.paginator.count, paging.own_number)
     if request.headers.get("If-None-Match", "").removeprefix("W/") == tag:
         return HttpResponseNotModified()
-    return _answer(render(request, "site/scoreboard.html", context | {"tag": tag}), tag)
+    return _answer(render(request, "site/scoreboard.html", context), tag)
 
 
 @require_safe
@@ -50,15 +46,10 @@ def hall(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     group = group_of(request, viewer.contest)
     board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now, group=group)
-    most, total = HALL_COLUMN if len(board.balloons) >= HALL_WIDE else 2 * HALL_COLUMN, len(board.rows)
-    first = _first_row(request, total)
-    last = min(first + most, total)
-    context = _context(viewer, board, range(first, last))
-    columns = [context["rows"][start : start + HALL_COLUMN] for start in range(0, last - first, HALL_COLUMN)]
-    following = last if last < total else 0
-    shown = {"columns": columns, "first": first + 1, "last": last, "total": total, "group": group}
-    shown |= {"following": following, "previous": max(0, first - most)}
-    return _answer(render(request, "site/hall.html", context | shown), _tag(request, context, total))
+    paging = hall_page(request.GET, board)
+    context = _context(viewer, board, paging.positions) | {"paging": paging, "group": group}
+    context["columns"] = [context["rows"][column] for column in paging.columns]
+    return _answer(render(request, "site/hall.html", context), _tag(request, context, paging.total))
 
 
 @require_safe
@@ -104,25 +95,34 @@ def logo(request: HttpRequest, slug: str, file: UUID) -> FileResponse:
 def _context(viewer: Viewer, board: Board, positions: Sequence[int]) -> dict[str, Any]:
     own = viewer.team.id if viewer.team else None
     known = own_board(viewer, board).row_of(own) if own and viewer.access.frozen_since else None
-    shown = board.row_of(own) if own and known else None
-    final = final_of(viewer, board)
     return {
-        "viewer": viewer,
-        "contest": viewer.contest,
         "board": board,
+        "rows": rows_of(viewer.contest, board, positions, own=board.rows.position_of(str(own)) if own else None, known=known),
+        "timeline": timeline_of(viewer, board),
+        "tab": "scoreboard",
+        **surroundings(viewer, board, positions, known=known, final=final_of(viewer, board)),
+        **unread(viewer),
+    }
+
+
+def surroundings(viewer: Viewer, board: Board, positions: Sequence[int], *, known: Row | None, final: Publication | None) -> dict[str, Any]:
+    """Return what stands around the table. `known` is the row of the reader's team in a freeze, with its hidden results."""
+    shown = board.row_of(known.team.id) if known else None
+    return {
         # The others see less of a team that got further after the freeze.
         "others_see": reached(shown, board) if shown and known and shown.cells != known.cells else "",
-        "rows": rows_of(viewer.contest, board, positions, own=board.rows.position_of(str(own)) if own else None, known=known),
         "penalties": board.penalties(positions),
         "frozen_minutes": _frozen_minutes(viewer, board),
         "groups": board.groups,
-        "timeline": timeline_of(viewer, board),
         "final": final,
         "is_provisional": is_provisional(viewer, final),
         "rules": ranking_rules(viewer.contest),
-        "tab": "scoreboard",
-        **unread(viewer),
     }
+
+
+def has_table(viewer: Viewer, *, is_hall: bool) -> bool:
+    """Return True if the page shows any rows. Before the start, only the hall lists the teams."""
+    return viewer.access.scoreboard and (is_hall or viewer.phase != "before")
 
 
 def _frozen_minutes(viewer: Viewer, board: Board) -> int:
@@ -169,14 +169,3 @@ def _answer(response: HttpResponse, tag: str) -> HttpResponse:
     response["ETag"] = tag
     response["Cache-Control"] = "private, no-cache"
     return response
-
-
-def _first_row(request: HttpRequest, count: int) -> int:
-    """Return the first row of the page asked for. Raises Http404 for none."""
-    try:
-        first = int(request.GET.get("from", "0"))
-    except ValueError:
-        raise Http404 from None
-    if not 0 <= first < max(count, 1):
-        raise Http404
-    return first

@@ -18,7 +18,7 @@ from contests.site.clarifications import unread
 from contests.site.feedback import feedback_of
 from contests.site.listing import listing_of
 from contests.site.refusals import LoginNeeded
-from contests.site.submissions import entries, refresh_every
+from contests.site.submissions import entries
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.visibility import PAGE, one_of, page_before, submissions_in
 from judging import files
@@ -50,7 +50,6 @@ def listed(request: HttpRequest, slug: str) -> HttpResponse:
     shown = entries(viewer, rows, board)
     context = {
         "submissions": shown,
-        "refresh": refresh_every(shown),
         "before": rows[-1].id if len(rows) == PAGE else None,
         "tab": "contest",
         **unread(viewer),

@@ -102,11 +102,6 @@ def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
     return min((job for job in jobs if job.state == JobState.QUEUED), key=lambda job: (job.priority, job.place), default=None)
 
 
-def refresh_every(shown: Iterable[Entry]) -> str:
-    """Return how often a page with these submissions asks the server again. Only one that waits for a verdict asks often."""
-    return "every 2s" if any(entry.is_open for entry in shown) else "every 30s"
-
-
 def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
     contest = viewer.contest
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}

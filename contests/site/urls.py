@@ -5,11 +5,13 @@ from django.urls import include, path
 from contests.site import clarifications, contest, contests, drafts, printing, problem, proof, scoreboard, submission, theme
 from contests.site.accounts import joining, openid, passwords, registration
 from contests.site.comments import urls as comments
+from contests.site.live import subscription
+from contests.site.live.fingerprints import fingerprinted
 from contests.site.login import Login, Logout
 from contests.site.runs import urls as runs
 
 OF_A_CONTEST = [
-    path("", joining.contest_or_join, name="contest"),
+    path("", fingerprinted(joining.contest_or_join), name="contest"),
     path("/join", joining.by_button, name="join_contest"),
     path("/languages", contest.languages, name="languages"),
     path("/practice", contest.try_out, name="practice"),
@@ -23,7 +25,7 @@ OF_A_CONTEST = [
     path("/logos/<uuid:file>.png", scoreboard.logo, name="logo"),
     path("/colors.css", scoreboard.colors, name="colors"),
     path("/problems", problem.listed, name="problems"),
-    path("/problems/<slug:letter>", problem.page, name="problem"),
+    path("/problems/<slug:letter>", fingerprinted(problem.page), name="problem"),
     path("/problems/<slug:letter>/statement.pdf", problem.pdf, name="statement_pdf"),
     path("/problems/<slug:letter>/samples.zip", problem.samples, name="samples_zip"),
     path("/problems/<slug:letter>/pictures/<str:name>", problem.picture, name="statement_picture"),
@@ -32,11 +34,12 @@ OF_A_CONTEST = [
     path("/clarifications", clarifications.page, name="clarifications"),
     path("/clarifications/new", clarifications.news, name="news"),
     path("/clarifications/<uuid:clarification>/read", clarifications.read, name="read"),
+    path("/events", subscription.events, name="events"),
     path("/printing", printing.page, name="printing"),
     path("/submit", contest.send, name="send"),
     path("/draft-key", drafts.key, name="draft_key"),
-    path("/submissions", submission.listed, name="submissions"),
-    path("/submissions/<uuid:submission>", submission.page, name="submission_page"),
+    path("/submissions", fingerprinted(submission.listed), name="submissions"),
+    path("/submissions/<uuid:submission>", fingerprinted(submission.page), name="submission_page"),
     path("/submissions/<uuid:submission>/source", submission.download, name="source"),
     *comments.ROUTES,
     *runs.ROUTES,

@@ -72,7 +72,7 @@ def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
 
     hour = {figure["case"]: figure for figure in json.loads((tmp_path / "figures.json").read_text())["figures"]}
 
-    assert hour["wrong answers"]["ratio"] == hour["verdicts that the last scoreboard lacks"]["ratio"] == 0
+    assert hour["wrong answers and lost streams"]["ratio"] == hour["verdicts that an open scoreboard lacks"]["ratio"] == 0
 
 
 @pytest.mark.timeout(600)

@@ -1,15 +1,15 @@
-"""The last hour of a large contest: ten verdicts a second, while thousands of open scoreboards and team pages refresh."""
+"""The last hour of a large contest: ten verdicts a second, while thousands of scoreboards and teams' pages are open."""
 
 import asyncio
-import gzip
 import json
 import random
-import re
 import time
+from bisect import bisect_left
 from collections import defaultdict
-from collections.abc import Iterator
-from concurrent.futures import ProcessPoolExecutor
+from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import Executor, ProcessPoolExecutor
 from dataclasses import dataclass, field
+from functools import partial
 from http.client import HTTPConnection
 from multiprocessing import get_context
 from typing import NamedTuple
@@ -19,27 +19,25 @@ import uvloop
 from django.conf import settings
 from django.db import connections
 
+from config.server.page_streams import OTHERS_A_SECOND, TEAMS_A_SECOND
 from contests.site.board_pages import PAGE_SIZE
 from judging.models import Result
-from tests.benchmarks.large_contest import LargeContest, large_contest
+from tests.benchmarks.large_contest import LETTERS, LargeContest, large_contest
 from tests.benchmarks.measure import Figure, Spread, percentile, ratio
-from tests.benchmarks.opening import REFRESH_SECONDS, TAG
 from tests.benchmarks.server import Server, serving
 from tests.benchmarks.size import Size
+from tests.benchmarks.streams import Stream
 from tests.benchmarks.wire import Wire
 
 PAGE = "/contests/large"
 CROWDS = {"small": (200, 100, 20, 3), "medium": (10_000, 5_000, 1_000, 40), "full": (10_000, 5_000, 1_000, 120)}
-"""Teams, open scoreboards, open team pages, and the seconds that are measured."""
+"""Teams, open scoreboards, open pages of teams, and the seconds that are measured."""
 VERDICTS_A_SECOND = 10
-TEAM_SECONDS, NEWS_SECONDS = 30, 15
-"""How often a team's page asks for itself and for news (contests/site/submissions.py, templates/site/news.html)."""
-LOADING = 25
-"""So many team pages are loaded at once before the measurement."""
+VISIT_SECONDS = 300
+"""Each open page is also loaded anew so often, as when its reader follows a link. A team then reads any of its pages."""
 FIRST_TRIES = 10
 """On a slow machine, a new process needs more than one request to read the contest."""
-REFRESH = re.compile(rb'hx-get="([^"]+shown=\w*)"')
-SOLVERS = re.compile(rb'class="count"[^>]*>(\d+)<')
+SETTLING_SECONDS = 2
 
 
 class Judged(NamedTuple):
@@ -51,110 +49,150 @@ class Judged(NamedTuple):
 
 @dataclass(slots=True)
 class Crowd:
-    """The readers. `solved`: when the served scoreboard counted how many solved problems."""
+    """The readers, who do what contests/static/site/live.js does. `waits` has the seconds of each page that they loaded."""
 
     port: int
-    until: float
+    boards: list[Stream] = field(default_factory=list)
+    desks: list[Stream] = field(default_factory=list)
     waits: dict[str, list[float]] = field(default_factory=lambda: defaultdict(list))
-    solved: list[tuple[float, int]] = field(default_factory=list)
-    team_pages: dict[str, str] = field(default_factory=dict)
     wrong: int = 0
+    _own: dict[str, str] = field(default_factory=dict)
+    _loading: set[asyncio.Task[None]] = field(default_factory=set)
 
-    async def read(self, kind: str, path: str, every: float, **headers: str) -> None:
-        """Keep one page open."""
-        due, tag = time.monotonic() + random.uniform(0, every), ""
-        line = None
-        while due < self.until:
-            await asyncio.sleep(due - time.monotonic())
-            line = line or await Wire.open(self.port)
-            answer = await line.get(path, If_None_Match=tag, HX_Request="true", **headers)
-            self.waits[kind].append(time.monotonic() - due)
-            self.wrong += answer.status not in (200, 304)
-            tag = found[1].decode() if (found := TAG.search(answer.head)) else tag
-            path = found[1].decode() if kind == "team pages" and (found := REFRESH.search(answer.body)) else path
-            due = max(due + (2 if path.endswith("shown=") else every), time.monotonic())
-
-    async def open_team_pages(self, sessions: list[str]) -> None:
-        """Load each team's page once, to learn the address at which it refreshes. The server answers these in batches."""
-        await asyncio.gather(*(self._open_in_turn(sessions[first::LOADING]) for first in range(LOADING)))
-
-    async def _open_in_turn(self, sessions: list[str]) -> None:
+    async def load(self, kind: str, path: str, cookie: str = "") -> None:
+        began = time.monotonic()
         line = await Wire.open(self.port)
-        for session in sessions:
-            cookie = f"{settings.SESSION_COOKIE_NAME}={session}; {settings.CSRF_COOKIE_NAME}={'x' * 32}"
-            page = await line.get(f"{PAGE}?shown=nothing", Cookie=cookie, HX_Request="true")
-            self.team_pages[cookie] = REFRESH.findall(page.body)[0].decode()
+        answer = await line.get(path, Cookie=cookie)
         line.close()
-
-    async def count_solved(self) -> None:
-        line = await Wire.open(self.port)
-        answer = await line.get(f"{PAGE}/scoreboard")
-        if answer.status == 200:
-            self.solved.append((time.monotonic(), sum(map(int, SOLVERS.findall(gzip.decompress(answer.body))))))
+        self.waits[kind].append(time.monotonic() - began)
         self.wrong += answer.status != 200
-        line.close()
+
+    async def open_board(self, query: str) -> None:
+        self.boards.append(await Stream.open(self.port, f"{PAGE}/events?kind=scoreboard&language=en&{query}"))
+
+    async def open_desk(self, cookie: str) -> None:
+        self.desks.append(await Stream.open(self.port, f"{PAGE}/events?kind=contest&language=en", cookie, partial(self._told, cookie)))
+
+    def _told(self, cookie: str, fingerprints: dict[str, str]) -> None:
+        """Fetch a team's page when something of its own has changed."""
+        before, self._own[cookie] = self._own.get(cookie), fingerprints["own"]
+        if before not in (None, fingerprints["own"]):
+            task = asyncio.create_task(self.load("pages of teams", PAGE, cookie))
+            self._loading.add(task)
+            task.add_done_callback(self._loading.discard)
 
     def delays(self, accepted: list[float]) -> list[float]:
-        """Return the seconds from each accepted verdict to the first scoreboard with it."""
-        numbered = enumerate(accepted, start=self.solved[0][1] + 1)
-        return [next((at for at, count in self.solved if count >= number), float("inf")) - sent for number, sent in numbered]
+        """Return the seconds from each accepted verdict until the last of the open scoreboards had it."""
+        before = self.boards[0].solved[0][1] if self.boards[0].solved else 0
+        delays = [0.0] * len(accepted)
+        for board in self.boards:
+            counts = [count for _, count in board.solved]
+            for number, sent_at in enumerate(accepted):
+                place = bisect_left(counts, before + number + 1)
+                delay = board.solved[place][0] - sent_at if place < len(counts) else float("inf")
+                delays[number] = max(delays[number], delay)
+        return delays
 
 
-def last_hour(address: str, size: Size) -> Iterator[Figure]:
-    """One server process. The readers, the runner and the database share the machine with it."""
-    teams, boards, desks, seconds = CROWDS[size.name]
+def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figure]:
+    """The readers, the runner and the database share the machine with the server's processes."""
+    teams, _, _, seconds = CROWDS[size.name]
+    name = "last-hour" if processes == 1 else f"last-hour-{processes}"
     contest = large_contest(address, teams=teams, each=10)
-    usual_work = _unsolved(contest, seconds // 5 + 1)
+    work = _unsolved(contest, seconds // 5 + 1 + seconds)
+    usual_work, work = work[seconds * VERDICTS_A_SECOND :], work[: seconds * VERDICTS_A_SECOND]
     connections.close_all()
-    with serving(address, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as server, ProcessPoolExecutor(1, get_context("fork")) as runner:
+    with (
+        serving(address, processes=processes, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as server,
+        ProcessPoolExecutor(1, get_context("fork")) as runner,
+    ):
         usual = runner.submit(_judge, server.port, contest, usual_work).result()
-        work, crowd, began = _unsolved(contest, seconds), Crowd(server.port, 0), time.monotonic()
-        while not crowd.solved and crowd.wrong < FIRST_TRIES:
-            uvloop.run(crowd.count_solved())
-        first = time.monotonic() - began
-        uvloop.run(crowd.open_team_pages(contest.sessions[:desks]))
-        crowd.until = time.monotonic() + seconds
-        judging = runner.submit(_judge, server.port, contest, work)
-        busy = uvloop.run(_watch(crowd, server, contest, boards))
-        judged = judging.result()
-        uvloop.run(crowd.count_solved())
+        crowd = Crowd(server.port)
+        first = uvloop.run(_first_scoreboard(crowd))
+        connecting, judged, busy = uvloop.run(_play(crowd, server, contest, size, runner=runner, work=work))
         megabytes = server.kilobytes / 1000
-    yield _single(f"{teams:,} teams: the first scoreboard of a new process", "s", first)
-    yield from _figures(crowd, judged, usual)
-    yield _single("the server's memory", "MB", megabytes, most=1000)
-    yield _single("the server's share of a core", "", busy)
+    yield _single(name, f"{teams:,} teams: the first scoreboard of a new process", "s", first)
+    yield _single(name, "all streams come back, as after a restart", "s", connecting)
+    yield from _figures(name, crowd, judged, usual)
+    yield _single(name, "the server's memory", "MB", megabytes, most=1000 * processes)
+    yield _single(name, "the server's share of a core", "", busy, most=0.5)
 
 
-def _figures(crowd: Crowd, judged: Judged, usual: Judged) -> Iterator[Figure]:
+def _figures(name: str, crowd: Crowd, judged: Judged, usual: Judged) -> Iterator[Figure]:
     delays = crowd.delays(judged.accepted)
-    yield Figure("last-hour", "from a verdict to the served scoreboard", "s", Spread.of(delays), None, max(delays), most=2.0)
+    case = f"from a verdict to the last of {len(crowd.boards):,} open scoreboards"
+    yield Figure(name, case, "s", Spread.of(delays), None, max(delays), most=1.0)
     for kind, waits in sorted(crowd.waits.items()):
-        yield Figure("last-hour", f"99 % of {len(waits):,} {kind}", "s", Spread.of(waits), None, percentile(waits, 99), most=1.0)
+        yield Figure(name, f"99 % of {len(waits):,} {kind}", "s", Spread.of(waits), None, percentile(waits, 99), most=0.5)
+    yield _single(name, "the slowest page", "s", max(map(max, crowd.waits.values()), default=0), most=2.0)
     sides = Spread.of(judged.claims), Spread.of(usual.claims)
-    yield Figure("last-hour", "a claim, against one without readers", "ms", *sides, ratio(*sides), most=2.0)
-    yield _single("wrong answers", "", crowd.wrong, most=0)
-    yield _single("verdicts that the last scoreboard lacks", "", delays.count(float("inf")), most=0)
+    yield Figure(name, "a claim, against one without readers", "ms", *sides, ratio(*sides), most=1.5)
+    yield _single(name, "wrong answers and lost streams", "", crowd.wrong, most=0)
+    yield _single(name, "verdicts that an open scoreboard lacks", "", delays.count(float("inf")), most=0)
 
 
-def _single(case: str, unit: str, value: float, most: float | None = None) -> Figure:
-    return Figure("last-hour", case, unit, Spread.of([value]), None, value, most=most)
+def _single(name: str, case: str, unit: str, value: float, most: float | None = None) -> Figure:
+    return Figure(name, case, unit, Spread.of([value]), None, value, most=most)
 
 
-async def _watch(crowd: Crowd, server: Server, contest: LargeContest, boards: int) -> float:
-    """Let everybody read until the end. Return the share of a core that the server took."""
-    async with asyncio.TaskGroup() as tasks:
-        busy = tasks.create_task(asyncio.to_thread(server.busy, crowd.until - time.monotonic()))
-        for _ in range(boards):
-            # Three readers in four look at the first page, and ever fewer at each further one.
-            page = min(int(random.paretovariate(2)), len(contest.teams) // PAGE_SIZE + 1)
-            tasks.create_task(crowd.read("scoreboards", f"{PAGE}/scoreboard" + (f"?page={page}" if page > 1 else ""), REFRESH_SECONDS))
-        for cookie, path in crowd.team_pages.items():
-            tasks.create_task(crowd.read("team pages", path, TEAM_SECONDS, Cookie=cookie))
-            tasks.create_task(crowd.read("requests for news", f"{PAGE}/clarifications/new", NEWS_SECONDS, Cookie=cookie))
-        while time.monotonic() < crowd.until + 1:
-            await crowd.count_solved()
-            await asyncio.sleep(0.1)
-    return busy.result()
+async def _first_scoreboard(crowd: Crowd) -> float:
+    began = time.monotonic()
+    for _ in range(FIRST_TRIES):
+        crowd.wrong = 0
+        await crowd.load("first", f"{PAGE}/scoreboard")
+        if not crowd.wrong:
+            break
+    return time.monotonic() - began
+
+
+async def _play(
+    crowd: Crowd, server: Server, contest: LargeContest, size: Size, *, runner: Executor, work: list[tuple[UUID, UUID]]
+) -> tuple[float, Judged, float]:
+    """Return the seconds until all streams were open, the runner's times, and the share of a core that the server took."""
+    _, boards, desks, seconds = CROWDS[size.name]
+    queries = [_board_query(len(contest.teams)) for _ in range(boards)]
+    cookies = [f"{settings.SESSION_COOKIE_NAME}={session}; {settings.CSRF_COOKIE_NAME}={'x' * 32}" for session in contest.sessions[:desks]]
+    began = time.monotonic()
+    opening = [partial(crowd.open_board, query) for query in queries] + [partial(crowd.open_desk, cookie) for cookie in cookies]
+    await _spread(opening, desks / TEAMS_A_SECOND + boards / OTHERS_A_SECOND)
+    connecting = time.monotonic() - began
+    # Each process loads its templates and reads the statements.
+    for cookie in cookies[:2]:
+        await asyncio.gather(*(crowd.load("first", path, cookie) for path in _pages_of_a_team()))
+    await asyncio.sleep(SETTLING_SECONDS)
+    crowd.waits.clear()
+
+    share = seconds / VISIT_SECONDS
+    visits = [partial(crowd.load, "scoreboards", f"{PAGE}/scoreboard?{query}") for query in random.sample(queries, int(boards * share) + 1)]
+    visitors = random.sample(cookies, int(desks * share) + 1)
+    visits += [partial(crowd.load, "pages of teams", random.choice(_pages_of_a_team()), cookie) for cookie in visitors]
+    judging = asyncio.wrap_future(runner.submit(_judge, server.port, contest, work))
+    judged, busy, _ = await asyncio.gather(judging, asyncio.to_thread(server.busy, seconds), _spread(visits, seconds))
+    await asyncio.sleep(SETTLING_SECONDS)
+    for stream in (*crowd.boards, *crowd.desks):
+        crowd.wrong += stream.is_lost
+        stream.close()
+    return connecting, judged, busy
+
+
+def _board_query(teams: int) -> str:
+    """Three readers in four look at the first page, and ever fewer at each further one."""
+    page = min(int(random.paretovariate(2)), teams // PAGE_SIZE + 1)
+    return f"page={page}" if page > 1 else ""
+
+
+def _pages_of_a_team() -> list[str]:
+    return [PAGE, f"{PAGE}/problems/{random.choice(LETTERS)}", f"{PAGE}/scoreboard"]
+
+
+async def _spread(acts: list[Callable[[], Awaitable[None]]], seconds: float) -> None:
+    """Begin each act at a random moment within so many seconds, and wait for all."""
+
+    async def later(act: Callable[[], Awaitable[None]]) -> None:
+        await asyncio.sleep(random.uniform(0, seconds))
+        await act()
+
+    await asyncio.gather(*map(later, acts))
 
 
 def _unsolved(contest: LargeContest, seconds: int) -> list[tuple[UUID, UUID]]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator
 from contextlib import nullcontext
 from dataclasses import dataclass
+from functools import partial
 
 from tests.benchmarks.audits import audits
 from tests.benchmarks.channels import channels
@@ -22,6 +23,7 @@ from tests.benchmarks.scoreboard import scoreboard
 from tests.benchmarks.scratch import scratch_database
 from tests.benchmarks.size import Size
 from tests.benchmarks.stalls import stalls
+from tests.benchmarks.submitting import submitting
 from tests.benchmarks.threads import past, threads
 from tests.benchmarks.verdicts import compiling, judging, rarer_judging
 from tests.benchmarks.waits import waits
@@ -50,6 +52,8 @@ SCENARIOS = {
     "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
+    "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
+    "submitting": Scenario("from Submit to the verdict on the screen of a browser, against the judging itself", submitting),
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
     "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),
     "threads": Scenario("the verbs in a queue of ten open jobs a thread, against an empty one beside it", threads),

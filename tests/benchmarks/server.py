@@ -29,42 +29,49 @@ class Server:
 
     @property
     def worker(self) -> Path:
-        """The worker's entry in /proc."""
+        """The first worker's entry in /proc."""
+        return self.workers[0]
+
+    @property
+    def workers(self) -> list[Path]:
         children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children").read_text().split()
-        return Path(f"/proc/{children[0]}")
+        return [Path(f"/proc/{child}") for child in children]
 
     @property
     def kilobytes(self) -> int:
-        """Return the worker's own memory."""
+        """Return the workers' own memory."""
         return self._status("RssAnon")
 
     @property
     def threads(self) -> int:
-        """Count the worker's threads."""
+        """Count the workers' threads."""
         return self._status("Threads")
 
     def busy(self, seconds: float) -> float:
-        """Return the share of a core that the worker uses in the next so many seconds."""
+        """Return the share of a core that the workers use in the next so many seconds."""
         before = self._cpu_seconds()
         time.sleep(seconds)
         return (self._cpu_seconds() - before) / seconds
 
     def _cpu_seconds(self) -> float:
-        user, system = (self.worker / "stat").read_text().rpartition(")")[2].split()[11:13]
-        return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+        ticks = 0
+        for worker in self.workers:
+            user, system = (worker / "stat").read_text().rpartition(")")[2].split()[11:13]
+            ticks += int(user) + int(system)
+        return ticks / os.sysconf("SC_CLK_TCK")
 
     def _status(self, name: str) -> int:
-        lines = (self.worker / "status").read_text().splitlines()
-        return next(int(line.split()[1]) for line in lines if line.startswith(f"{name}:"))
+        lines = [line for worker in self.workers for line in (worker / "status").read_text().splitlines()]
+        return sum(int(line.split()[1]) for line in lines if line.startswith(f"{name}:"))
 
 
 @contextmanager
-def serving(address: str, application: str = SITE, **environment: str) -> Iterator[Server]:
-    """One worker process on a free port of the loopback, on this database."""
+def serving(address: str, application: str = SITE, *, processes: int = 1, **environment: str) -> Iterator[Server]:
+    """So many worker processes on a free port of the loopback, on this database."""
     with socket.create_server(("127.0.0.1", 0)) as probe:
         port = probe.getsockname()[1]
     command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py", "--log-level", "critical"]
-    command += ["--bind", f"127.0.0.1:{port}", "--workers", "1", application]
+    command += ["--bind", f"127.0.0.1:{port}", "--workers", str(processes), application]
     ours = {"DATABASE_URL": address, "ASSIZE_EMBEDDED": "1", "ASSIZE_LOG_LEVEL": "ERROR", **environment}
     server = Server(port, subprocess.Popen(command, cwd=settings.BASE_DIR, env={**os.environ, **ours}))
     try:

@@ -117,7 +117,7 @@ def publish(page, contest):
 
 def without_news(page):
     """Keep the page from reloading itself in the middle of a step, after the test has moved the clock."""
-    page.add_init_script("addEventListener('htmx:beforeRequest', (event) => event.target.id === 'news' && event.preventDefault())")
+    page.add_init_script("addEventListener('assize:stage', (event) => event.stopPropagation(), true)")
     return page
 
 

@@ -6,6 +6,7 @@ from playwright.sync_api import expect
 from contests.access import Role
 from contests.models import Activity, Assignment, Participant
 from contests.site import board_pages
+from tests.factories import ParticipantFactory
 from tests.support.site import cup
 
 __all__ = ["cup"]
@@ -66,15 +67,18 @@ def test_awkward_names_hide_no_result_from_the_jury(opened, cup):
     expect(page.locator(".board .team div").last).to_have_css("overflow-y", "hidden")
 
 
-def test_the_hall_keeps_its_group_when_it_turns_the_page(opened, cup):
-    Participant.objects.filter(id=cup.ravens.id).update(groups=["Year 9"])
+def test_the_hall_keeps_its_group_when_it_turns_the_page(opened, cup, monkeypatch):
+    monkeypatch.setattr(board_pages, "HALL_WIDE", 1)
+    monkeypatch.setattr(board_pages, "HALL_COLUMN", 1)
+    Participant.objects.update(groups=["Year 9"])
+    ParticipantFactory(activity=cup.activity, user__username="pumas", name="Pumas")
     page = opened(Role.PUBLIC, "/contests/cup/scoreboard?group=Year+9")
     page.get_by_role("link", name="Full screen for a hall").click()
     page.wait_for_url("**/hall?group=Year+9")
 
     page.clock.fast_forward(20_000)
 
-    page.wait_for_url("**/hall?group=Year+9&from=0")
+    page.wait_for_url("**/hall?group=Year+9&from=1")
     expect(page.locator(".board .name")).to_have_text("Ravens")
 
 

@@ -15,7 +15,7 @@ from judging.models import Submission
 from judging.queue import Report
 from runners.database import database_now
 from tests import factories
-from tests.support.browser import LAPTOP, PASSWORD, PHONE, contest, log_in
+from tests.support.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
 from tests.support.site import cup  # noqa: F401 - a fixture
 
 __all__ = ["contest"]
@@ -115,6 +115,7 @@ def test_the_browser_tells_of_an_answer_once_a_team_has_asked_for_it(visit, cont
 
     asked = clarifications.ask(contest.ravens, "May the sum be negative?", about=None)
     clarifications.answer(asked.id, "Yes, it may.", by="user:1", to_all=False)
+    come_back_to(page)
 
     page.locator("[data-told*='Yes, it may.']").wait_for()
 
@@ -163,6 +164,7 @@ def test_a_whole_contest_by_keyboard_alone(visit, contest):
     page.keyboard.press("Enter")
     page.get_by_text("Waiting for an answer").wait_for()
     clarifications.answer(Clarification.objects.get().id, "Yes, it may.", by="user:1", to_all=False)
+    come_back_to(page)
     page.get_by_text("The jury answered you:", exact=True).wait_for()
     tab_to(page, "Mark as read")
     page.keyboard.press("Enter")
@@ -172,8 +174,10 @@ def test_a_whole_contest_by_keyboard_alone(visit, contest):
     page.keyboard.press("Enter")
     page.get_by_role("table").wait_for()
     contest.at("frozen")
+    come_back_to(page)
     page.get_by_text("Frozen since").wait_for()
     contest.at("results shown")
+    come_back_to(page)
     page.get_by_text("Frozen since").wait_for(state="detached")
     page.get_by_text("Ended").wait_for()
 
@@ -199,7 +203,7 @@ def test_a_file_says_its_problem_and_language_and_another_one_says_them_anew(vis
 
 def test_a_lost_connection_is_said_until_it_is_back(visit, contest):
     contest.at("running")
-    page = visit(refused="ERR_INTERNET_DISCONNECTED|htmx:")
+    page = visit(refused="ERR_INTERNET_DISCONNECTED")
     log_in(page)
     page.get_by_label("Code").fill(PROGRAM)
 
@@ -213,7 +217,7 @@ def test_a_lost_connection_is_said_until_it_is_back(visit, contest):
 
 def test_a_file_that_could_not_be_sent_stays_chosen(visit, contest):
     contest.at("running")
-    page = visit(refused="ERR_INTERNET_DISCONNECTED|htmx:")
+    page = visit(refused="ERR_INTERNET_DISCONNECTED")
     log_in(page)
     page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": PROGRAM.encode()})
 
@@ -298,6 +302,7 @@ def test_messages_and_verdicts_are_told_where_the_team_is(visit, shoot, contest,
     page.evaluate("scrollTo(0, document.body.scrollHeight)")
     asked = clarifications.ask(contest.otters, "May the sum be negative?", about=None)
     clarifications.answer(asked.id, "Yes, it may.", by="user:1", to_all=True)
+    come_back_to(page)
     notice.get_by_text("Yes, it may.").wait_for()
     assert notice.evaluate("line => line.getBoundingClientRect().top") == 0
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
@@ -352,7 +357,7 @@ def test_other_times_reach_an_open_page_and_a_stopped_clock_stands_still(visit, 
     now = database_now()
     Activity.objects.update(closes_at=now + timedelta(hours=2))
     contest.activity.interruptions.create(starts_at=now, ends_at=now + timedelta(minutes=30), reason="power cut")
-    page.evaluate("htmx.ajax('GET', document.getElementById('news').getAttribute('hx-get'), { target: '#news', swap: 'outerHTML' })")
+    come_back_to(page)
     page.get_by_text("left, stopped until").wait_for()
     before = page.locator(".clock b").inner_text()
     page.wait_for_timeout(2500)
@@ -374,17 +379,22 @@ def test_a_start_and_an_end_reach_open_pages_and_lose_no_typed_question(visit, c
     page.get_by_text("The problems open on this page").wait_for()
 
     change_times(contest.activity.id, StartNow())
+    come_back_to(page)
     page.get_by_role("link", name="Zebra crossing").wait_for()
 
     asking = page.context.new_page()
     asking.goto("/contests/cup/clarifications")
     asking.get_by_label("Question").fill("May the sum be negative?")
     asking.evaluate("document.body.dataset.first = 1")
+    asking.evaluate("document.addEventListener('assize:stage', () => (document.documentElement.dataset.told = 1))")
     change_times(contest.activity.id, EndNow())
+    come_back_to(page)
+    come_back_to(asking)
     page.get_by_text("The contest is over.").wait_for()
-    asking.locator("#news[data-phase=ended]").wait_for(state="attached")
+    asking.locator("html[data-told]").wait_for(state="attached")
     asking.wait_for_timeout(2500)
     assert asking.locator("body[data-first]").count() == 1
 
     asking.get_by_label("Question").fill("")
+    come_back_to(asking)
     asking.locator("body:not([data-first])").wait_for()

@@ -38,7 +38,7 @@ PROBLEM_DOORS = [
 ]
 RESULT_DOORS = ["/scoreboard", "/hall", "/problems", "/problems/A", "", "/submissions", "/statements", "/clarifications"]
 TEAM_FIRST = [role if role is Role.TEAM else pytest.param(role, marks=pytest.mark.slow) for role in (*Role, "balloons")]
-OF_THE_MOMENT = re.compile(r'<form.*?</form>|<p class="clock">.*?</p>|<rect class="played"[^>]*>|data-etag="[^"]*"', re.DOTALL)
+OF_THE_MOMENT = re.compile(r'<form.*?</form>|<p class="clock".*?</p>|<rect class="played"[^>]*>', re.DOTALL)
 """Matches what differs when a page is read twice: tokens and the time."""
 
 

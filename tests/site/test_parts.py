@@ -36,7 +36,7 @@ def test_the_clock_counts_to_the_next_deadline_and_names_its_part(cup, second, c
     client = cup.browser(Role.TEAM)
 
     def shown(address="/contests/cup"):
-        return texts(client.get(address), ":not(template) > .clock")[0]
+        return texts(client.get(address), ".clock")[0]
 
     assert (shown()[:3], shown()[8:]) == ("0:5", "left First")
     clock.forward(minutes=90)
@@ -48,7 +48,7 @@ def test_the_clock_counts_to_the_next_deadline_and_names_its_part(cup, second, c
     page = client.get("/contests/cup/problems/A")
     assert texts(page, "#id_problem [value=A]") == ["A Zebra crossing (Ended)"]
     assert "The deadline has passed." in words(page)
-    assert "Ended First" in words(client.get(attributes(page, "#news", "hx-get")[0]))
+    assert f"part={cup.activity.rounds.get(title='First').id}" in attributes(page, "#stream", "data-address")[0]
     assert [text.split()[:2] for text in texts(client.get("/contests/cup"), ".part")] == [["First", "Ended:"], ["Second", "Deadline:"]]
 
 

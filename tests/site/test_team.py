@@ -122,14 +122,14 @@ def test_the_team_and_the_jury_see_which_test_is_judged_and_nothing_of_the_tests
     for address in ("", "/problems/A", "/submissions", f"/submissions/{sent.id}"):
         page = team.get(f"/contests/cup{address}")
         assert "Judging, test 14 of 41" in words(page)
-        assert elements(page, '[hx-trigger="every 2s"]')
+        assert elements(page, "[data-waiting]")
     Runner.objects.update(last_seen_at=Now())
     jury = cup.browser(Role.JURY)
     for address in (reverse("jury_overview", args=["cup"]), reverse("jury_submission", args=["cup", sent.id])):
         assert "test 14 of 41, " in words(jury.get(address))
 
     queue.report(held.id, Report(verdict="Accepted"), token=held.token, runner=box.id)
-    assert not elements(team.get("/contests/cup"), '[hx-trigger="every 2s"]')
+    assert not elements(team.get("/contests/cup"), "[data-waiting]")
 
 
 @pytest.mark.slow

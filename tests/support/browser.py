@@ -23,3 +23,8 @@ def contest(cup):
     cup.ravens.user.set_password(PASSWORD)
     cup.ravens.user.save()
     return cup
+
+
+def come_back_to(page):
+    """Show a tab again. The tests' WSGI server sends no stream, and this saves the wait for the page's next poll."""
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")

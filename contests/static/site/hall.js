@@ -1,7 +1,9 @@
 "use strict";
-// More teams than fit take turns, every 20 seconds or by the arrow keys. Every page is read again, so that the board moves.
+// More teams than fit take turns, every 20 seconds or by the arrow keys.
 (() => {
-  const { next, previous } = document.body.dataset;
+  const TURN = 20000;
+  // The number of teams can change while the page is open.
+  const pages = () => document.getElementById("standings").dataset;
   // Nobody reloads a wall: while the server does not answer, the last page stays.
   async function go(from) {
     // The rest of the query, such as the group, stays.
@@ -11,9 +13,14 @@
     if (answer?.ok) location.replace(address);
     else setTimeout(go, 5000, answer?.status === 404 ? 0 : from);
   }
-  setTimeout(go, 20000, next);
+  function turn() {
+    const shown = new URLSearchParams(location.search).get("from") ?? "0";
+    if (pages().next === shown) setTimeout(turn, TURN);
+    else go(pages().next);
+  }
+  setTimeout(turn, TURN);
   document.addEventListener("keydown", ({ key }) => {
-    if (key === "ArrowRight") go(next);
-    if (key === "ArrowLeft") go(previous);
+    if (key === "ArrowRight") go(pages().next);
+    if (key === "ArrowLeft") go(pages().previous);
   });
 })();

@@ -1,5 +1,5 @@
 "use strict";
-// Clocks that tick by the server's time, times in the reader's zone, and parts of pages that stay fresh. All of it is extra:
+// Clocks that tick by the server's time, times in the reader's zone, and notices of what has changed. All of it is extra:
 // every page is whole without this file.
 (() => {
   const digits = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
@@ -24,10 +24,9 @@
       const left = contestClock(node);
       if (left < Number(node.dataset.left)) node.parentElement.querySelector("[data-until]")?.remove();
       // Whatever begins or ends at zero is on the server's page; a short random wait keeps a thousand teams from asking at once.
-      // Open scoreboards are thousands, and in less of a hurry.
       if (left <= 0 && !node.dataset.over) {
         node.dataset.over = "1";
-        reload(node.closest("[hx-get]") ? 10000 : 1500);
+        reload();
       }
     }
   }
@@ -37,8 +36,10 @@
     Boolean(document.querySelector("form[data-sent]")) ||
     [...document.querySelectorAll("textarea, input[type=file]")].some((field) => field.value && !field.matches("[data-draft] textarea"));
   let isLeaving = false;
-  function reload(most = 1500) {
+  function reload() {
     if (isLeaving) return;
+    // Open scoreboards are thousands, and in less of a hurry.
+    const most = document.getElementById("standings") ? 10000 : 1500;
     isLeaving = true;
     setTimeout(
       () => {
@@ -49,22 +50,8 @@
     );
   }
 
-  // The jury may change the times while the page is open: the answers that a team asks for every few seconds bring the clock.
   // A contest that has begun or ended has other pages.
-  let lastNews = document.getElementById("news");
-  const phase = lastNews?.dataset.phase;
-  document.addEventListener("htmx:afterSettle", () => {
-    const news = document.getElementById("news");
-    if (!news || news === lastNews) return;
-    lastNews = news;
-    if (news.dataset.phase !== phase) reload();
-    // After the end the clock stands still, and on the scoreboard it says more.
-    else if (phase === "ended") return;
-    const fresh = news.querySelector("template").content.firstElementChild;
-    document.querySelector(".clock")?.replaceWith(document.importNode(fresh, true));
-    localize(document);
-    tick();
-  });
+  document.addEventListener("assize:stage", reload);
 
   document.addEventListener("click", ({ target: button }) => {
     if (button.matches?.("[data-print]")) print();
@@ -91,11 +78,7 @@
     if (menu) menu.querySelector("summary").focus();
     if (menu) menu.open = false;
   });
-  document.addEventListener("htmx:configRequest", ({ detail }) => {
-    const tag = detail.elt.dataset.etag;
-    if (tag) detail.headers["If-None-Match"] = tag;
-  });
-  // Screen readers say what changes in a part of the page that stays. The lists are replaced whole, and count tests every two seconds.
+  // Screen readers say what changes in a part of the page that stays. The lists themselves change with every test.
   const speak = (words) => (document.getElementById("spoken").textContent = words);
   // What the reader should notice: a new verdict in the page's title, with its balloon growing, and changed cells of the board.
   // What waits for its verdict is remembered: the verdict may come while the team reads another page.
@@ -116,12 +99,15 @@
       }
     }
     sessionStorage.setItem(WAITING, JSON.stringify([...waiting]));
+    document.getElementById("notice")?.toggleAttribute("data-waiting", waiting.size > 0);
   }
   const shownHere = (id) => [...document.querySelectorAll(SENT)].find((node) => node.dataset.id === id);
   async function askElsewhere() {
-    const id = [...waiting].find((one) => !shownHere(one));
     const notice = document.getElementById("notice");
-    if (!id || !notice) return;
+    if (!notice) return;
+    for (const id of [...waiting].filter((one) => !shownHere(one))) await askAbout(id, notice);
+  }
+  async function askAbout(id, notice) {
     const answer = await fetch(`${notice.dataset.contest}/submissions/${id}`).catch(() => null);
     if (!answer || answer.status >= 500) return;
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
@@ -129,7 +115,7 @@
     judged(page);
     news();
   }
-  setInterval(askElsewhere, 5000);
+  document.addEventListener("assize:own", askElsewhere);
 
   // A line that stays in view tells what arrived where the reader does not see it: a message until it is read, a verdict until it is seen.
   const closed = new Set();
@@ -150,18 +136,19 @@
     const notice = document.getElementById("notice");
     if (!notice) return;
     for (const id of untold.keys()) if (!document.hidden && isInView(shownHere(id))) untold.delete(id);
-    const message = [...document.querySelectorAll("#news [data-id]")].find((node) => !closed.has(node.dataset.id) && !isInView(node));
+    const messages = [...document.querySelectorAll("#news [data-id],#commented [data-id]")];
+    const message = messages.find((node) => !closed.has(node.dataset.id) && !isInView(node));
     const [id, words] = message ? [message.dataset.id, briefly(message)] : ([...untold].at(-1) ?? []);
     notice.hidden = !id;
     if (!id) return;
     const link = notice.querySelector("a");
     notice.dataset.about = id;
     link.textContent = words;
-    link.href = !message
-      ? `${notice.dataset.contest}/submissions/${id}`
-      : message.closest("[hidden]")
-        ? `${notice.dataset.contest}/clarifications`
-        : "#news";
+    link.href = message ? addressOf(message) : `${notice.dataset.contest}/submissions/${id}`;
+  }
+  function addressOf(message) {
+    if (message.closest("#commented")) return message.querySelector("a").href;
+    return message.closest("[hidden]") ? `${document.getElementById("notice").dataset.contest}/clarifications` : "#news";
   }
   document.addEventListener("scroll", remind, { passive: true });
   document.querySelector("#notice button")?.addEventListener("click", ({ target: button }) => {
@@ -181,7 +168,7 @@
   function compare() {
     for (const row of document.querySelectorAll("#live .board tbody tr:has(.name)")) {
       row.querySelectorAll(".problem").forEach((cell, place) => {
-        const key = `${row.querySelector(".team").textContent} ${place}`;
+        const key = `${row.querySelector(".team").dataset.row} ${place}`;
         if (cells.has(key) && cells.get(key) !== cell.textContent) cell.firstElementChild?.classList.add("changed");
         cells.set(key, cell.textContent);
       });
@@ -192,15 +179,13 @@
   document.addEventListener("htmx:beforeSwap", ({ detail }) => {
     if (new URL(detail.xhr.responseURL).pathname === "/login") detail.shouldSwap = false;
   });
-  // Parts that cannot be loaded: the page says since when it is old, and goes on asking.
-  let heard = new Date();
-  document.addEventListener("htmx:afterRequest", ({ detail }) => {
-    const lost = !detail.xhr.status || detail.xhr.status >= 500;
+  // While the server cannot be reached, the page says since when it is old.
+  document.addEventListener("assize:connected", () => document.getElementById("offline")?.toggleAttribute("hidden", true));
+  document.addEventListener("assize:disconnected", ({ detail: heardAt }) => {
     const note = document.getElementById("offline");
-    if (!lost) heard = new Date();
-    if (!lost) document.dispatchEvent(new Event("assize:connected"));
-    note.querySelector("time").textContent = clock.format(heard);
-    note.hidden = !lost;
+    if (!note) return;
+    note.querySelector("time").textContent = clock.format(heardAt);
+    note.hidden = false;
   });
 
   // Unread answers: counted in the tab and in the page's title, and told by the browser where the team allowed it.
@@ -237,8 +222,10 @@
     for (const node of document.querySelectorAll("[data-notices]")) node.hidden = window.Notification?.permission !== "default";
   };
   offerNotices();
-  document.addEventListener("htmx:afterSwap", () => {
+  document.addEventListener("assize:arriving", ({ detail: part }) => localize(part));
+  document.addEventListener("assize:changed", () => {
     localize(document);
+    tick();
     judged();
     compare();
     news();
@@ -246,7 +233,6 @@
   compare();
   judged();
   news();
-  document.addEventListener("assize:changed", () => localize(document));
   for (const node of document.querySelectorAll("[data-connected],[data-print]")) node.hidden = false;
   for (const node of document.querySelectorAll("[data-start]")) {
     const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;

@@ -1,0 +1,203 @@
+"""The streams of open pages (contests/site/live/). They wait on the event loop, and hold no thread and no database connection."""
+
+import asyncio
+import math
+import random
+import resource
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
+from contextvars import Context
+from functools import partial
+from http import HTTPStatus
+from typing import Any, TypeVar
+from uuid import UUID
+
+from django.conf import settings
+from django.http import QueryDict
+
+from config.server.server_sent import Connection, Event
+from config.server.stream_readers import StreamReaders
+from config.server.threads import Pools, in_thread
+from config.server.watched_contest import WatchedContest, wake
+from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi
+from config.server.wsgi_stream import send_whole, watched
+from contests.access import Role
+from contests.site.live.subscription import Reader, Subscription
+from db_backend.call import limited
+from judging import notify
+from judging.errors import Refusal
+from judging.models import Submission
+from judging.transactions import one_read
+
+T = TypeVar("T")
+
+MOST_STREAMS = 20_000
+"""In one process, and at most half of the files that it may open. Readers without a team can take three quarters of them."""
+MOST_OF_A_TEAM = 20
+POLL_SECONDS = 0.5
+POLL_SECONDS_A_CONTEST = 0.1
+"""With many watched contests, each is polled less often."""
+PING_SECONDS = 15
+RECHECK_SECONDS = 10
+"""A stream ends at most this long after its reader's login has."""
+LOOKUP_PAUSE_SECONDS = 0.05
+TEAMS_A_SECOND, OTHERS_A_SECOND = 100, 1000
+"""How fast the readers are told to come back after they have all lost their streams."""
+
+NO_STORE = (b"cache-control", b"no-store")
+NO_STREAM = Answer(HTTPStatus.NO_CONTENT, [NO_STORE], b"")
+"""An unknown contest and a hidden one get the same answer."""
+LATER = Answer(HTTPStatus.SERVICE_UNAVAILABLE, [NO_STORE, (b"retry-after", b"30"), (b"content-length", b"0")], b"")
+
+
+class PageStreams:
+    """The streams of one server process. Their polls use one thread at a time."""
+
+    def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub) -> None:
+        self._pool = pools.shared
+        self._hub = hub
+        self._readers = StreamReaders(app, pools)
+        self._turn = asyncio.Lock()
+        self._contests: dict[str, WatchedContest] = {}
+        self._polling: dict[str, asyncio.Task[None]] = {}
+        self._open: set[Connection] = set()
+        self._of_teams: dict[str, dict[Connection, Callable[[], None]]] = {}
+        """For each team's streams, the function that has its page looked at."""
+        self._judged: set[UUID] = set()
+        self._looking_up: asyncio.Task[None] | None = None
+        self._pinging: asyncio.Task[None] | None = None
+        self._ping = self._new_ping()
+        files, _ = resource.getrlimit(resource.RLIMIT_NOFILE)
+        self._most = MOST_STREAMS if files == resource.RLIM_INFINITY else min(MOST_STREAMS, files // 2)
+
+    async def serve(self, slug: str, scope: Scope, receive: Receive, send: Send) -> None:
+        """Send events until the reader leaves, loses its right, or the process ends."""
+        reader = await self._readers.reader_of(scope, slug)
+        if self._hub.stopping or self._is_full(reader):
+            await send_whole(LATER, send)
+            return
+        wanted = Subscription.of(reader, QueryDict(scope["query_string"][:1000]))
+        connection = Connection(scope, send)
+        with watched(receive) as line, self._joined(slug, wanted, connection) as contest:
+            line.add_done_callback(lambda _: connection.end())
+            # A reader who has only the public's rights cannot lose any by logging out.
+            rechecking = None if reader.role is Role.PUBLIC else asyncio.create_task(self._recheck(scope, slug, reader, connection))
+            try:
+                await self._follow(contest, wanted, connection)
+            finally:
+                if rechecking:
+                    rechecking.cancel()
+            if connection.has_begun:
+                await connection.close()
+            else:
+                await send_whole(LATER if contest.is_blind or self._hub.stopping else NO_STREAM, send)
+
+    def hear(self, events: list[notify.Event]) -> None:
+        """Hurry the pages of the teams that announcements are about. Without these, the next check of a team finds the change."""
+        for event in events:
+            match event:
+                case notify.Concerns(subject):
+                    self._hurry(str(subject))
+                case notify.Judged(submission) if self._of_teams:
+                    self._judged.add(submission)
+        if self._judged and (self._looking_up is None or self._looking_up.done()):
+            self._looking_up = asyncio.create_task(self._look_up_judged(), context=Context())
+
+    def stop(self) -> None:
+        """End every stream."""
+        for connection in self._open:
+            connection.end()
+
+    def _is_full(self, reader: Reader) -> bool:
+        if not reader.team:
+            return len(self._open) >= self._most * 3 // 4
+        return len(self._open) >= self._most or len(self._of_teams.get(reader.team, ())) >= MOST_OF_A_TEAM
+
+    @contextmanager
+    def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
+        if slug not in self._contests:
+            self._contests[slug] = WatchedContest(slug, self._call, self._period)
+            self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
+        self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
+        contest, team = self._contests[slug], wanted.reader.team
+        contest.join(wanted, connection)
+        self._open.add(connection)
+        if team:
+            self._of_teams.setdefault(team, {})[connection] = partial(contest.hurry, wanted)
+        try:
+            yield contest
+        finally:
+            contest.leave(wanted, connection)
+            self._open.remove(connection)
+            if team:
+                del self._of_teams[team][connection]
+                if not self._of_teams[team]:
+                    del self._of_teams[team]
+            if not contest.readers:
+                del self._contests[slug]
+                self._polling.pop(slug).cancel()
+
+    async def _follow(self, contest: WatchedContest, wanted: Subscription, connection: Connection) -> None:
+        ping = None
+        while True:
+            await connection.wait()
+            if connection.is_over:
+                return
+            versions = contest.versions_for(wanted, connection)
+            events = [event for version in versions if (event := connection.event_for(version))]
+            if versions and ping is not self._ping:
+                ping = self._ping
+                events.append(ping)
+            if events:
+                await connection.send(events)
+
+    async def _recheck(self, scope: Scope, slug: str, reader: Reader, connection: Connection) -> None:
+        """End the stream when its request would come from another reader now."""
+        try:
+            with suppress(Refusal, CallerGone):
+                while True:
+                    await asyncio.sleep(random.uniform(0.7, 0.9) * RECHECK_SECONDS)
+                    if await self._readers.reader_of(scope, slug, is_recheck=True) != reader:
+                        return
+        finally:
+            connection.end()
+
+    async def _keep_pinging(self) -> None:
+        while True:
+            await asyncio.sleep(PING_SECONDS)
+            self._ping = self._new_ping()
+            await wake(list(self._open))
+
+    def _new_ping(self) -> Event:
+        """A ping shows that the stream is alive. It says over how many seconds the pages should spread what they all do at once."""
+        teams = sum(map(len, self._of_teams.values()))
+        spread = teams / TEAMS_A_SECOND + (len(self._open) - teams) / OTHERS_A_SECOND
+        return Event("ping", {"spread": math.ceil(spread)})
+
+    async def _look_up_judged(self) -> None:
+        while self._judged:
+            submissions, self._judged = self._judged, set()
+            with suppress(Refusal):
+                for team in await self._call(partial(_authors, submissions)):
+                    self._hurry(team)
+            await asyncio.sleep(LOOKUP_PAUSE_SECONDS)
+
+    def _hurry(self, team: str) -> None:
+        for hurry in self._of_teams.get(team, {}).values():
+            hurry()
+
+    def _period(self) -> float:
+        return max(POLL_SECONDS, POLL_SECONDS_A_CONTEST * len(self._contests))
+
+    async def _call(self, act: Callable[[], T]) -> T:
+        async with self._turn:
+            return await in_thread(self._pool, partial(_reading, act))
+
+
+def _reading(act: Callable[[], Any]) -> Any:
+    with limited(settings.DATABASE_CALL_SECONDS), one_read():
+        return act()
+
+
+def _authors(submissions: set[UUID]) -> list[str]:
+    return [str(author) for author in Submission.objects.filter(id__in=submissions).values_list("author", flat=True)]

@@ -1,0 +1,121 @@
+"""Short texts that change when an open page of a team must fetch its own parts again.
+
+A page has the fingerprints that it was rendered with, and its stream tells the present ones. They change only with what the team
+may learn: otherwise the moment of an event would give a hidden result away.
+"""
+
+from collections import defaultdict
+from collections.abc import Callable, Collection, Sequence
+from dataclasses import dataclass
+from functools import wraps
+from typing import Any, NamedTuple
+
+import msgspec
+from django.http import HttpRequest
+from django.http.response import HttpResponseBase
+from django.utils.crypto import salted_hmac
+
+from contests.access import Role, feedback_for
+from contests.site.viewer import Viewer
+from judging.ledger.restarts import SERVER_RUN
+from runners.database import prepared_cursor
+
+STORED = "assize.stored"
+"""The key of a request's META under which `fingerprinted` leaves what it has read."""
+
+# This decides no access: it only finds out whether rows have changed. After a restart of the database, they can have gone back.
+_STORED = f"""
+WITH contest AS MATERIALIZED (
+    SELECT a.id,
+        md5(concat_ws('/', a, {SERVER_RUN},
+            (SELECT o FROM contests_contestoptions o WHERE o.activity_id = a.id),
+            (SELECT string_agg(i::text, ',' ORDER BY i.id) FROM contests_interruption i WHERE i.activity_id = a.id),
+            (SELECT string_agg(concat(task, p.title, (SELECT count(*) FROM judging_problemversion v WHERE v.problem_id = p.id)),
+                    ',' ORDER BY task.id)
+                FROM contests_round r JOIN contests_assignment task ON task.round_id = r.id JOIN judging_problem p ON p.id = task.problem_id
+                WHERE r.activity_id = a.id))) AS setup
+    FROM contests_activity a WHERE a.slug = %(slug)s)
+SELECT contest.setup, team.user_id, sent.* FROM contest
+    LEFT JOIN contests_participant team
+        ON team.activity_id = contest.id AND team.user_id = ANY (string_to_array(%(accounts)s, ',')::integer[])
+    LEFT JOIN LATERAL (
+        SELECT s.part_id::text,
+            bool_or(s.state IN ('queued', 'running')),
+            string_agg(concat_ws('/', s.id, s.kind, s.state, s.attempt), ',' ORDER BY s.id)
+                || (SELECT concat_ws('/', '', count(*), max(c.id), count(*) FILTER (WHERE c.is_read AND c."by" <> ''))
+                    FROM contests_linecomment c WHERE c.team_id = team.id),
+            string_agg(concat_ws('/', s.verdict, s.score, s.voided, s.manual_verdict_id), ',' ORDER BY s.id),
+            string_agg(CASE WHEN s.state = 'running' THEN (
+                SELECT d.tests_done::text FROM judging_delivery d WHERE d.job_id = s.job_id AND d.ended_at IS NULL LIMIT 1) END,
+                ',' ORDER BY s.id)
+        FROM contests_contestsubmission s WHERE s.team_id = team.id AND s.kind <> 'deleted'
+        GROUP BY s.part_id ORDER BY s.part_id) sent ON true
+"""
+
+
+class Sent(NamedTuple):
+    """A team's submissions in one part, as texts that change with them. `states` also changes with the comments on them."""
+
+    part: str
+    is_waiting: bool
+    states: str
+    results: str
+    progress: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class Stored:
+    """A text that changes with a contest's settings and problems, and what some accounts have sent. `setup` is empty without a contest."""
+
+    setup: str
+    sent: dict[int, list[Sent]]
+
+
+def read_stored(slug: str, accounts: Collection[int]) -> Stored:
+    """Call it before reading anything else for a page, which must not be older than its fingerprints."""
+    with prepared_cursor() as cursor:
+        cursor.execute(_STORED, {"slug": slug, "accounts": ",".join(map(str, accounts))})
+        rows = cursor.fetchall()
+    sent = defaultdict(list)
+    for _, account, part, *texts in rows:
+        if part is not None:
+            sent[account].append(Sent(part, *texts))
+    return Stored(rows[0][0] if rows else "", dict(sent))
+
+
+def fingerprinted(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
+    """Decorate the view of a page that shows a team's submissions. The template tag `stream` writes the fingerprints into it."""
+
+    @wraps(view)
+    def reading_first(request: HttpRequest, slug: str, **arguments: Any) -> HttpResponseBase:
+        accounts = [request.user.pk] if request.user.pk else []
+        request.META[STORED] = read_stored(slug, accounts)
+        return view(request, slug, **arguments)
+
+    return reading_first
+
+
+def setup_fingerprint(viewer: Viewer, setup: str) -> str:
+    """Return what changes for many teams at once: by the jury's hand, or by the clock."""
+    times = viewer.timetable
+    # Verdicts of practice wait until the last team has finished.
+    finished = [times.whole(part).has_ended(viewer.now) for part in times.parts]
+    return _digest([setup, viewer.stage, viewer.parts, viewer.access, finished, viewer.stopped is None])
+
+
+def own_fingerprint(viewer: Viewer, sent: Sequence[Sent]) -> str:
+    """Return what changes with a team's own submissions, as far as the level of feedback shows them."""
+    shows_progress = feedback_for(viewer.contest.feedback_level, Role.TEAM).first_failed
+    known: list[str | None] = []
+    for in_part in sent:
+        known.append(in_part.states)
+        if viewer.access.shows_results(in_part.part):
+            known.append(in_part.results)
+            known.append(in_part.progress if shows_progress else None)
+    return _digest(known)
+
+
+def _digest(values: object) -> str:
+    """Every process gives the same text for equal values, and nobody can guess the values from it."""
+    written = msgspec.json.encode(values, order="deterministic")
+    return salted_hmac("fingerprint", written, algorithm="sha256").hexdigest()[:16]

@@ -1,0 +1,225 @@
+"""The parts of an open page that its stream carries, but for the rows of a scoreboard. The page's own templates render them."""
+
+from collections.abc import Callable, Hashable, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from django.http import QueryDict
+from django.template.loader import render_to_string
+
+from contests.models import Clarification, Participant, Publication
+from contests.scoreboard.affiliations import affiliations_of
+from contests.scoreboard.board import Board
+from contests.site import scoreboard
+from contests.site.board_pages import hall_page, page_for
+from contests.site.cells import decimals_at, rank_cell, reached, result_cells, row_key
+from contests.site.contest import SHOWN
+from contests.site.live.fingerprints import Sent, own_fingerprint
+from contests.site.live.memo import Memo
+from contests.site.live.snapshot import Audience, Snapshot
+from contests.site.live.subscription import PageKind, Subscription
+from contests.site.timeline import timeline_of
+from contests.site.viewer import Viewer
+from contests.standings.compute import Row
+
+TOKEN = "of-the-page"
+"""It stands in a form for the token, which live.js takes from the page."""
+
+
+@dataclass(frozen=True, slots=True)
+class PageState:
+    """`parts` has the HTML of elements by their ids, and `facts` has values for the page's script.
+
+    The `clock` differs every second, but ticks by itself in the browser. It is sent again only when `clock_key` changes.
+    """
+
+    parts: dict[str, str]
+    facts: dict[str, Any]
+    clock_key: Hashable
+    clock: str = field(compare=False)
+
+    def whole(self) -> dict[str, Any]:
+        return {**self.facts, "parts": self.parts, "clock": self.clock}
+
+    def changes_since(self, earlier: "PageState") -> dict[str, Any]:
+        """Return what differs."""
+        changes = {name: value for name, value in self.facts.items() if value != earlier.facts.get(name)}
+        parts = {name: html for name, html in self.parts.items() if html != earlier.parts.get(name)}
+        if parts:
+            changes["parts"] = parts
+        if self.clock_key != earlier.clock_key:
+            changes["clock"] = self.clock
+        return changes
+
+
+@dataclass(frozen=True, slots=True)
+class OwnFacts:
+    """What was read of one team. `news_version` changes with the texts of its clarifications."""
+
+    team: Participant
+    sent: list[Sent]
+    clarifications: list[Clarification]
+    unread: list[Clarification]
+    news_version: Hashable
+
+
+class PageRenderer:
+    """It renders the state of one subscription in the active language. Each part's key names all that the part depends on."""
+
+    def __init__(self, wanted: Subscription, snapshot: Snapshot, own: OwnFacts | None, *, memo: Memo, once: dict[Hashable, Any]) -> None:
+        """`memo` outlasts the snapshot, and `once` does not."""
+        self._wanted = wanted
+        self._snapshot = snapshot
+        self._own = own
+        self._memo = memo
+        self._once = once
+        self._audience: Audience = snapshot.audience(wanted.reader, wanted.part)
+        self._viewer: Viewer = replace(self._audience.viewer, team=own.team) if own else self._audience.viewer
+        self._parts: dict[str, str] = {}
+        self._facts: dict[str, Any] = {"stage": self._shared("stage", lambda: self._audience.viewer.stage)}
+        self._final: Publication | None = None
+
+    def state(self) -> PageState:
+        """Raises Http404 if the page's own address would."""
+        if self._wanted.kind.is_board:
+            self._add_standings()
+        if self._own and self._wanted.kind is not PageKind.HALL:
+            self._add_news(self._own)
+        if self._own and not self._wanted.kind.is_board:
+            self._add_own(self._own)
+        clock_key = self._audience.fingerprint, self._final and self._final.id
+        clock = self._shared(clock_key, lambda: self._render("site/clock.html", final=self._final))
+        return PageState(self._parts, self._facts, clock_key, clock)
+
+    def _add_standings(self) -> None:
+        query = QueryDict(self._wanted.query)
+        group = query.get("group") if self._viewer.access.scoreboard else None
+        board = self._snapshot.board(self._audience.standings, group)
+        team = self._wanted.reader.team
+        self._final = self._shared(("final", group), lambda: scoreboard.final_of(self._viewer, board))
+        self._add_timeline(board, group)
+        known = self._own_row() if team and self._viewer.access.frozen_since else None
+        if self._wanted.kind is PageKind.HALL:
+            template, paging = "site/hall_standings.html", hall_page(query, board)
+            chosen: Hashable = paging
+            columns = [[""] for _ in paging.columns]
+        else:
+            template, paging = "site/standings.html", page_for(query, board, own=team or None)
+            chosen = paging.page.number, paging.page.paginator.count, paging.own_number, paging.own is None
+            columns = []
+        around = scoreboard.surroundings(self._viewer, board, paging.positions, known=known, final=self._final)
+        key = self._wanted.query, chosen, repr(around), board.has_results, bool(board.rows), self._wanted.reader.role
+        context = {"board": board, "paging": paging, "group": group, **around}
+        # The tables are told only whether they have any rows.
+        context |= {"without_rows": True, "rows": [""] if paging.positions else [], "columns": columns}
+        self._parts["standings"] = self._part(template, key, context)
+        if team:
+            self._facts["row"] = self._marked_row(board, known, paging.positions)
+
+    def _marked_row(self, board: Board, known: Row | None, shown: Sequence[int]) -> dict[str, Any] | None:
+        """Return the team's own row as only the team sees it. `place` says where it stands if it is not among the shared rows."""
+        team = self._wanted.reader.team
+        position = board.rows.position_of(team)
+        if position is None or not scoreboard.has_table(self._viewer, is_hall=self._wanted.kind is PageKind.HALL):
+            return None
+
+        def render() -> str:
+            affiliation = affiliations_of(self._snapshot.contest, [team]).get(team)
+            return result_cells(board, position, known=known, affiliation=affiliation, is_own=True)
+
+        row = board.rows.unplaced(position)
+        key = team, row, known, board.table.first, board.has_results, decimals_at(board, position)
+        results = self._memo.get((self._audience.fingerprint, self._wanted.language, repr(key)), render)
+        place = None
+        if self._wanted.kind is PageKind.SCOREBOARD:
+            place = shown.index(position)
+        return {"key": row_key(team), "rank": rank_cell(board, position, self._wanted.language), "results": results, "place": place}
+
+    def _add_news(self, own: OwnFacts) -> None:
+        disqualification = getattr(own.team, "disqualification", None)
+        key = own.news_version, _identities(own.unread, own.team), disqualification and disqualification.reason
+        self._parts["news"] = self._part("site/news.html", key, {"unread": own.unread, "csrf_token": TOKEN})
+
+    def _add_own(self, own: OwnFacts) -> None:
+        board = self._snapshot.board(self._viewer.access)
+        first = [problem for problem, team in board.table.first.items() if team == self._wanted.reader.team]
+        self._facts["fingerprints"] = {
+            "setup": self._audience.fingerprint,
+            "own": own_fingerprint(self._viewer, own.sent),
+            # Another team's verdict can decide that this team was the first to solve.
+            "first": ",".join(sorted(first)),
+        }
+        kind = self._wanted.kind
+        if kind is PageKind.CONTEST:
+            self._add_clarifications(own, own.clarifications[:SHOWN])
+            self._add_timeline(None, None)
+            self._add_place(own, board)
+            self._parts |= self._shared("solvers", lambda: self._solvers(board))
+        elif kind is PageKind.PROBLEM:
+            about = [row for row in own.clarifications if row.about and row.about.slug == self._wanted.letter]
+            self._add_clarifications(own, about[:SHOWN])
+            self._add_solved_by(board)
+        elif kind is PageKind.CLARIFICATIONS:
+            self._add_clarifications(own, own.clarifications)
+
+    def _add_clarifications(self, own: OwnFacts, rows: list[Clarification]) -> None:
+        key = own.news_version, _identities(rows, own.team)
+        self._parts["clarification-rows"] = self._part("site/clarification_rows.html", key, {"clarifications": rows})
+
+    def _add_timeline(self, board: Board | None, group: str | None) -> None:
+        def render() -> str:
+            timeline = timeline_of(self._audience.viewer, board)
+            if timeline is None:
+                return ""
+            # The line grows all the time. It is sent again when it has grown by about five pixels.
+            key = replace(timeline, played=round(timeline.played * 2))
+            return self._part("site/timeline.html", key, {"timeline": timeline})
+
+        if html := self._shared(("timeline", board is None, group), render):
+            self._parts["timeline"] = html
+
+    def _add_place(self, own: OwnFacts, board: Board) -> None:
+        row = board.row_of(self._wanted.reader.team) if board.has_results else None
+        known = self._own_row()
+        words = reached(known, board) if known else ""
+        key = row is None, row and row.rank, board.teams, words, bool(own.sent)
+        context = {"row": row, "board": board, "reached": words, "sent": bool(own.sent)}
+        self._parts["place"] = self._part("site/own_result.html", key, context)
+
+    def _solvers(self, board: Board) -> dict[str, str]:
+        parts = {}
+        for balloon, solvers in board.head:
+            context = {"task": {"balloon": balloon, "solvers": solvers}, "board": board}
+            parts[f"solvers-{balloon.id}"] = self._part("site/solvers.html", (balloon.id, solvers, board.teams), context)
+        return parts
+
+    def _add_solved_by(self, board: Board) -> None:
+        for balloon, solvers in board.head:
+            if balloon.letter == self._wanted.letter:
+                context = {"solvers": solvers, "teams": board.teams}
+                self._parts["solved-by"] = self._part("site/solved_by.html", (solvers, board.teams), context)
+
+    def _own_row(self) -> Row | None:
+        """Return the team's row with the results that only the team sees."""
+        access = self._viewer.access
+        whole = self._snapshot.board(access if access.ranking else access.to_own_results())
+        return whole.row_of(self._wanted.reader.team)
+
+    def _part(self, template: str, key: Hashable, context: dict[str, Any]) -> str:
+        whole_key = template, self._audience.fingerprint, self._wanted.language, key
+        return self._memo.get(whole_key, lambda: self._render(template, **context))
+
+    def _shared(self, name: Hashable, compute: Callable[[], Any]) -> Any:
+        """Compute something once for this snapshot's readers of the same audience and language."""
+        key = name, self._audience, self._wanted.language
+        if key not in self._once:
+            self._once[key] = compute()
+        return self._once[key]
+
+    def _render(self, template: str, **context: Any) -> str:
+        return render_to_string(template, {"viewer": self._viewer, "contest": self._snapshot.contest, **context})
+
+
+def _identities(rows: list[Clarification], team: Participant) -> Hashable:
+    """A team reads the answer to its own question under another heading than the other teams."""
+    return tuple((row.id, row.team_id == team.id) for row in rows)

@@ -1,0 +1,83 @@
+"""Who reads a stream, and which page that reader has open."""
+
+from enum import StrEnum
+from typing import NamedTuple, Self
+from urllib.parse import urlencode
+
+from django.conf import settings
+from django.http import HttpRequest, HttpResponse, QueryDict
+from django.views.decorators.http import require_safe
+
+from contests.access import Role
+from contests.site.viewer import viewer_of
+from judging.text import storable
+
+READER = "assize.reader"
+"""The key of the ASGI scope under which the view tells the server who asks."""
+BOARD_PARAMETERS = ("group", "q", "page", "from")
+
+
+class PageKind(StrEnum):
+    """The pages whose streams differ. Any OTHER page of a team gets the news and the clock."""
+
+    CONTEST = "contest"
+    PROBLEM = "problem"
+    CLARIFICATIONS = "clarifications"
+    SCOREBOARD = "scoreboard"
+    HALL = "hall"
+    OTHER = "other"
+
+    @classmethod
+    def named(cls, name: str | None) -> "PageKind":
+        """Return the kind of the page with this route's name."""
+        return next((kind for kind in cls if kind == name), cls.OTHER)
+
+    @property
+    def is_board(self) -> bool:
+        return self in (PageKind.SCOREBOARD, PageKind.HALL)
+
+
+class Reader(NamedTuple):
+    """A role. Only a team also has its id and its account's, so all other readers in one role are equal."""
+
+    role: Role = Role.PUBLIC
+    team: str = ""
+    account: int = 0
+
+
+class Subscription(NamedTuple):
+    """An open page. `part` is the one whose clock it shows, `letter` is its problem's, and `query` chooses a scoreboard's rows."""
+
+    reader: Reader
+    kind: PageKind
+    language: str
+    part: str = ""
+    letter: str = ""
+    query: str = ""
+
+    @classmethod
+    def of(cls, reader: Reader, parameters: QueryDict) -> Self:
+        """Read the query of a stream's address."""
+        kind = PageKind.named(parameters.get("kind"))
+        language = parameters.get("language", "")
+        if language not in dict(settings.LANGUAGES):
+            language = settings.LANGUAGE_CODE
+        if kind.is_board:
+            return cls(reader, kind, language, query=urlencode(board_parameters(parameters)))
+        return cls(reader, kind, language, part=parameters.get("part", ""), letter=parameters.get("letter", ""))
+
+
+def board_parameters(parameters: QueryDict) -> dict[str, str]:
+    """Return those parameters of an address that choose a scoreboard's rows."""
+    return {name: storable(parameters.get(name, "")) for name in BOARD_PARAMETERS if parameters.get(name)}
+
+
+@require_safe
+def events(request: HttpRequest, slug: str) -> HttpResponse:
+    """Tell the ASGI server who asks for a stream. Any other server sends this 204, and the page then polls."""
+    viewer = viewer_of(request, slug)
+    reader = Reader(viewer.role)
+    if viewer.team and request.user.pk:
+        reader = Reader(viewer.role, str(viewer.team.id), request.user.pk)
+    request.META.get("asgi.scope", {})[READER] = reader
+    return HttpResponse(status=204, headers={"Cache-Control": "no-store"})

@@ -1,0 +1,236 @@
+"use strict";
+// Keep the parts with `data-live` fresh. A stream of events (contests/site/live/) brings most of them, and says when the page must
+// fetch its own address for the others. Without a stream, the page fetches that address now and then.
+(() => {
+  const page = document.getElementById("stream")?.dataset;
+  if (!page || !document.querySelector("[data-live]")) return;
+
+  const CLOCK = "time-left";
+  const SECOND = 1000;
+  const isBoard = Boolean(document.getElementById("standings"));
+  const isTeam = Boolean(document.getElementById("notice"));
+  const POLL = (isBoard ? 10 : 15) * SECOND;
+  const WAITING_POLL = 2 * SECOND;
+  const LONGEST_PAUSE = 60 * SECOND;
+  // A proxy that collects the stream lets nothing through. Later, the server sends a ping every 15 seconds.
+  const FIRST_SILENCE = 10 * SECOND;
+  const SILENCE = 40 * SECOND;
+
+  const tell = (name, detail) => document.dispatchEvent(new CustomEvent(`assize:${name}`, { detail }));
+  const pollPause = () => (document.querySelector("[data-waiting]") ? WAITING_POLL : POLL);
+  const backOff = (failures) => Math.min(SECOND * 2 ** failures, LONGEST_PAUSE);
+
+  let source = null;
+  // What the stream has told; null while there is none, or while it has told nothing.
+  let told = null;
+  // The fingerprints of what the page has fetched.
+  const shown = { setup: page.setup, own: page.own, first: "" };
+  // Over so many milliseconds the open pages spread what they would all do at once.
+  let spread = SECOND;
+  let heardAt = new Date();
+  let streamFailures = 0;
+  let fetchFailures = 0;
+  let etag = "";
+
+  // One timer for each purpose.
+  const timers = new Map();
+  function cancel(act) {
+    clearTimeout(timers.get(act)?.id);
+    timers.delete(act);
+  }
+  function after(pause, act) {
+    cancel(act);
+    const id = setTimeout(() => {
+      timers.delete(act);
+      act();
+    }, pause);
+    timers.set(act, { id, at: Date.now() + pause });
+  }
+  function within(pause, act) {
+    if (!(timers.get(act)?.at <= Date.now() + pause)) after(pause, act);
+  }
+
+  function heard() {
+    heardAt = new Date();
+    tell("connected");
+  }
+
+  // The stream.
+
+  function connect() {
+    close();
+    // Over HTTP/1.1 a browser has six connections for all its tabs. So a hidden tab only takes a first event, and without rows.
+    if (document.hidden && !isTeam) return;
+    const address = new URL(page.address, location.href);
+    if (document.hidden && isBoard) address.searchParams.set("kind", "other");
+    source = new EventSource(address);
+    source.addEventListener("page", ({ data }) => receivePage(JSON.parse(data)));
+    source.addEventListener("rows", ({ data }) => receiveRows(JSON.parse(data)));
+    source.addEventListener("ping", ({ data }) => {
+      spread = Math.max(JSON.parse(data).spread, 1) * SECOND;
+      streamFailures = 0;
+      alive();
+      // The page does not reload while somebody is typing, so it is told again.
+      if (told.stage !== page.stage) tell("stage");
+      if (document.hidden) pause();
+    });
+    // The browser's own reconnection would bring all readers back in the same second.
+    source.addEventListener("error", lost);
+    after(FIRST_SILENCE, lost);
+  }
+
+  function close() {
+    source?.close();
+    source = null;
+    cancel(lost);
+    cancel(connect);
+  }
+
+  function pause() {
+    close();
+    after(pollPause() * (1 + Math.random()), connect);
+  }
+
+  function alive() {
+    heard();
+    cancel(poll);
+    after(SILENCE, lost);
+  }
+
+  function lost() {
+    close();
+    const wait = backOff(streamFailures++) / 2 + Math.random() * spread;
+    after(wait, connect);
+    // After a restart the stream is back before the poll is due. A team that waits for a verdict does not wait for that.
+    const isWaiting = pollPause() === WAITING_POLL;
+    within(isWaiting || !told ? pollPause() : wait + SECOND + Math.random() * spread, poll);
+    told = null;
+  }
+
+  function receivePage({ whole, parts = {}, clock, ...facts }) {
+    const ownBefore = told?.fingerprints?.own;
+    if (whole) told = { parts: {}, board: told?.board };
+    Object.assign(told, facts);
+    Object.assign(told.parts, parts);
+    etag = "";
+    alive();
+    if (told.stage !== page.stage) tell("stage");
+    show(clock ? { ...parts, [CLOCK]: clock } : parts);
+    if (!isBoard) fetchIfOutdated();
+    if (told.fingerprints?.own !== ownBefore) tell("own");
+  }
+
+  function receiveRows({ whole, head, ranks, results }) {
+    const earlier = told.board;
+    const resolve = (list, name) => list?.map((one) => (typeof one === "number" ? earlier[name][one] : one)) ?? earlier[name];
+    told.board = { head: head ?? earlier.head, ranks: resolve(ranks, "ranks"), results: resolve(results, "results") };
+    alive();
+    if (whole) liveParts.forgetRows();
+    show({});
+  }
+
+  function show(parts) {
+    for (const [id, html] of Object.entries(parts)) {
+      const node = document.getElementById(id);
+      if (node) liveParts.update(node, liveParts.parse(html));
+    }
+    if (told.board) liveParts.drawBoard(told.board, told.row);
+    tell("changed");
+  }
+
+  // The page's own address.
+
+  function fetchIfOutdated() {
+    const differs = (name) => told?.fingerprints && told.fingerprints[name] !== shown[name];
+    if (!fetchedParts().length) return;
+    const wait = fetchFailures ? backOff(fetchFailures) : 0;
+    if (differs("own") || differs("first")) within(wait, refresh);
+    // That is so for all teams at once, and a page costs more than a stream.
+    else if (differs("setup")) within(wait + Math.random() * 3 * spread, refresh);
+    // A place in the queue changes with other teams' submissions.
+    else if (document.querySelector("#sent[data-waiting],#sent [data-waiting]")) within(POLL + spread, refresh);
+    else cancel(refresh);
+  }
+
+  // What the stream brings may be newer than a fetched page.
+  const fetchedParts = () => [...document.querySelectorAll("[data-live]")].filter(({ id }) => !told || !(id in told.parts || id === CLOCK));
+
+  let isFetching = false;
+  async function refresh() {
+    if (isFetching) return;
+    isFetching = true;
+    const wanted = JSON.stringify(told?.fingerprints);
+    const first = told?.fingerprints?.first;
+    const isShown = await fetchParts().finally(() => (isFetching = false));
+    if (isShown && first !== undefined) shown.first = first;
+    // A page can be newer than the stream for a while, or come from a proxy's cache.
+    const isSettled = isShown && shown.own === told?.fingerprints?.own && shown.setup === told?.fingerprints?.setup;
+    fetchFailures = isSettled || wanted !== JSON.stringify(told?.fingerprints) ? 0 : fetchFailures + 1;
+    fetchIfOutdated();
+  }
+
+  // Return true if the page now shows what its address gives.
+  async function fetchParts() {
+    const headers = etag ? { "If-None-Match": etag } : {};
+    // The browser's cache would answer a 304 with the old page, and its clock would be wrong.
+    const how = { headers, cache: "no-store", signal: AbortSignal.timeout(30 * SECOND) };
+    const answer = await fetch(location.href, how).catch(() => null);
+    const text = await answer?.text().catch(() => null);
+    if (typeof text !== "string" || answer.status >= 500) {
+      tell("disconnected", heardAt);
+      return false;
+    }
+    heard();
+    if (answer.status === 304) return true;
+    const fresh = new DOMParser().parseFromString(text, "text/html");
+    const now = fresh.getElementById("stream")?.dataset;
+    // The login has ended, or the contest is hidden: the page keeps what it shows and what was typed.
+    if (!answer.ok || now?.kind !== page.kind) return false;
+    if (now.stage !== page.stage) tell("stage");
+    const isWhole = updateFrom(fresh);
+    etag = isWhole ? (answer.headers.get("ETag") ?? "") : "";
+    if (isWhole) Object.assign(shown, { setup: now.setup, own: now.own });
+    return isWhole;
+  }
+
+  function updateFrom(fresh) {
+    // Updating takes nodes out of the fetched page, so each part is a copy: one part can lie within another.
+    const pairs = fetchedParts().map((node) => [node.id, fresh.getElementById(node.id)]);
+    let isWhole = true;
+    for (const [id, part] of pairs) {
+      const node = document.getElementById(id);
+      if (node && part && !liveParts.update(node, document.importNode(part, true))) isWhole = false;
+    }
+    if (told) show(told.parts);
+    else tell("changed");
+    return isWhole;
+  }
+
+  async function poll() {
+    if (!document.hidden || isTeam) {
+      await refresh();
+      tell("own");
+    }
+    if (!told) within(pollPause(), poll);
+  }
+
+  function comeBack() {
+    // If the stream answers first, this poll is cancelled.
+    if (!told) within(SECOND, poll);
+    connect();
+  }
+
+  document.addEventListener("visibilitychange", () => {
+    if (!document.hidden) comeBack();
+    else if (source && told) pause();
+  });
+  window.addEventListener("online", () => after(Math.random() * spread, comeBack));
+  window.addEventListener("offline", () => {
+    lost();
+    tell("disconnected", heardAt);
+  });
+  window.addEventListener("pagehide", close);
+  window.addEventListener("pageshow", ({ persisted }) => persisted && comeBack());
+  after(pollPause(), poll);
+  connect();
+})();

@@ -1,0 +1,47 @@
+"""Tell a page's script where its stream is."""
+
+from typing import Any
+from urllib.parse import urlencode
+
+from django import template
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.translation import get_language
+
+from contests.site.live.fingerprints import STORED, own_fingerprint, setup_fingerprint
+from contests.site.live.subscription import PageKind, board_parameters
+
+register = template.Library()
+
+
+@register.simple_tag(takes_context=True)
+def stream(context: Any) -> str:
+    """Return the element that contests/static/site/live.js reads; nothing on a page that does not change for its reader."""
+    viewer, request = context.get("viewer"), context.get("request")
+    if not viewer or not request or not request.resolver_match:
+        return ""
+    route = request.resolver_match
+    # A refused submission is shown on the team's page.
+    kind = PageKind.CONTEST if route.url_name == "send" else PageKind.named(route.url_name)
+    if not viewer.team and not kind.is_board:
+        return ""
+    parameters = {"kind": kind.value, "language": get_language()}
+    if kind.is_board:
+        parameters |= board_parameters(request.GET)
+    if kind is PageKind.PROBLEM:
+        parameters["letter"] = route.kwargs["letter"]
+    if viewer.part_id:
+        parameters["part"] = viewer.part_id
+    setup = own = ""
+    if stored := request.META.get(STORED):
+        setup = setup_fingerprint(viewer, stored.setup)
+        own = own_fingerprint(viewer, stored.sent.get(request.user.pk, []))
+    return format_html(
+        '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}" data-setup="{}" data-own="{}" hidden></div>',
+        reverse("events", args=[viewer.contest.slug]),
+        urlencode(parameters),
+        kind.value,
+        viewer.stage,
+        setup,
+        own,
+    )

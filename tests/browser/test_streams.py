@@ -1,0 +1,105 @@
+"""Open pages in a real browser, with the server that sends streams."""
+
+import signal
+
+import pytest
+from django.conf import settings
+from django.db import connection
+from playwright.sync_api import expect
+
+from contests import clarifications
+from contests.access import Role
+from contests.models import Participant
+from tests.factories import ParticipantFactory
+from tests.support.browser import LAPTOP, PHONE
+from tests.support.live_server import Server
+from tests.support.patience import until
+from tests.support.site import cup
+
+__all__ = ["cup"]
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+
+# All that a reader sees of the live parts. The clock ticks, and a mark for a recent change fades.
+SHOWN = """[...document.querySelectorAll("#standings, #news, #sent, #problems, #place, #letters, #facts, #clarification-rows")]
+    .map((part) => part.textContent.replace(/\\s+/g, "") + [...part.querySelectorAll("tr")].map((row) => row.className))"""
+OTHERS = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
+
+
+@pytest.fixture
+def server(cup, monkeypatch):
+    # Otherwise the server would look for collected static files.
+    monkeypatch.setenv("ASSIZE_EMBEDDED", "1")
+    cup.at("running")
+    running = Server(settings.DATA_DIR)
+    running.start()
+    yield running
+    running.end(signal.SIGKILL)
+
+
+@pytest.fixture
+def browser_of(chromium, cup, server):
+    contexts, errors = [], []
+
+    def new_browser(role, size):
+        url = f"http://127.0.0.1:{server.port}"
+        context = chromium.new_context(base_url=url, viewport=size)
+        context.set_default_timeout(60_000)
+        context.add_cookies([{"name": name, "value": one.value, "url": url} for name, one in cup.browser(role).cookies.items()])
+        context.on("weberror", lambda error: errors.append(error.error))
+        contexts.append(context)
+        return context
+
+    yield new_browser
+    for context in contexts:
+        context.close()
+    assert errors == []
+
+
+def opened(browser, door):
+    page = browser.new_page()
+    with page.expect_response(lambda response: "/events?" in response.url):
+        assert page.goto(f"/contests/cup{door}").ok
+    return page
+
+
+def assert_equal_to_fresh(page):
+    fresh = page.context.new_page()
+    fresh.goto(page.url)
+    wanted = fresh.evaluate(SHOWN)
+    fresh.close()
+    until(lambda: page.evaluate(SHOWN) == wanted)
+
+
+def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server, browser_of, shoot):
+    team, public = browser_of(Role.TEAM, PHONE), browser_of(Role.PUBLIC, LAPTOP)
+    own, own_board, hall = opened(team, ""), opened(team, "/scoreboard"), opened(public, "/hall")
+    fetched = []
+    for page in (own_board, hall):
+        page.on("request", lambda request: fetched.append(request.url) if request.resource_type == "fetch" else None)
+
+    cup.judged(cup.ravens, "Accepted")
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
+    own.locator("#sent [data-verdict='Accepted: A']").wait_for()
+    own.locator("#news").get_by_text("64 bits").wait_for()
+    own_board.locator("tr.own .cell.solved").wait_for()
+    hall.locator(".cell.solved").wait_for()
+    assert fetched == []
+
+    server.end(signal.SIGKILL)
+    cup.judged(cup.otters, "Accepted")
+    cup.judged(cup.ravens, "Wrong answer")
+    ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
+    clarifications.message(cup.ravens, "Your keyboard is on its way.", by="user:1")
+    server.start()
+    own.get_by_text("2 of 3 solved it").wait_for()
+    # The database's connections end as in a failover, and a change comes that nobody announces.
+    with connection.cursor() as cursor:
+        cursor.execute(OTHERS)
+    Participant.objects.filter(id=cup.otters.id).update(penalty_minutes=30)
+    hall.get_by_text("Foxes").wait_for()
+
+    for name, page in {"own": own, "scoreboard": own_board, "hall": hall}.items():
+        assert_equal_to_fresh(page)
+        shoot(page, f"stream-{name}")
+    own.get_by_role("button", name="Mark as read").first.click()
+    expect(own.locator("#news .answer")).to_have_count(1)

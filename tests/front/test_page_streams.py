@@ -1,0 +1,117 @@
+"""The streams of open pages, through the real server."""
+
+import asyncio
+import signal
+import socket
+import time
+from uuid import uuid4
+
+import httpx
+import pytest
+from django.conf import settings
+
+from config.server.page_streams import MOST_OF_A_TEAM
+from config.server.server_sent import Connection, Version
+from contests import clarifications
+from contests.access import Role
+from contests.models import Clarification, Participant
+from contests.site.live.rows import RowsState
+from tests.factories import ParticipantFactory, logged_in
+from tests.support.live_server import Server
+from tests.support.patience import SOON, until
+from tests.support.site import cup
+from tests.support.streams import OpenStream, stream_address
+
+__all__ = ["cup"]
+pytestmark = pytest.mark.slow
+
+
+@pytest.fixture
+def server(cup, tmp_path):
+    cup.at("running")
+    running = Server(tmp_path)
+    running.start()
+    yield running
+    running.end(signal.SIGKILL)
+
+
+def follow(server, client, door, **how):
+    address = stream_address(client.get(f"/contests/cup{door}"))
+    cookies = {name: cookie.value for name, cookie in client.cookies.items()}
+    stream = OpenStream(f"http://127.0.0.1:{server.port}{address}", cookies, **how)
+    assert stream.answer.status_code == 200
+    until(lambda: stream.events)
+    return stream
+
+
+def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
+    foxes = ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
+    visitor, ravens, otters, jury = cup.browser(Role.PUBLIC), cup.browser(Role.TEAM), logged_in(cup.otters.user), cup.browser(Role.JURY)
+    board, wall = follow(server, visitor, "/scoreboard"), follow(server, jury, "/hall", encoding="identity")
+    own, other, removed = follow(server, ravens, ""), follow(server, otters, ""), follow(server, logged_in(foxes.user), "")
+    before = [stream.facts["fingerprints"]["own"] for stream in (own, other)]
+
+    cup.judged(cup.ravens, "Accepted")
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
+    until(lambda: all("solved at minute" in stream.text for stream in (board, wall)) and "64 bits" in own.text, SOON)
+    until(lambda: "64 bits" in other.text, SOON)
+
+    board.assert_shows(visitor.get("/contests/cup/scoreboard"))
+    own.assert_shows(ravens.get("/contests/cup"))
+    assert [stream.facts["fingerprints"]["own"] in before for stream in (own, other)] == [False, True]
+    assert (board.answer.headers["content-encoding"], board.answer.headers["x-accel-buffering"]) == ("gzip", "no")
+
+    cup.activity.public = False
+    cup.activity.save()
+    ravens.logout()
+    Participant.objects.filter(id=foxes.id).delete()
+    until(lambda: board.has_ended and own.has_ended and removed.has_ended, SOON)
+
+    assert not wall.has_ended
+    assert not other.has_ended
+    for slug in ("cup", "unknown"):
+        assert httpx.get(f"http://127.0.0.1:{server.port}/contests/{slug}/events?kind=scoreboard").status_code == 204
+
+
+def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the_end(cup, server):
+    team = cup.browser(Role.TEAM)
+    address = stream_address(team.get("/contests/cup/clarifications"))
+    cookie = f"{settings.SESSION_COOKIE_NAME}={team.cookies[settings.SESSION_COOKIE_NAME].value}"
+    unread = [socket.socket() for _ in range(MOST_OF_A_TEAM - 1)]
+    for line in unread:
+        line.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 1024)
+        line.connect(("127.0.0.1", server.port))
+        line.sendall(f"GET {address} HTTP/1.1\r\nHost: 127.0.0.1\r\nCookie: {cookie}\r\n\r\n".encode())
+        assert line.recv(12) == b"HTTP/1.1 200"
+    read = follow(server, team, "/clarifications")
+    # More than the sockets' buffers take.
+    rows = [{"activity": cup.activity, "to_all": True, "answered_at": cup.activity.opens_at, "answer": "<" * 4000} for _ in range(200)]
+    Clarification.objects.bulk_create(Clarification(**row) for row in rows)
+    until(lambda: len(read.text) > 5_000_000)
+
+    refused = httpx.get(f"http://127.0.0.1:{server.port}{address}", headers={"Cookie": cookie})
+    began = time.monotonic()
+    server.end(signal.SIGTERM)
+
+    assert (refused.status_code, refused.headers["retry-after"]) == (503, "30")
+    # The server would wait for half a minute before it gave a reader up.
+    assert time.monotonic() - began < SOON
+    until(lambda: read.has_ended)
+    for line in unread:
+        line.close()
+
+
+def test_a_reader_that_missed_versions_gets_only_the_newest_one_whole():
+    async def sent_to_two_readers():
+        quick, slow = (Connection({"headers": []}, send=None) for _ in range(2))
+        version = Version("rows", RowsState("", ["1"], ["first"]), poll=1)
+        slow.event_for(version)
+        for poll in range(2, 5):
+            quick.event_for(version)
+            version = version.followed_by(RowsState("", ["1", "2"], ["first", uuid4().hex]), poll)
+        return quick.event_for(version), slow.event_for(version), slow.event_for(version), version
+
+    to_quick, to_slow, again, version = asyncio.run(sent_to_two_readers())
+
+    assert (to_quick, to_slow, again) == (version.changes, version.whole, None)
+    assert b"first" not in to_quick.plain

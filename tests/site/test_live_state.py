@@ -1,0 +1,225 @@
+"""What a stream tells an open page is what a fresh page shows, and tells nothing that the page would hide."""
+
+from urllib.parse import urlsplit
+
+import pytest
+from django.db.models import F
+from django.http import QueryDict
+
+from contests import clarifications
+from contests.access import Feedback, Role
+from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant
+from contests.site import board_pages
+from contests.site.live import watch
+from contests.site.live.subscription import Reader, Subscription
+from judging import queue
+from judging.models import Delivery
+from judging.queue import Report
+from judging.queue.tests_done import note_tests
+from tests import factories
+from tests.factories import ParticipantFactory, logged_in
+from tests.support.reading import elements
+from tests.support.streams import Told, stream_address
+
+pytestmark = pytest.mark.slow
+BOARDS = ["/scoreboard", "/scoreboard?page=2", "/scoreboard?q=ott", "/scoreboard?group=north", "/hall"]
+OF_A_TEAM = ["", "/problems/A", "/clarifications", "/submissions"]
+
+
+class OpenPage(Told):
+    """A page and its stream, without the server between them."""
+
+    def __init__(self, client, door, reader):
+        super().__init__()
+        self.fresh = lambda: client.get(f"/contests/cup{door}")
+        self.wanted = Subscription.of(reader, QueryDict(urlsplit(stream_address(self.fresh())).query))
+        self.is_refused = False
+        self._states = {}
+
+    def receive(self, poll):
+        self.is_refused = self.wanted in poll.refused
+        for name, state in (("page", poll.pages.get(self.wanted)), ("rows", poll.rows.get(poll.boards.get(self.wanted)))):
+            if state is None:
+                continue
+            data = state.changes_since(self._states[name]) if name in self._states else state.whole()
+            self._states[name] = state
+            if data:
+                self.take(name, data)
+        if self.wanted not in poll.boards:
+            self.rows = {}
+            self._states.pop("rows", None)
+
+
+class Pages:
+    """The open pages of the cup."""
+
+    def __init__(self, cup):
+        self._cup = cup
+        self._watch = watch.ContestWatch("cup")
+        self.open = []
+
+    def add(self, door, team=None, language="en"):
+        client = logged_in(team.user) if team else self._cup.browser(Role.PUBLIC)
+        client.cookies["django_language"] = language
+        reader = Reader(Role.TEAM, str(team.id), team.user_id) if team else Reader()
+        self.open.append(OpenPage(client, door, reader))
+        return self.open[-1]
+
+    def poll(self):
+        """Look at every page, and return those that got an event."""
+        wanted = {page.wanted for page in self.open}
+        found = self._watch.poll(wanted, urgent=wanted, is_regular=True)
+        for page in self.open:
+            page.events.clear()
+            page.receive(found)
+        return [page for page in self.open if page.events]
+
+    def assert_fresh(self):
+        self.poll()
+        for page in self.open:
+            page.assert_shows(page.fresh())
+
+
+@pytest.fixture
+def pages(cup):
+    cup.at("running")
+    return Pages(cup)
+
+
+def test_open_pages_stay_equal_to_fresh_ones_through_a_contest(cup, pages, monkeypatch):
+    monkeypatch.setattr(board_pages, "PAGE_SIZE", 2)
+    foxes = ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes <&>", groups=["north"])
+    for door in BOARDS:
+        pages.add(door)
+    for door in ("/scoreboard", "/hall", *OF_A_TEAM):
+        pages.add(door, cup.ravens)
+    pages.add("/scoreboard", cup.ravens, language="de")
+    pages.assert_fresh()
+
+    cup.judged(cup.otters, "Accepted")
+    cup.judged(foxes, "Accepted")
+    cup.judged(cup.ravens, "Wrong answer")
+    Participant.objects.filter(id=foxes.id).update(penalty_minutes=30, penalty_reason="Noise")
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1", about=Assignment.objects.get())
+    clarifications.answer(clarifications.ask(cup.ravens, "Zero?", about=None).id, "Yes.", by="user:1", to_all=True)
+    clarifications.message(cup.otters, "Only for the Otters.", by="user:1")
+    pages.assert_fresh()
+
+    cup.at("frozen")
+    cup.judged(cup.ravens, "Accepted")
+    clarifications.mark_read(cup.ravens, Clarification.objects.get(answer="Yes.").id)
+    pages.assert_fresh()
+
+    cup.activity.scoreboard_hidden = True
+    cup.activity.save()
+    pages.assert_fresh()
+    assert not any("Otters" in page.text for page in pages.open)
+
+
+def test_a_disqualified_team_reads_why_and_leaves_the_scoreboard(cup, pages):
+    board, own = pages.add("/scoreboard"), pages.add("/clarifications", cup.ravens)
+    pages.poll()
+
+    Disqualification.objects.create(team=cup.ravens, reason="Two computers", at=cup.activity.opens_at)
+    pages.assert_fresh()
+
+    assert "Ravens" not in board.text
+    assert "Two computers" in own.text
+
+
+def test_only_a_team_that_started_its_window_is_told_results_and_announcements(cup, pages):
+    cup.use_windows(30, started=(cup.otters,))
+    waiting = [pages.add("/scoreboard"), pages.add("/scoreboard", cup.ravens), pages.add("", cup.ravens)]
+    started = [pages.add("/scoreboard", cup.otters), pages.add("", cup.otters)]
+    pages.poll()
+
+    cup.judged(cup.otters, "Accepted")
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
+
+    assert pages.poll() == started
+    assert not any("64 bits" in page.text for page in waiting)
+    pages.assert_fresh()
+
+
+@pytest.mark.parametrize("verdict", ["Accepted", "Wrong answer"])
+def test_in_the_freeze_a_verdict_is_an_event_only_for_its_team(cup, pages, verdict):
+    cup.at("frozen")
+    for door in ("/scoreboard", "/hall"):
+        pages.add(door)
+    for door in ("/scoreboard", "", "/problems/A"):
+        pages.add(door, cup.otters)
+    own = [pages.add(door, cup.ravens) for door in ("/scoreboard", "", "/problems/A")]
+    cup.sent(cup.ravens)
+    pages.poll()
+
+    cup.judge(verdict)
+
+    assert pages.poll() == own
+
+
+def test_in_an_exam_no_page_learns_of_progress_or_a_changed_verdict(cup, pages):
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": Feedback.EXAM})
+    for door in ("/scoreboard", ""):
+        pages.add(door, cup.otters)
+    pages.add("/scoreboard", cup.ravens)
+    own = pages.add("", cup.ravens)
+    cup.sent(cup.ravens)
+    box = factories.box()
+    job = factories.claimed(box).row
+    pages.poll()
+
+    note_tests(job.id, token=job.token, runner=box.id, done=3, tests=9)
+    assert pages.poll() == []
+    queue.report(job.id, Report(verdict="Accepted"), token=job.token, runner=box.id)
+    # The team reads that its samples were judged.
+    assert pages.poll() == [own]
+    cup.change_verdict("Wrong answer", team=cup.ravens)
+    assert pages.poll() == []
+
+
+@pytest.mark.parametrize(("level", "is_told"), [(Feedback.FIRST_FAILED, True), (Feedback.VERDICT, False)])
+def test_progress_is_told_where_the_page_shows_it(cup, pages, level, is_told):
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": level})
+    pages.add("", cup.ravens)
+    cup.sent(cup.ravens)
+    factories.claimed(factories.box())
+    Delivery.objects.update(tests_done=1, tests=9)
+    pages.poll()
+
+    Delivery.objects.update(tests_done=F("tests_done") + 1)
+
+    assert bool(pages.poll()) is is_told
+
+
+def test_one_verdict_sends_one_row(cup, pages):
+    ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
+    cup.judged(cup.otters, "Accepted")
+    board = pages.add("/scoreboard")
+    pages.poll()
+
+    cup.judged(cup.ravens, "Accepted")
+    pages.poll()
+
+    otters, ravens, foxes = dict(board.events)["rows"]["results"]
+    assert (otters, foxes) == (0, 1)
+    assert "Ravens" in ravens
+
+
+def test_a_page_that_its_reader_could_not_open_gets_no_stream(cup, pages, monkeypatch):
+    queries = ["kind=contest", "kind=hall&from=7", "kind=hall&from=x", "kind=scoreboard&group=nowhere"]
+    refused = [Subscription.of(Reader(), QueryDict(query)) for query in queries]
+    odd = Subscription.of(Reader(), QueryDict("kind=scoreboard&page=-1&language=xx&q=%00"))
+    too_many = Subscription.of(Reader(), QueryDict("kind=scoreboard"))
+    monkeypatch.setattr(watch, "MOST_BOARD_PAGES", len(refused) + 1)
+
+    found = watch.ContestWatch("cup").poll([*refused, odd, too_many], urgent=(), is_regular=True)
+
+    assert found.refused == {*refused, too_many}
+    assert list(found.pages) == [odd]
+
+
+def test_without_the_asgi_server_there_is_no_stream_and_a_public_problem_wants_none(cup, pages):
+    visitor = cup.browser(Role.PUBLIC)
+
+    assert visitor.get("/contests/cup/events?kind=scoreboard").status_code == 204
+    assert not elements(visitor.get("/contests/cup/problems/A"), "#stream")
