@@ -29,7 +29,11 @@ class BoardPage:
     @property
     def positions(self) -> list[int]:
         """Return the rows to show. The reader's own is on every page."""
-        return sorted({*self.page, *([] if self.own is None else [self.own])})
+        return sorted({*self.page.object_list, *([] if self.own is None else [self.own])})
+
+    @property
+    def group_query(self) -> str:
+        return query_for(self.query.get("group"))
 
     @property
     def numbers(self) -> list[int | None]:

@@ -91,7 +91,7 @@ def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server,
     ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
     clarifications.message(cup.ravens, "Your keyboard is on its way.", by="user:1")
     server.start()
-    own.get_by_text("2 of 3 solved it").wait_for()
+    own.get_by_text("2 of 3 solved it").wait_for(state="attached")
     # The database's connections end as in a failover, and a change comes that nobody announces.
     with connection.cursor() as cursor:
         cursor.execute(OTHERS)

@@ -21,7 +21,7 @@ from contests.site.live.snapshot import Snapshot
 from contests.site.live.subscription import PageKind, Subscription
 from contests.site.scoreboard import has_table
 
-TEAMS_A_SECOND = 100
+TEAMS_A_SECOND = 50
 """So many teams' pages are checked in turn, for what nobody announces: a place, or a ruling of the jury."""
 CHECK_SECONDS = (2, 30)
 """The shortest and the longest time between two such checks of one page."""
