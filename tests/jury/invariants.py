@@ -88,7 +88,7 @@ def judgements_have_their_points(session: Session) -> None:
     for submission in contest.submissions:
         is_listed = contest.counts(submission) and submission.team not in contest.disqualified
         if is_listed and submission.verdict and not submission.is_late:
-            found, right = scores.get(submission.at), points_of(submission)
+            found, right = scores.get(submission.at), points_of(contest, submission)
             session.expect(Rule.AS_THE_MODEL, not _differs(found, right), f"The judgement of {submission} has {found}, not {right}.")
 
 
@@ -112,8 +112,8 @@ def _expect_teams_page(session: Session, team: str) -> None:
         session.expect(Rule.ONE_FORMAT, POINTS.fullmatch(number), f"The page of {team} writes {number} points.")
     deadlines = {datetime.fromisoformat(one["data-time"]) for one in shown.select(".part time")}
     for part in (part for part in times.parts if deadlines and times.shows(part, team, session.now)):
-        end = times.end_of(team, part)
-        session.expect(Rule.AS_THE_MODEL, end in deadlines, f"The page of {team} does not give {end} for {times.parts[part].title}.")
+        for end in (times.end_of(team, part), times.closing(team, part)):
+            session.expect(Rule.AS_THE_MODEL, end in deadlines, f"The page of {team} does not give {end} for {times.parts[part].title}.")
 
 
 def _board_for(session: Session, team: str | None) -> Board:
@@ -122,9 +122,10 @@ def _board_for(session: Session, team: str | None) -> Board:
     letters = contest.letters_for(team, session.now)
     if contest.hides_scoreboard:
         return {}
-    board = scoreboard(contest, letters, contest.times.freeze if contest.times.is_frozen(session.now) else None)
+    withheld = contest.withheld(session.now)
+    board = scoreboard(contest, letters, contest.times.freeze if contest.times.is_frozen(session.now) else None, withheld=withheld)
     if team in board:
-        board[team] = scoreboard(contest, letters)[team]._replace(place=board[team].place)
+        board[team] = scoreboard(contest, letters, withheld=withheld)[team]._replace(place=board[team].place)
     return board
 
 
@@ -147,6 +148,10 @@ def the_public_api_tells_nothing_early(session: Session) -> None:
     document = session.api("scoreboard", reader=session.public)
     found = board_in_api(document, teams=session.api_teams, letters=session.api_letters)
     _expect_readers_board(session, "the public's Contest API", found, None)
+    if withheld := contest.withheld(session.now):
+        letters = {one["id"]: session.api_letters[one["problem_id"]] for one in session.api("submissions", reader=session.public)}
+        judged = {letters[one["submission_id"]] for one in session.api("judgements", reader=session.public)}
+        session.expect(Rule.NO_RESULT_EARLY, judged.isdisjoint(withheld), f"The public gets judgements of {sorted(judged)} in an exam.")
     if times.is_frozen(session.now) and contest.submissions:
         sent = {one["id"]: one["time"] for one in session.api("submissions", reader=session.public)}
         for judgement in session.api("judgements", reader=session.public):

@@ -113,10 +113,22 @@ class Contest:
     problems: list[Problem] = field(default_factory=list)
     submissions: list[Submission] = field(default_factory=list)
     rejudgings: list[Rejudging] = field(default_factory=list)
+    is_exam: bool = False
 
     def letters_for(self, team: str | None, now: datetime) -> set[str]:
         """Return the problems that a team, or the public, may read."""
         return {problem.letter for problem in self.problems if self.times.shows(problem.part, team, now)}
+
+    def withheld(self, now: datetime) -> set[str]:
+        """Return the problems of an exam that somebody can still work on."""
+        if not self.is_exam:
+            return set()
+        running = {part for part in self.times.parts if now < self.times.last_end(part)}
+        return {problem.letter for problem in self.problems if problem.part in running}
+
+    def share_kept(self, submission: Submission) -> float:
+        """Return the share of its points that a submission keeps as late work."""
+        return 1 - self.times.deduction(submission.team, submission.problem.part, submission.at) / 100
 
     def sent_at(self, submission: Submission) -> datetime:
         """Return when a submission is taken as sent. A late one that the jury lets count came just before the end."""
@@ -124,19 +136,20 @@ class Contest:
         if not submission.is_late:
             return submission.at
         has_own_time = self.times.start_of(team, part) or self.times.extra_of(team, part)
-        end = self.times.end_of(team, part) if has_own_time else self.times.end
+        takes_late_work = len(self.times.late_days(team, part)) > 1
+        end = self.times.closing(team, part) if has_own_time or takes_late_work else self.times.end
         return min(submission.at, end - INSTANT)
 
     def is_in_time(self, submission: Submission) -> bool:
         """Return True if a submission was sent within its team's time, as that is now."""
         team, part = submission.team, submission.problem.part
         start = self.times.start_of(team, part) if self.times.parts[part].window else self.times.opening(part)
-        return start is not None and start <= submission.at < self.times.end_of(team, part)
+        return start is not None and start <= submission.at < self.times.closing(team, part)
 
     def counts(self, submission: Submission) -> bool:
         team, part = submission.team, submission.problem.part
         start = max(self.times.start, self.times.start_of(team, part) or self.times.start)
-        is_in_time = submission.is_late or submission.at < self.times.end_of(team, part)
+        is_in_time = submission.is_late or submission.at < self.times.closing(team, part)
         return not submission.is_left_out and is_in_time and self.sent_at(submission) >= start
 
     def clock_of(self, submission: Submission) -> timedelta:

@@ -31,6 +31,7 @@ def _claims(contest: Contest, said: str, now: datetime) -> Iterator[tuple[str, b
         rf"The time of (\w+)(?: in {PART})? ends at {MOMENT}": (
             lambda team, title, at: times.end_of(team, parts.get(title, only_part)) == read(at)
         ),
+        rf"Late work(?: in {PART})? counts until {MOMENT}": lambda title, at: times.closing(None, parts.get(title, only_part)) == read(at),
         rf"{LETTERS} opens? now\.": lambda letters: set(letters.split(", ")) <= public,
         rf"{LETTERS} (?:is|are) hidden again\.": lambda letters: readable.isdisjoint(letters.split(", ")),
         rf"The scoreboard freezes at {MOMENT}": lambda at: times.freeze == read(at),
@@ -53,6 +54,8 @@ class Change:
         self.session = session
         self.before = deepcopy(contest.times)
         self.counted = set(filter(contest.counts, contest.submissions))
+        self.shares = {one: contest.share_kept(one) for one in self.counted}
+        self.withheld = {one for one in self.counted if one.problem.letter in contest.withheld(session.now)}
         self.readable = {team: contest.letters_for(team, session.now) for team in (None, *contest.teams)}
         self.outcome = Outcome(is_saved=True)
 
@@ -92,10 +95,21 @@ class Change:
             self._expect(Rule.WORDS_COME_TRUE, is_true, f"'{sentence}' is not true of {contest.times}.")
         lost = [one for one in self.counted if not contest.counts(one)]
         self.expect("The number that stop counting", len(lost), self.outcome.number(r"(\d+) submissions? will stop counting"))
+        self._expect_points_to_stay()
         self._expect_no_opening(opens)
         self._expect_no_part_called_off()
         if not reveals:
             self._expect_freeze_to_stay()
+
+    def _expect_points_to_stay(self) -> None:
+        """No submission loses points, and no result of an exam appears, unless the dialog says so."""
+        contest = self.session.contest
+        staying = [one for one in self.counted if contest.counts(one)]
+        if any(contest.share_kept(one) < self.shares[one] for one in staying):
+            self.expect_said("The deduction for late work rises", "A submission loses more for being late.")
+        withheld = contest.withheld(self.session.now)
+        if any(one in self.withheld and one.problem.letter not in withheld for one in staying):
+            self.expect_said("The exam's results of .* are shown now", "Results of the exam have appeared.")
 
     def _expect_no_opening(self, asked: Collection[str]) -> None:
         contest = self.session.contest
@@ -122,7 +136,7 @@ class Change:
         contest = self.session.contest
         late = [one for one in contest.submissions if one.is_left_out_as_late and one.problem.part in parts and one.team in teams]
         in_time = [one for one in late if contest.is_in_time(one)]
-        if any(one.at >= self.before.end_of(one.team, one.problem.part) for one in in_time):
+        if any(one.at >= self.before.closing(one.team, one.problem.part) for one in in_time):
             self.expect_said(r"\d+ submissions? came too late", f"{len(in_time)} late submissions lie before the deadline now.")
         if said := self.outcome.number(r"(\d+) submissions? came too late, but"):
             self.expect("The number of late submissions before the deadline", len(in_time), said)

@@ -43,8 +43,13 @@ def _capped(problem: Problem, points: float) -> float:
     return points if problem.worth is None else min(points, problem.worth)
 
 
-def points_of(submission: Submission) -> float:
-    """Return what a submission gives by itself. Points by hand keep their share of the problem's worth."""
+def points_of(contest: Contest, submission: Submission) -> float:
+    """Return what a submission gives by itself, after the deduction for late work."""
+    return _points_in_time(submission) * contest.share_kept(submission)
+
+
+def _points_in_time(submission: Submission) -> float:
+    """Return what a submission would give before its deadline. Points by hand keep their share of the problem's worth."""
     problem, ruling, judging = submission.problem, submission.ruling, submission.judging
     if ruling is None:
         return _capped(problem, judging.report.score * _rate(problem, judging.version.package))
@@ -63,9 +68,13 @@ def _subtasks_of(submission: Submission) -> tuple[Version, tuple[float, ...]] | 
     return (version, report.group_scores) if adds_up and fits else None
 
 
-def _best_of_subtasks(problem: Problem, judged: list[Submission]) -> float:
+def _best_of_subtasks(contest: Contest, problem: Problem, judged: list[Submission]) -> float:
     """Return the best total over the lists of subtasks that these submissions met, and that of the present package."""
-    lists = [found for found in map(_subtasks_of, judged) if found]
+    lists = []
+    for submission in judged:
+        if found := _subtasks_of(submission):
+            version, scores = found
+            lists.append((version, [score * contest.share_kept(submission) for score in scores]))
     best: dict[object, float] = {}
     for version, scores in lists:
         for identity, score in zip(version.identities, scores, strict=True):
@@ -75,13 +84,13 @@ def _best_of_subtasks(problem: Problem, judged: list[Submission]) -> float:
     return _capped(problem, max(totals))
 
 
-def _points(scoring: str, problem: Problem, judged: list[Submission]) -> float:
+def _points(contest: Contest, problem: Problem, judged: list[Submission]) -> float:
     if not judged:
         return 0
-    if scoring == "last":
-        return points_of(judged[-1])
-    best = max(map(points_of, judged))
-    return max(best, _best_of_subtasks(problem, judged)) if scoring == "subtasks" else best
+    if contest.scoring == "last":
+        return points_of(contest, judged[-1])
+    best = max(points_of(contest, submission) for submission in judged)
+    return max(best, _best_of_subtasks(contest, problem, judged)) if contest.scoring == "subtasks" else best
 
 
 def _is_pending(contest: Contest, submission: Submission, frozen_since: datetime | None) -> bool:
@@ -106,16 +115,19 @@ def cell_of(contest: Contest, team: str, problem: Problem, frozen_since: datetim
             return Cell(1, len(judged) + 1, pending, contest.clock_of(submission) // MINUTE)
         elif submission.verdict != "Compilation error":
             judged.append(submission)
-    points = 0 if contest.scoring == "icpc" else _points(contest.scoring, problem, judged)
+    points = 0 if contest.scoring == "icpc" else _points(contest, problem, judged)
     return Cell(points, len(judged), pending)
 
 
-def scoreboard(contest: Contest, letters: Collection[str], frozen_since: datetime | None = None) -> dict[str, Row]:
-    """Return each team's row, for a reader who sees these problems."""
+def scoreboard(
+    contest: Contest, letters: Collection[str], frozen_since: datetime | None = None, *, withheld: Collection[str] = ()
+) -> dict[str, Row]:
+    """Return each team's row, for a reader who sees these problems, but no result of those that are `withheld`."""
+    hidden_since = dict.fromkeys(letters, frozen_since) | dict.fromkeys(withheld, contest.times.start)
     problems = [problem for problem in contest.problems if problem.letter in letters]
     rows, merits = {}, {}
     for team in contest.teams.keys() - contest.disqualified:
-        cells = {problem.letter: cell_of(contest, team, problem, frozen_since) for problem in problems}
+        cells = {problem.letter: cell_of(contest, team, problem, hidden_since[problem.letter]) for problem in problems}
         total = sum(cell.points for cell in cells.values())
         solved = [cell for cell in cells.values() if cell.minute is not None]
         minutes = sum(cell.minute + PENALTY_MINUTES * (cell.tries - 1) for cell in solved)
@@ -136,7 +148,7 @@ def first_to_solve(contest: Contest, problem: Problem) -> str | None:
             has_solved = False
         else:
             so_far = [one for one in tries[: position + 1] if one.team == submission.team]
-            has_solved = round(_points(contest.scoring, problem, so_far), 2) >= round(problem.worth, 2)
+            has_solved = round(_points(contest, problem, so_far), 2) >= round(problem.worth, 2)
         if has_solved:
             return submission.team
     return None

@@ -15,7 +15,7 @@ from tests.jury.dialogs import Outcome, form_with, page, shown_moment, values_in
 from tests.jury.model import Contest
 from tests.jury.readings import length_of
 from tests.jury.runner import Runner
-from tests.jury.timetable import MINUTE, Part
+from tests.jury.timetable import MINUTE, LateTerms, Part
 
 UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 
@@ -26,7 +26,7 @@ class Rule(StrEnum):
     FIRST_TO_SOLVE = "the first to solve is who first had all points"
     ONE_FORMAT = "points have all their digits and at most two decimals"
     NO_PROBLEM_EARLY = "nobody sees a problem early"
-    NO_RESULT_EARLY = "nobody sees a frozen result early"
+    NO_RESULT_EARLY = "nobody sees a result of a freeze or an exam early"
     PARTS_INSIDE = "no part lies outside the contest"
     WORDS_COME_TRUE = "the dialog's words come true"
     NOTHING_UNSAID = "the dialog says what follows"
@@ -121,4 +121,5 @@ class Session:
         for part in times.parts:
             shown = values_in(form_with(page(self.jury, f"/admin/contests/round/{part}/adjust/")))
             start, deadline = shown_moment(shown["opens_at"]), shown_moment(shown["closes_at"])
-            times.parts[part] = Part(shown["title"], start, deadline, length_of(shown["length"]))
+            late = LateTerms(int(shown["late_percent"]), int(shown["late_days"])) if shown.get("late_days") else None
+            times.parts[part] = Part(shown["title"], start, deadline, length_of(shown["length"]), late)

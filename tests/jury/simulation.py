@@ -6,7 +6,7 @@ from tests.jury.invariants import check_all
 from tests.jury.opening import prepare
 from tests.jury.packages import Shape
 from tests.jury.session import Session
-from tests.jury.steps import judging, parts, rulings, times
+from tests.jury.steps import judging, late_work, parts, rulings, times
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
@@ -21,8 +21,10 @@ def weights(session: Session) -> dict[Callable, float]:
     is_frozen = timetable.is_frozen(session.now)
     has_work = bool(contest.submissions)
     has_points = contest.scoring != "icpc"
+    takes_late_work = any(timetable.deadline(part) <= session.now < timetable.closing(None, part) for part in timetable.parts)
+    has_late_terms = any(part.late for part in timetable.parts.values())
     return {
-        judging.submit: 14 * is_running + 3 * is_over + 0.5 * is_coming,
+        judging.submit: 14 * (is_running or takes_late_work) + 3 * is_over + 0.5 * is_coming,
         judging.replace_package: 1 + (4 * has_points + 1) * has_work,
         judging.rejudge: 2.5 * has_work,
         judging.settle_rejudging: 3 * any(one.state in {"on hold", "applied"} for one in contest.rejudgings),
@@ -33,7 +35,7 @@ def weights(session: Session) -> dict[Callable, float]:
         rulings.change_points: 3 * (has_points and any(one.package.shape is Shape.PASS_FAIL for one in contest.problems)),
         rulings.change_scoring: 0.4 * has_points,
         rulings.disqualify_or_reinstate: 2 if contest.disqualified else 0.7,
-        times.wait: 4,
+        times.wait: 4 + 4 * has_late_terms,
         times.change_times: 2.5 * is_running + 5 * is_coming + 8 * is_over,
         times.postpone_by_api: 1.5 * is_coming,
         times.start_now: 6 * is_coming,
@@ -48,6 +50,8 @@ def weights(session: Session) -> dict[Callable, float]:
         parts.move_problem: 0.8 * (len(timetable.parts) > 1),
         parts.start_window: 9 * bool(parts.waiting_windows(session)),
         parts.give_extra_time: 1.5 + 1.5 * is_over,
+        late_work.set_late_terms: (2 if has_late_terms else 6) * has_points,
+        late_work.switch_exam: 1,
     }
 
 

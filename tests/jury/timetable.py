@@ -2,9 +2,18 @@
 
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from typing import NamedTuple
 
 MINUTE = timedelta(minutes=1)
+DAY = timedelta(days=1)
 NO_TIME = timedelta()
+
+
+class LateTerms(NamedTuple):
+    """Each begun day after the deadline costs so many `percent`, for so many `days`."""
+
+    percent: int
+    days: int
 
 
 @dataclass(frozen=True)
@@ -15,6 +24,7 @@ class Part:
     start: datetime | None = None
     deadline: datetime | None = None
     window: timedelta | None = None
+    late: LateTerms | None = None
 
 
 @dataclass
@@ -48,7 +58,7 @@ class Timetable:
         return self.started.get((team, part)) if self.parts[part].window else None
 
     def end_of(self, team: str | None, part: str) -> datetime:
-        """Return from when on a team is too late. Its window stands still in an interruption."""
+        """Return a team's deadline. Its window stands still in an interruption."""
         extra, started = self.extra_of(team, part), self.start_of(team, part)
         latest = self.deadline(part) + extra
         if started is None:
@@ -59,9 +69,30 @@ class Timetable:
                 end += resumed - max(stopped, started)
         return min(end, latest)
 
+    def late_days(self, team: str | None, part: str) -> list[datetime]:
+        """Return a team's deadline and the end of each day of late work. Interruptions make a day longer."""
+        edges, terms = [self.end_of(team, part)], self.parts[part].late
+        if terms is None or self.is_called_off(part):
+            return edges
+        for _ in range(terms.days):
+            edge = edges[-1] + DAY
+            while missing := DAY - (self.played(edge) - self.played(edges[-1])):
+                edge += missing
+            edges.append(edge)
+        return edges
+
+    def closing(self, team: str | None, part: str) -> datetime:
+        """Return from when on a team is too late, even for late work."""
+        return self.late_days(team, part)[-1]
+
+    def deduction(self, team: str, part: str, moment: datetime) -> int:
+        """Return the percent that work loses. After the last day it loses as much as on that day."""
+        begun = sum(edge <= moment for edge in self.late_days(team, part)[:-1])
+        return min(100, begun * self.parts[part].late.percent) if begun else 0
+
     def last_end(self, part: str) -> datetime:
         """Return when a part is over for everybody."""
-        return max([self.deadline(part), *(self.end_of(team, part) for team, _ in self.extra)])
+        return max([self.closing(None, part), *(self.closing(team, part) for team, _ in self.extra)])
 
     def shows(self, part: str, team: str | None, now: datetime) -> bool:
         """Return True if a team, or the public, may read a part's problems."""
@@ -87,5 +118,5 @@ class Timetable:
         teams = {None, *(team for team, _ in (*self.started, *self.extra))}
         found = {self.start, self.end, self.freeze, self.reveal, *(moment for stop in self.stops for moment in stop)}
         found |= {self.opening(part) for part in self.parts}
-        found |= {self.end_of(team, part) for team in teams for part in self.parts}
+        found |= {edge for team in teams for part in self.parts for edge in self.late_days(team, part)}
         return found - {None}

@@ -32,7 +32,7 @@ def _send(session: Session, team: str, problem) -> None:
     name = f"program {len(contest.submissions) + 1}"
     form = {"problem": problem.letter, "language": "python3", "code": f"print({name!r})", "key": name}
     is_taken = browser.post(f"/contests/{session.slug}/submit", form).status_code == 302
-    is_late = session.now >= contest.times.end_of(team, problem.part)
+    is_late = session.now >= contest.times.closing(team, problem.part)
     session.note(f"{team} send {name} to {problem.letter}{', late' * is_late}{', refused' * (not is_taken)}")
 
     may_send = problem.letter in contest.letters_for(team, session.now) and team not in contest.disqualified

@@ -1,0 +1,36 @@
+"""Steps that set the terms of late work, and make the contest an exam."""
+
+from tests.jury import dialogs
+from tests.jury.promises import Change
+from tests.jury.session import Session
+from tests.jury.timetable import LateTerms
+
+TERMS = [None, LateTerms(10, 3), LateTerms(25, 1), LateTerms(33, 2), LateTerms(60, 2), LateTerms(0, 1)]
+
+
+def set_late_terms(session: Session) -> None:
+    """Give one part or all of them other terms. A part with personal windows must refuse them."""
+    random, times, change = session.random, session.contest.times, Change(session)
+    key, terms = random.choice(list(times.parts)), random.choice(TERMS)
+    in_all = len(times.parts) > 1 and random.random() < 0.4
+    counts_late = random.random() < 0.5
+    session.note(f"Late work in {'all parts' if in_all else times.parts[key].title}: {terms}{', and count late submissions' * counts_late}")
+    percent, days = terms or ("", "")
+    typed = {"late_percent": percent, "late_days": days, "late_in_all_parts": in_all, "count_late": counts_late}
+    if not change.ask(f"contests/round/{key}/adjust/", **typed):
+        return
+
+    concerned = list(times.parts) if in_all else [key]
+    for other, part in times.parts.items():
+        is_changed = other == key or (other in concerned and not part.window)
+        change.expect(f"Late work in {part.title}", part.late, terms if is_changed else change.before.parts[other].late)
+    change.follow_late_submissions(concerned, session.contest.teams, are_counted=counts_late)
+    change.finish()
+
+
+def switch_exam(session: Session) -> None:
+    contest = session.contest
+    contest.is_exam = not contest.is_exam
+    level = "exam" if contest.is_exam else "failed test"
+    session.note(f"The level of feedback is now: {level}")
+    assert dialogs.send(session.jury, f"/admin/contest/{session.slug}/settings/", {"feedback": level}, having="scoring").is_saved
