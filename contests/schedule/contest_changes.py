@@ -192,7 +192,10 @@ class Reveal(Change):
     asks_to_reveal = True
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
-        if schedule.timetable().overtime_until(now):
+        times = schedule.timetable()
+        if times.overtime_until(now) and times.takes_late_work:
+            raise ExtraTimeRuns("Late work or extra time still counts. Wait for its end, or shorten it.")
+        if times.overtime_until(now):
             raise ExtraTimeRuns
         if not is_frozen(schedule, at=now):
             raise NotFrozen

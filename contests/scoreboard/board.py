@@ -28,13 +28,17 @@ COLORS = (
 
 @dataclass(frozen=True, slots=True)
 class Balloon:
-    """A problem as teams know it: its letter, title and colour. `points` are those of a full solution; None without a highest score."""
+    """A problem as teams know it: its letter, title and colour. `points` are those of a full solution; None without a highest score.
+
+    `is_withheld` while an exam hides its results from the board's readers.
+    """
 
     id: str
     letter: str
     title: str
     color: str
     points: float | None = 100
+    is_withheld: bool = False
 
 
 @dataclass(frozen=True)
@@ -113,7 +117,10 @@ def board_of(activity: Activity, access: Access, *, now: datetime, group: str | 
 
 def _board(live: LiveContest, access: Access, now: datetime, group: str | None) -> Board:
     tasks = [task for task in live.tasks if access.shows(task.round, at=now)]
+    withheld = frozenset(str(task.lane_id) for task in tasks if not access.shows_results(task.round_id))
     balloons = tuple(balloon(task, place) for place, task in enumerate(tasks))
+    if withheld:
+        balloons = tuple(replace(one, is_withheld=one.id in withheld) for one in balloons)
     shown = {one.id for one in balloons}
     problems = {problem.id: problem for problem in live.problems(before=access.frozen_since) if problem.id in shown}
     if live.rules.scoring in POINTS:
@@ -123,7 +130,7 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
         hidden_from=None if access.frozen_since is None else access.frozen_since - live.start,
         group=group,
         has_teams=access.scoreboard,
-        withheld=frozenset(str(task.lane_id) for task in tasks if not access.shows_results(task.round_id)),
+        withheld=withheld,
     )
     rows = live.ranking(view, earlier=now.replace(second=0, microsecond=0) - RECENTLY - live.start)
     groups = tuple(sorted(+live.groups)) if access.scoreboard else ()

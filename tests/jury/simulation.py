@@ -6,7 +6,7 @@ from tests.jury.invariants import check_all
 from tests.jury.opening import prepare
 from tests.jury.packages import Shape
 from tests.jury.session import Session
-from tests.jury.steps import judging, late_work, parts, rulings, times
+from tests.jury.steps import editing, judging, late_work, parts, rulings, times
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
@@ -26,6 +26,7 @@ def weights(session: Session) -> dict[Callable, float]:
     return {
         judging.submit: 14 * (is_running or takes_late_work) + 3 * is_over + 0.5 * is_coming,
         judging.replace_package: 1 + (4 * has_points + 1) * has_work,
+        editing.edit_problem: 2.5,
         judging.rejudge: 2.5 * has_work,
         judging.settle_rejudging: 3 * any(one.state in {"on hold", "applied"} for one in contest.rejudgings),
         rulings.set_verdict: 3 * has_work,

@@ -58,7 +58,8 @@ def test_a_pupil_reads_the_rule_before_and_the_deduction_after(cup, jury, clock,
     solved(cup, cup.otters)
 
     clock.forward(hours=26)
-    assert "Work that you send now loses 20% of its points" in words(pupil.get("/contests/cup"))
+    assert "Work that you send now loses 20% of its points" in words(pupil.get("/contests/cup/problems/A"))
+    assert "Late work counts until" in words(jury.get("/admin/contest/cup/"))
     sent = solved(cup, cup.ravens)
 
     assert texts(pupil.get(f"/contests/cup/submissions/{sent.id}"), ".facts span")[::2] == ["80 of 100 points", "2 days late: 20% deducted"]
@@ -66,6 +67,7 @@ def test_a_pupil_reads_the_rule_before_and_the_deduction_after(cup, jury, clock,
     told = pupil.get(f"{API}/submissions/{sent.id}").json()
     assert (told["score"], told["points"], told["daysLate"], told["deductionPercent"], told.get("late")) == (100, 80, 2, 20, None)
     assert [one["score"] for one in pupil.get("/api/ccs/contests/cup/judgements").json()] == [100, 80]
+    assert "Late work 2 days: 20% is deducted" in words(jury.get(f"/admin/contest/cup/submissions/{sent.id}/"))
     assert grades(jury) == {"Otters": ("100", ""), "Ravens": ("80", "late work: A")}
     document = publish(cup.activity)
     assert (document["version"], document["despite"]) == (4, ["open"])
