@@ -52,7 +52,7 @@ class Plan:
     results_hidden: int
     deductions_raised: int = 0
     deductions_lowered: int = 0
-    """How many submissions lose more, or less, for being late work."""
+    """The numbers of submissions that lose more, or less, for being late work."""
     exam_results_revealed: int = 0
     exam_results_hidden: int = 0
 

@@ -1,11 +1,11 @@
-"""What a team may read of a runner's report on its submission."""
+"""Choose what a team may read of a runner's report on its submission."""
 
 from dataclasses import replace
 from typing import Any
 
 from contests.access import FeedbackAccess, feedback_for
 from contests.models import Activity, ContestSubmission
-from contests.site.sample_runs import FailedRun, ReportedRuns, without_sandbox_folder
+from contests.site.sample_runs import ReportedRuns, without_sandbox_folder
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
 from contests.standings.points import Problem
@@ -30,7 +30,7 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
         samples = _shown(leading_samples(details.tests), None)
         return {"compiler": _compiler_log(report), "tests": samples, **_failures(job, sent, samples, FeedbackAccess(samples=True))}
     allowed = feedback_for(viewer.contest.feedback_level, viewer.role)
-    readable = [test for test in details.tests if (allowed.samples if test.is_sample else allowed.tests)]
+    readable = [test for test in details.tests if _is_readable(test, allowed)]
     tests = _shown(readable, None if problem else report.get("failedTest"))
     with_points = in_points(details.subtasks, sent, problem) if problem and shows_verdict(sent) else ()
     subtasks = with_points or details.subtasks
@@ -46,6 +46,10 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
     }
 
 
+def _is_readable(test: Test, allowed: FeedbackAccess) -> bool:
+    return allowed.samples if test.is_sample else allowed.tests
+
+
 def _compiler_log(report: dict[str, Any]) -> str:
     compilation = report.get("compilation")
     if not isinstance(compilation, dict):
@@ -55,12 +59,12 @@ def _compiler_log(report: dict[str, Any]) -> str:
 
 def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allowed: FeedbackAccess) -> dict[str, Any]:
     """Return the runs on failed samples and, if allowed, on the first failed test. `hidden_test` is that one, if it has no data to show."""
-    failed = sorted((test for test in tests if test.status != ACCEPTED), key=lambda test: test.no)
+    failed = [test for test in tests if test.status != ACCEPTED]
     if job is None or not failed:
         return {}
     reported = ReportedRuns(job, sent.lane.config)
-    runs: list[FailedRun] = [run for test in failed if (run := reported.on_sample(test))]
-    first = failed[0]
+    runs = list(filter(None, map(reported.on_sample, failed)))
+    first = min(failed, key=lambda test: test.no)
     if not allowed.failed_test_data or any(run.test is first for run in runs):
         return {"runs": runs}
     if secret := reported.on_secret_test(first):
@@ -76,4 +80,6 @@ def _for_team(contest: Activity, details: Details) -> Details:
 def _shown(tests: list[Test], deciding: Any) -> list[Test]:
     """Leave out what did not run, and what happened to run beside the test that decided: another team would not see it."""
     ran = [test for test in tests if test.status != SKIPPED]
-    return [test for test in ran if test.no <= deciding] if isinstance(deciding, int) else ran
+    if not isinstance(deciding, int):
+        return ran
+    return [test for test in ran if test.no <= deciding]

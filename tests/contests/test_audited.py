@@ -15,6 +15,7 @@ from contests import publishing
 from contests.audited import audited_of
 from contests.errors import ResultsUnproved
 from contests.models import Activity, Assignment, Interruption, Participant, PersonalTime, WindowLength
+from contests.models.contests import LatePeriod
 from contests.pools.routing import configure
 from contests.publishing import Override
 from contests.standings import Scoring
@@ -113,6 +114,7 @@ def test_an_audit_names_any_column_that_results_are_computed_from(finished, stud
     VersionFacts.objects.create(version=ProblemVersion.objects.get(), tests=1, max_score=10, subtasks=subtasks)
     part = {"activity": finished.activity, "round": finished.activity.rounds.get()}
     WindowLength.objects.create(**part, minutes=300)
+    LatePeriod.objects.create(**part, percent_per_day=10, days=3)
     PersonalTime.objects.create(**part, team=Participant.objects.get(), started_at=Now() - timedelta(hours=1), extra_minutes=5)
     equal()
     unconstrained("judging_job", "job_holds")

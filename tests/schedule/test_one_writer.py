@@ -13,11 +13,21 @@ ALLOWED = {
     "contests/submissions/erase.py": ["personal_times.update"],
 }
 COLUMNS = {"opens_at", "closes_at", "freeze_at", "thaw_at", "extra_minutes"}
-TABLES = {"Interruption", "WindowLength", "PersonalTime", "CountdownPause", "interruptions", "personal_times", "window_length"}
+TABLES = {
+    "Interruption",
+    "WindowLength",
+    "PersonalTime",
+    "CountdownPause",
+    "LatePeriod",
+    "late_period",
+    "interruptions",
+    "personal_times",
+    "window_length",
+}
 WRITES = {"create", "update", "update_or_create", "get_or_create", "bulk_create", "bulk_update", "save", "delete"}
 BUILDERS = {"Activity", "Round", "setattr"}
 SQL = re.compile(
-    r"(update|insert\s+into|delete\s+from)\s+contests_(interruption|windowlength|personaltime|countdownpause)\b"
+    r"(update|insert\s+into|delete\s+from)\s+contests_(interruption|windowlength|lateperiod|personaltime|countdownpause)\b"
     rf"|update\s+contests_(activity|round)\b[^;]*\b({'|'.join(COLUMNS)})\s*=",
     re.IGNORECASE,
 )

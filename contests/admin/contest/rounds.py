@@ -82,7 +82,7 @@ class PartForm(TimeChange):
         if late:
             self.initial.update(late_days=late.days, late_percent=late.percent_per_day)
         elif self.contest.scoring == Scoring.ICPC:
-            # There are no points to deduct.
+            # ICPC rules give no points that could be deducted.
             del self.fields["late_days"], self.fields["late_percent"]
         if "late_days" not in self.fields or not others.exists():
             del self.fields["late_in_all_parts"]
