@@ -68,6 +68,9 @@ def the_jurys_boards_agree(session: Session) -> None:
     }
     for source, board in boards.items():
         expect_board(session, source, board, expected)
+    judged = [one for one in contest.submissions if one.verdict and contest.counts(one)]
+    if contest.scoring != "icpc" and any(contest.share_kept(one) < 1 and points_of(contest, one) for one in judged):
+        session.tally["deductions"] += 1
 
 
 def first_to_solve_had_all_points(session: Session) -> None:

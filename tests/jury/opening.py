@@ -23,6 +23,8 @@ PASSWORD = "abcde-fghjk-mnpqr"
 
 def prepare(session: Session, kind: str) -> None:
     _create(session, kind)
+    if kind == "class":
+        _set_homework(session)
     if session.random.random() < 0.6:
         add_part(session)
     for letter in "AB" if session.random.random() < 0.5 else "ABC":
@@ -46,6 +48,15 @@ def _create(session: Session, kind: str) -> None:
     session.tool = Client(headers={"Authorization": "Basic " + base64.b64encode(f"tool:{secret}".encode()).decode()})
     [part] = session.ids_on("problems/", "round")
     session.contest = Contest(SCORING[kind], hides_scoreboard, Timetable(start, start, parts={part: Part("")}))
+    session.read_times()
+
+
+def _set_homework(session: Session) -> None:
+    """Let the first part end early and take late work, so that even a short play has some."""
+    times = session.contest.times
+    [part], deadline = times.parts, times.start + session.random.choice([5, 10, 20]) * MINUTE
+    session.note(f"The deadline is {deadline:%d %H:%M}, and late work loses 15% on each of 3 days")
+    session.do(f"contests/round/{part}/adjust/", closes_at=typed_moment(deadline), late_percent=15, late_days=3)
     session.read_times()
 
 
