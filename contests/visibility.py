@@ -96,7 +96,8 @@ def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -
         found = found.select_related("team__disqualification")
     else:
         jobs = _attempts_shown_to(author, withheld)
-    return _listed(found, withheld).prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
+    found = _listed(found, withheld).select_related("assignment")
+    return found.prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
 
 
 def latest_submissions(team: Participant, times: Timetable, *, count: int, lane: UUID | None = None) -> list[ContestSubmission]:
@@ -128,7 +129,9 @@ def _latest(
     found = ContestSubmission.objects.filter(contest=contest, team=team)
     if in_one_lane:
         found = found.filter(lane=lane)
-    return _listed(found, withheld).newest(count)
+    # A list shows little of the queue's row, and reading columns is most of this query's cost.
+    own = [field.name for field in ContestSubmission._meta.concrete_fields]
+    return _listed(found, withheld).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
 
 
 @prepared
@@ -143,7 +146,7 @@ def _counted(contest: Parameter, team: Parameter) -> QuerySet[ContestSubmission,
 
 
 def _listed(found: ContestSubmissionQuerySet, withheld: tuple[UUID, ...]) -> ContestSubmissionQuerySet:
-    found = found.existing().select_related("submission", "assignment", "manual_verdict")
+    found = found.existing().select_related("submission", "manual_verdict")
     return found.annotate(contested=Q(lane__in=withheld)).order_by("-created_at", "-id")
 
 

@@ -10,7 +10,7 @@ from django.utils.translation import gettext_noop
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from contests import clarifications
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, Clarification
 from contests.models.clarifications import Category
 from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of
@@ -78,7 +78,9 @@ def news(request: HttpRequest, slug: str) -> HttpResponse:
     return render(request, "site/news.html", context)
 
 
-def unread(viewer: Viewer) -> dict[str, Any]:
-    """Return what a team has not read yet."""
-    rows = clarifications.unread_by(viewer.team, viewer.timetable) if viewer.team else []
+def unread(viewer: Viewer, *, among: list[Clarification] | None = None) -> dict[str, Any]:
+    """Return what a team has not read yet. A caller that has read all of its clarifications passes them as `among`."""
+    if among is None:
+        among = clarifications.unread_by(viewer.team, viewer.timetable) if viewer.team else []
+    rows = [row for row in among if getattr(row, "unread", False)]
     return {"viewer": viewer, "contest": viewer.contest, "unread": rows}

@@ -140,18 +140,19 @@ def overview(viewer: Viewer) -> dict[str, Any]:
     sent = latest_submissions(team, viewer.timetable, count=SHOWN)
     latest = entries(viewer, sent, shown)
     listed = tasks(shown, own)
+    clarifications = latest_for(team, viewer.timetable, count=SHOWN)
     return {
         "board": shown,
         "row": shown.row_of(team.id) if shown.has_results else None,
         "reached": reached(own, shown) if own else "",
         "tasks": listed,
         "sections": by_part(viewer, listed),
-        "clarifications": latest_for(team, viewer.timetable, count=SHOWN),
+        "clarifications": clarifications,
         "submissions": latest,
         "sent": len(sent) if len(sent) < SHOWN else count_submissions(team),
         "timeline": timeline_of(viewer),
         "final": final_of(viewer, shown),
-        **unread(viewer),
+        **unread(viewer, among=clarifications if len(clarifications) < SHOWN else None),
     }
 
 

@@ -4,13 +4,14 @@ Such a part sees nothing but its values, so it cannot be stale.
 """
 
 from collections.abc import Hashable, Mapping
+from datetime import UTC
 from functools import lru_cache
 
 from django import template
 from django.db.models import Model
 from django.template.base import FilterExpression, NodeList, Parser, Token, token_kwargs
 from django.template.loader import render_to_string
-from django.utils.timezone import get_current_timezone_name
+from django.utils.timezone import get_current_timezone_name, override
 from django.utils.translation import get_language
 
 from contests.models.options import is_class
@@ -37,7 +38,10 @@ def _rendered(name: str, _language: str | None, _zone: str, **values: Hashable) 
 
 @register.tag
 def remember(parser: Parser, token: Token) -> template.Node:
-    """Compile `{% remember name=value %}`. Up to `{% endremember %}`, the template sees only these values, which must never change."""
+    """Compile `{% remember name=value %}`. Up to `{% endremember %}`, the template sees only these values.
+
+    They must never change. The part has the page's language and a class's words, and its times are in UTC.
+    """
     _name, *arguments = token.split_contents()
     values = token_kwargs(arguments, parser)
     if arguments:
@@ -57,22 +61,17 @@ class RememberNode(template.Node):
 
     def render(self, context: template.Context) -> str:
         values = {name: value.resolve(context) for name, value in self.values.items()}
-        in_class, *locale = _surroundings(context)
+        in_class = bool(context.get("in_class")) or is_class(contest_in(context))
         # 1 and True are equal, and so are a text and the same text as safe HTML.
-        key = (in_class, *locale, *values.values(), *map(type, values.values()))
+        key = (in_class, get_language(), *values.values(), *map(type, values.values()))
         if (kept := self._kept.get(key)) is not None:
             return kept
         if any(isinstance(value, Model) for value in values.values()):
             raise TypeError("A model is equal to its older self, so pass its fields to remember.")
-        rendered = self.nodelist.render(context.new({**values, "in_class": in_class}))
+        with override(UTC):
+            rendered = self.nodelist.render(context.new({**values, "in_class": in_class}))
         if len(self._kept) >= MOST_RENDERINGS:
             self._kept.clear()
         if len(rendered) <= LONGEST_RENDERING:
             self._kept[key] = rendered
         return rendered
-
-
-def _surroundings(context: template.Context) -> tuple[bool, str | None, str]:
-    """Return whether the page has a class's words, its language and its time zone."""
-    in_class = bool(context.get("in_class")) or is_class(contest_in(context))
-    return in_class, get_language(), get_current_timezone_name()

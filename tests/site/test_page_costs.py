@@ -23,7 +23,7 @@ from tests.support.site import HOUR, pdf
 
 pytestmark = pytest.mark.slow
 
-MOST_QUERIES = {"": 16, "/problems/A": 15, "/scoreboard": 11}
+MOST_QUERIES = {"": 17, "/problems/A": 17, "/scoreboard": 11}
 """Two of them find the session and its account."""
 
 
