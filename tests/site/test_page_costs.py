@@ -23,7 +23,7 @@ from tests.support.site import HOUR, pdf
 
 pytestmark = pytest.mark.slow
 
-MOST_QUERIES = {"": 17, "/problems/A": 17, "/scoreboard": 11}
+QUERIES = {"": 16, "/problems/A": 16, "/scoreboard": 11}
 """Two of them find the session and its account."""
 
 
@@ -43,9 +43,9 @@ def test_a_teams_pages_make_few_queries_however_much_they_show(cup):
         clarifications.announce(cup.activity, f"Read {letter} again.", by="user:1")
     team = cup.browser(Role.TEAM)
 
-    counts = {door: len(queries_of(team, door)) for door in MOST_QUERIES}
+    counts = {door: len(queries_of(team, door)) for door in QUERIES}
 
-    assert counts == MOST_QUERIES
+    assert counts == QUERIES
 
 
 def test_the_prepared_queries_find_what_the_querysets_find(cup):
