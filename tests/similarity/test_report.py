@@ -118,7 +118,7 @@ def test_an_erased_team_leaves_the_report(cup, jury):
     assert jury.get(address).status_code == 404
 
 
-def test_an_observer_reads_but_does_not_compare_and_another_organizer_sees_nothing(cup, jury):
+def test_an_observer_reads_the_list_but_no_program_and_another_organizer_sees_nothing(cup, jury):
     send(cup, cup.ravens, ORIGINAL)
     send(cup, cup.otters, ORIGINAL)
     observer = logged_in(StaffFactory(role="observer"))
@@ -129,7 +129,10 @@ def test_an_observer_reads_but_does_not_compare_and_another_organizer_sees_nothi
     run_tasks()
     assert not SimilarityReport.objects.exists()
     (address,) = pairs_on(compared(jury))
-    assert [reader.get(address).status_code for reader in (observer, stranger, cup.browser(Role.TEAM))] == [200, 404, 302]
+    assert [reader.get(address).status_code for reader in (observer, stranger, cup.browser(Role.TEAM))] == [403, 404, 302]
+    listed = observer.get(REPORT)
+    assert "Ravens" in words(listed)
+    assert pairs_on(listed) == []
 
 
 def test_many_equal_programs_do_not_hide_another_pair():

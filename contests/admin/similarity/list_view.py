@@ -34,7 +34,7 @@ class PairRow:
 
 def percent_of(pair: StoredPair) -> int:
     """Round down, so that 100 means that nothing differs."""
-    return int(100 * round(pair["score"], 6))
+    return int(round(100 * pair["score"], 4))
 
 
 def submissions_by_id(contest: Activity, ids: Iterable[str]) -> dict[str, ContestSubmission]:

@@ -3,12 +3,14 @@
 from dataclasses import dataclass
 from uuid import UUID
 
+from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.utils.safestring import SafeString
 
 from contests.admin.shared.html import with_warnings
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.similarity.list_view import percent_of, submissions_by_id
+from contests.admin.submissions.downloads import READ_SOURCE
 from contests.models import ContestSubmission
 from contests.models.similarity import SimilarityReport
 from contests.similarity.programs import LINES_OF_A_FILE, files_of
@@ -35,6 +37,8 @@ class MarkedFile:
 
 @contest_page("judging.view_submission")
 def page(request: HttpRequest, viewer: Viewer, first: UUID, second: UUID) -> HttpResponse:
+    if not request.user.has_perm(READ_SOURCE):
+        raise PermissionDenied
     submissions = submissions_by_id(viewer.contest, [str(first), str(second)])
     if len(submissions) != 2:
         raise Http404
