@@ -163,6 +163,11 @@ def test_a_draft_that_cannot_be_opened_is_not_replaced(visit, lesson):
     holds(page, f"{PROGRAM}\n# meanwhile!")
     page.get_by_text("Your draft cannot be kept now.").wait_for(state="hidden")
 
+    # On a slow line, a pupil types into the empty field before the scripts have shown the draft.
+    page.add_init_script("document.addEventListener('DOMContentLoaded', () => (document.getElementById('id_code').value = '# early'))")
+    opened(page)
+    holds(page, f"{PROGRAM}\n# meanwhile!\n# early")
+
 
 def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, contest):
     contest.at("running")

@@ -179,14 +179,17 @@ document.addEventListener("DOMContentLoaded", () => {
 
   async function restore() {
     if (!language.value) chooseLanguage(localStorage.getItem(usualLanguage));
-    // The server gives an old program as it was sent, and a refused one back. The latter is newer than a draft, and so is
-    // what somebody typed before the scripts arrived.
-    if (code.value && !query.has("edit")) keepDraft();
-    else if (Drafts.mayExist(ownDraft)) {
+    // The server gives an old program as it was sent, and a refused one back. The latter is newer than a draft.
+    const isRefused = code.defaultValue && !query.has("edit");
+    // What somebody typed before the scripts arrived goes below the draft, which they could not see yet.
+    const hasTyped = code.value !== code.defaultValue;
+    if (!isRefused && Drafts.mayExist(ownDraft)) {
+      isUnkept = hasTyped;
       isUnread = code.readOnly = true;
       await unlock();
       code.readOnly = false;
     }
+    if (isRefused || hasTyped) keepDraft();
     if (!language.value && !code.value) chooseLanguage(Object.keys(starters)[0]);
     offerStarter();
     showTarget();
