@@ -19,6 +19,7 @@ from tests.support.contests import API, program
 from tests.support.dropping import archive, drop, problem
 from tests.support.foreign_problems import cms, dmoj, dmoj_tests
 from tests.support.reading import attributes, words
+from tests.support.writing import Form
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
@@ -74,6 +75,16 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
     assert WRONG not in words(director.get(OVERVIEW))
     assert "does not need another conversion" in words(director.post(dialog_of(assignment)))
     assert present_version(assignment) == version
+
+
+def test_the_dialog_warns_that_the_original_lacks_an_edit(contest, director):
+    assignment = converted_by_a_release(contest, PRETEST)
+    warning = "What was changed with Edit is not in the original."
+    assert warning not in words(director.get(dialog_of(assignment)))
+
+    Form(director, f"{OVERVIEW}problems/A/edit").fill(text="A typo less.").save()
+
+    assert warning in words(director.get(dialog_of(assignment)))
 
 
 def test_a_contest_that_has_not_begun_is_told_too(contest, director):

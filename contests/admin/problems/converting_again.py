@@ -26,6 +26,8 @@ class ConvertAgainForm(Dialog):
         """Yield what is corrected, and the other contests that have this problem."""
         for mistake in self.wrong.mistakes if self.wrong else ():
             yield f"Wrong until now: {mistake.value}"
+        if self.wrong and self.wrong.was_edited:
+            yield "What was changed with Edit is not in the original. Only the title and the time limit stay. Make the other changes again."
         for other in contests_with(self.row.problem_id):
             if other.id != self.row.round.activity_id:
                 yield f"{other.title} keeps the old package until you convert it there too."

@@ -34,6 +34,12 @@ class WrongConversion:
     mistakes: tuple[Mistake, ...]
     refusal: str
 
+    @property
+    def was_edited(self) -> bool:
+        """Return True if the version is an edit of the converted package. The original lacks that edit."""
+        from_original = VersionOrigin.objects.filter(version__problem=self.version.problem_id, original=self.original)
+        return from_original.values("digest").distinct().count() > 1
+
 
 def wrong_conversion(assignment: Assignment) -> WrongConversion | None:
     """Return what is wrong with the conversion of a problem's present version. None if nothing is known to be.
