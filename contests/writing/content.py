@@ -18,6 +18,7 @@ MAX_TESTS_BYTES = 100 << 20
 MAX_TYPED_BYTES = 4000
 """A longer input or output is shown as a file, so that the whole form fits into a request."""
 
+NO_LIMIT = 0.0
 USUAL_POINTS = 100
 MAX_POINTS = 10**9
 
@@ -108,6 +109,8 @@ class WrittenProblem:
     text: str | None = ""
     tests: WrittenTests | None = WrittenTests()
     time_limit: float | None = None
+    """NO_LIMIT for a dropped problem that has none yet."""
+
     starter_code: Mapping[str, str] = field(default_factory=dict)
     """By the name of a language or of a family."""
 

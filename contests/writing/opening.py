@@ -11,7 +11,7 @@ from contests.problems.starter_code import MAX_BYTES, TEMPLATES
 from contests.problems.statements.converter.source import Source, Unconvertible
 from contests.problems.statements.sources import MAX_TEXT_KB, texts_in
 from contests.problems.titles import title_in
-from contests.writing.content import MAX_TESTS_BYTES, WrittenProblem, as_file_content
+from contests.writing.content import MAX_TESTS_BYTES, NO_LIMIT, WrittenProblem, as_file_content
 from contests.writing.tests_reader import NotEditable, read_tests
 from judging.files import open_file
 from judging.models import ProblemVersion
@@ -125,6 +125,5 @@ def _with_tests(opened: OpenedProblem, root: Path, *, problem_type: str, is_larg
         tests = read_tests(package)
     except NotEditable as reason:
         return replace(without, why_no_tests=str(reason))
-    # 0 stands for a missing limit, since None marks a part that the form cannot edit.
-    seconds = (package.limits.time_ms or 0) / 1000
+    seconds = package.limits.time_ms / 1000 if package.limits.time_ms else NO_LIMIT
     return replace(opened, content=replace(opened.content, tests=tests, time_limit=seconds))

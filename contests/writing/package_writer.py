@@ -9,15 +9,15 @@ from typing import IO
 
 import yaml
 
+from contests.errors import PackageRefused
 from contests.problems import packages
 from contests.problems.starter_code import TEMPLATES
 from contests.writing.content import WrittenProblem
 from contests.writing.opening import OpenedProblem
-from contests.writing.tests_writer import Files, with_known_answers, write_settings, write_tests
+from contests.writing.tests_writer import Files, settings_of, with_known_answers, write_settings, write_tests
 from runners.agent.judging.language_table import languages
 from runners.agent.packages.archive import hidden_part, refusing, survey, unpack
 from runners.agent.packages.icpc.limits import TIMELIMIT
-from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.zip_reader import open_archive
 
 
@@ -63,7 +63,7 @@ def write_changes(root: Path, before: OpenedProblem, after: WrittenProblem, *, f
     for name in {*old.starter_code, *after.starter_code}:
         code = after.starter_code.get(name, "")
         if code != old.starter_code.get(name):
-            _write_text(root / before.starter_files.get(name, _starter_file(name)), code)
+            _write_text(root / (before.starter_files.get(name) or _new_starter_file(root, name)), code)
 
 
 def write_pictures(text_file: Path, pictures: Mapping[str, Path]) -> None:
@@ -79,15 +79,19 @@ def _write_text(path: Path, text: str) -> None:
         path.write_bytes(text.encode())
 
 
-def _starter_file(name: str) -> str:
+def _new_starter_file(root: Path, name: str) -> str:
+    """Raises PackageRefused if the language has starter code that the form does not show: it must not be overwritten unseen."""
     language = next(language for language in languages() if name in {language.family, language.id})
+    folder = f"attachments/{TEMPLATES}/{name}"
+    if any(language.takes(path.name) for path in root.glob(f"{folder}/*")):
+        raise PackageRefused(f"The form cannot show the starter code in {folder}. Empty that field, or download the package to change it.")
     # Java wants a file to be called after its public class.
     stem = "Main" if language.named_by else "starter"
-    return f"attachments/{TEMPLATES}/{name}/{stem}{language.extensions[0]}"
+    return f"{folder}/{stem}{language.extensions[0]}"
 
 
 def _write_time_limit(root: Path, seconds: float) -> None:
-    write_settings(root, read_problem_file(root).settings, limits={"time_limit": seconds})
+    write_settings(root, settings_of(root), limits={"time_limit": seconds})
     (root / TIMELIMIT).unlink(missing_ok=True)
 
 

@@ -11,7 +11,7 @@ import yaml
 from contests.errors import PackageRefused
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
-from contests.importing.formats.writer import write
+from contests.importing.formats.writer import MIB, write
 from contests.problems.statements.contents import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
@@ -26,6 +26,7 @@ from contests.writing.content import (
 from runners.agent.judging.language_table import find_language
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
+from runners.agent.packages.icpc.limits import OUTPUT_MIB
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.yaml_documents import parse_yaml
@@ -124,9 +125,21 @@ def _problem(tests: WrittenTests, title: str, files: list[Test]) -> Problem:
 
 def _update_settings(root: Path, written: dict[str, Any]) -> None:
     """Take from the new `problem.yaml` only what depends on the tests."""
-    settings = read_problem_file(root).settings or written
-    output = max((settings.get("limits") or {}).get("output", 0), written["limits"]["output"])
+    settings = settings_of(root) or written
+    output = (settings.get("limits") or {}).get("output", OUTPUT_MIB)
+    largest_answer = max(path.stat().st_size for path in root.glob("data/**/*.ans"))
+    if largest_answer > output * MIB:
+        output = written["limits"]["output"]
     write_settings(root, {**settings, "type": written["type"]}, limits={"output": output})
+
+
+def settings_of(root: Path) -> dict[str, Any]:
+    """Return `problem.yaml` to be written again. Its titles stay as they are spelled, where YAML alone makes 7 of `007`."""
+    file = read_problem_file(root)
+    settings = dict(file.settings or {})
+    if file.names:
+        settings["name"] = file.names.get("") or dict(file.names)
+    return settings
 
 
 def write_settings(root: Path, settings: Mapping[str, Any], *, limits: Mapping[str, float]) -> None:
@@ -144,17 +157,18 @@ def _write_yaml(path: Path, document: Mapping[str, Any]) -> None:
 
 
 def _write_solution(root: Path, solution: ModelSolution | None) -> None:
-    """Replace the model solution, and leave the package's other solutions."""
+    """Replace the model solution, which keeps its permitted verdicts. The package's other solutions stay."""
     path = root / SOLUTIONS_FILE
     described = (parse_yaml(path.read_bytes(), path.name) if path.is_file() else None) or {}
+    of_model = {}
     for old in root.glob(f"{MODEL_SOLUTION}.*"):
-        described.pop(f"accepted/{old.name}", None)
+        of_model = described.pop(f"accepted/{old.name}", {})
         old.unlink()
     if solution:
         source = root / MODEL_SOLUTION.with_name(_file_name(solution))
         source.parent.mkdir(parents=True, exist_ok=True)
         source.write_bytes(solution.code.encode())
-        described[f"accepted/{source.name}"] = {"language": solution.language}
+        described[f"accepted/{source.name}"] = {**of_model, "language": solution.language}
     path.unlink(missing_ok=True)
     if described:
         _write_yaml(path, described)

@@ -24,7 +24,8 @@ from runners.agent.packages.zip_reader import open_archive
 
 INPUT_WORD = re.compile(r"(?<![a-z])(?:inputs?|in)(?![a-z])")
 ANSWER_WORD = re.compile(r"(?<![a-z])(?:outputs?|out|answers?|ans|expected|sol|ok)(?![a-z])")
-SAMPLE_WORD = re.compile(r"sample|example")
+SAMPLE_WORD = re.compile(r"(?<![a-z])(?:sample|example)")
+SECRET_WORD = re.compile(r"secret|hidden")
 NAMING = "Call the files of a test 1.in and 1.out, or input1.txt and output1.txt."
 
 Upload = tuple[str, IO[bytes]]
@@ -75,10 +76,18 @@ def add_tests(draft: Draft, uploads: Iterable[Upload]) -> AddedTests:
     for key in sorted(inputs, key=natural):
         given = _data(draft, inputs[key], files.pop(inputs[key]))
         answer = _data(draft, answers[key], files.pop(answers[key])) if key in answers else None
-        added.rows.append(WrittenTest(given, answer, is_sample=bool(SAMPLE_WORD.search(key))))
+        added.rows.append(WrittenTest(given, answer, is_sample=_is_sample(key)))
+    samples = [name for key, name in inputs.items() if _is_sample(key)]
     if files:
         added.notes.append(f"Not used: {listed(sorted(files))}. {NAMING}")
+    if samples:
+        added.notes.append(f"Marked as Sample, and so shown below the text: {listed(sorted(samples))}.")
     return added
+
+
+def _is_sample(name: str) -> bool:
+    """Neither counterexample.in nor example/data/secret/1.in may be shown to teams."""
+    return bool(SAMPLE_WORD.search(name)) and not SECRET_WORD.search(name)
 
 
 def _contents(uploads: Iterable[Upload]) -> dict[str, bytes]:

@@ -17,6 +17,11 @@ from tests.support.writing import unzipped
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 LARGE = b"7 " * 5000 + b"\n"
+DROP = """editor => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File(["a = int(input())"], "starter.py"));
+    editor.dispatchEvent(new DragEvent("drop", { dataTransfer, bubbles: true, cancelable: true, composed: true }));
+}"""
 
 
 def file(name, content):
@@ -49,7 +54,8 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     page.get_by_label("Points", exact=True).last.select_option("Points for each passed test")
     page.get_by_text("Starter code").click()
     page.locator("summary", has_text="Python 3").click()
-    page.locator("details details[open] .cm-content").fill("a = int(input())")
+    page.locator("details details[open] .cm-content").evaluate(DROP)
+    page.get_by_text("a = int(input())").wait_for()
     shoot(page, "writing-filled")
     type_test(page, 3, "-1 1", "")
     # No pause follows the last key, so only the closing page itself can send it.

@@ -5,6 +5,7 @@ import os
 from datetime import timedelta
 
 import pytest
+import yaml
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 from django.utils import timezone
@@ -216,6 +217,16 @@ def test_files_become_rows_as_if_they_were_typed_and_large_ones_survive_an_edit(
     assert data == ["è\n", "1 2\n3\n", "", "", "1\n", f"{large}\n"]
 
 
+def test_only_files_that_are_called_samples_are_marked_so_and_a_note_names_them(client):
+    names = ["counterexample.in", "example/data/secret/1.in", "samples/1.in"]
+    zipped = SimpleUploadedFile("tests.zip", archive(dict.fromkeys(names, "1\n")))
+
+    added = client.post(f"{WRITE}/upload", {"tests": zipped}).json()
+
+    assert ["checked" in row for row in added["rows"]] == [False, False, True]
+    assert added["notes"] == ["Marked as Sample, and so shown below the text: samples/1.in."]
+
+
 def test_the_preview_is_the_converter_s_page_with_the_draft_s_pictures(client):
     png = io.BytesIO()
     Image.new("RGB", (2, 2)).save(png, "PNG")
@@ -276,6 +287,34 @@ def test_a_dropped_problem_s_text_is_corrected_and_every_other_file_stays(client
     german.fill(title='No: "new"').save()
     assert files()["problem.yaml"] == before["problem.yaml"].replace(b"Old", b'"No: \\"new\\""')
     assert files()["problem_statement/problem.de.tex"] == before["problem_statement/problem.de.tex"]
+
+
+def test_an_edit_keeps_the_settings_that_the_form_does_not_show(client, contest):
+    dropped = {
+        "problem.yaml": "problem_format_version: 2025-09\nname: 007\nlimits: {output: 1}\n",
+        "statement/problem.en.md": "Teh sum.\n",
+        "data/secret/1.in": "1 2\n",
+        "data/secret/1.ans": "3\n",
+        "submissions/accepted/model.py": f"{SUM}\n",
+        "submissions/submissions.yaml": "accepted/model.py: {permitted: [AC, TLE]}\n",
+        "attachments/template/java/Main.java": "class Main {}\n",
+        "attachments/template/java/Reader.java": "class Reader {}\n",
+    }
+    drop(client, contest, bond=dropped)
+
+    Form(client, EDIT).fill(text="The sum.").save()
+    assert files() == unzipped(archive(dropped)) | {"statement/problem.en.md": b"The sum.\n"}, "It gets no time limit."
+
+    form = Form(client, EDIT).fill(time_limit="3").row(1, output="4")
+    assert "cannot show the starter code in attachments/template/java" in words(form.post(**{"starter-java": "class Main { int a; }"}))
+    form.save()
+    settings = yaml.safe_load(files()["problem.yaml"])
+    assert (settings["name"], settings["limits"]) == ("007", {"output": 1, "time_limit": 3})
+    assert yaml.safe_load(files()["submissions/submissions.yaml"])["accepted/model.py"]["permitted"] == ["AC", "TLE"]
+
+    large = client.post(f"{LIST}A/edit/upload", {"data": SimpleUploadedFile("1.ans", b"7 " * 600_000)}).json()
+    Form(client, EDIT).row(1, output_file=large["file"]).save()
+    assert yaml.safe_load(files()["problem.yaml"])["limits"]["output"] == 64, "A program must be able to print the answer."
 
 
 def test_two_editors_keep_each_other_s_changes_or_are_told(client):

@@ -13,7 +13,7 @@ from contests.problems.packages import TITLE_LENGTH
 from contests.problems.starter_code import MAX_BYTES
 from contests.problems.statements.sources import MAX_TEXT_KB
 from contests.problems.trials import USUAL_SECONDS
-from contests.writing.content import WrittenProblem, WrittenTest, as_file_content
+from contests.writing.content import NO_LIMIT, WrittenProblem, WrittenTest, as_file_content
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
 
@@ -52,6 +52,8 @@ class ProblemForm(forms.Form):
             # A language stays a choice if a runner or the contest has dropped it since.
             chosen = [language for language in languages() if language in usable or language.id == data.get("solution_language")]
             self.tests = TestsForm(data, languages=chosen, earlier=shown.tests)
+            if shown.time_limit == NO_LIMIT:
+                self.tests.allow_no_limit()
 
     @property
     def starter_fields(self) -> list[forms.BoundField]:
@@ -94,7 +96,7 @@ class ProblemForm(forms.Form):
             title=said["title"],
             text=said.get("text"),
             tests=self.tests.cleaned_data["tests"] if self.tests else None,
-            time_limit=float(self.tests.cleaned_data["time_limit"]) if self.tests else None,
+            time_limit=float(self.tests.cleaned_data["time_limit"] or NO_LIMIT) if self.tests else None,
             starter_code={name: code for name, code in typed.items() if code.strip()},
         )
 
@@ -122,7 +124,8 @@ def data_of(content: WrittenProblem, contest: Activity) -> QueryDict:
 
     ticked = options_of(contest).languages
     data["solution_language"] = USUAL_LANGUAGE if not ticked or USUAL_LANGUAGE in ticked else ticked[0]
-    data["time_limit"] = f"{content.time_limit or USUAL_SECONDS:g}"
+    if content.time_limit != NO_LIMIT:
+        data["time_limit"] = f"{content.time_limit or USUAL_SECONDS:g}"
     add_tests(data, content.tests)
     if not content.tests.rows:
         for row in NEW_ROWS:

@@ -73,6 +73,12 @@ class TestsForm(forms.Form):
         language_field.choices = [(language.id, language.title) for language in languages]
         self.rows = rows_in(data, {row.input: row.computed for row in earlier.rows})
 
+    def allow_no_limit(self) -> None:
+        """Let a dropped problem stay without a limit. A default would take the place of measuring its solutions."""
+        field = self.fields["time_limit"]
+        field.required = False
+        field.help_text = "For each test. The problem has no limit yet, and submissions wait for one."
+
     def clean_solution(self) -> str:
         code = as_file_content(self.cleaned_data["solution"])
         if len(code.encode()) > MAX_SOLUTION_BYTES:

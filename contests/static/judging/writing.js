@@ -282,17 +282,24 @@
     useFile(area.closest("[data-side]"), new File(whole, "Pasted text"));
   });
 
+  // Return the model solution's or a starter code's textarea, if this element is that field or its editor.
+  function codeFieldAt(element) {
+    const field = element.matches(".editor") ? element.previousElementSibling : element;
+    return field.matches("[name=solution], [name^=starter-]") ? field : null;
+  }
+
   // A browser would open a dropped file in place of the form.
   form.addEventListener("dragover", (event) => {
     if (event.dataTransfer.types.includes("Files")) event.preventDefault();
   });
-  form.addEventListener("drop", (event) => {
+  form.addEventListener("drop", async (event) => {
     const files = [...event.dataTransfer.files];
-    // The code editor takes a file that is dropped on it.
-    if (!files.length || event.defaultPrevented) return;
+    if (!files.length) return;
     event.preventDefault();
+    const code = codeFieldAt(event.target);
     const side = event.target.closest("[data-side]");
     if (event.target === text) addPicture([files[0]]);
+    else if (code) codeEditor.setText(code, await files[0].text());
     else if (side && files.length === 1 && !/\.zip$/i.test(files[0].name)) useFile(side, files[0]);
     else if (rows) addTests(files);
   });
