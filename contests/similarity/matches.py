@@ -18,7 +18,7 @@ PAIRS_OF_A_PROGRAM = 5
 
 @dataclass(frozen=True, slots=True)
 class Outline:
-    """What is kept of a program's tokens: for each the fragment that begins there, and its line."""
+    """A program without its text: for each token, its line and the fragment that begins there."""
 
     fingerprint: Fingerprint
     fragments: Sequence[int]

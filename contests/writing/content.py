@@ -31,7 +31,7 @@ class EditedMeanwhile(Refusal, code="writing.editedMeanwhile"):
 
 
 class PointsRule(StrEnum):
-    """What earns points."""
+    """The unit that earns points."""
 
     WHOLE = "whole"
     TESTS = "tests"
@@ -80,7 +80,7 @@ class WrittenTest:
     points: int = 0
     subtask: int = 0
     computed: TestData | None = field(default=None, compare=False)
-    """What the model solution printed, if it has run."""
+    """The output of the model solution, if it has run."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -120,7 +120,7 @@ def with_unix_line_ends(text: str) -> str:
 
 
 def as_file_content(typed: str) -> str:
-    """Return a typed text as a program expects it. Browsers send CR LF, and nobody types the last line end."""
+    """Return a typed text as a program expects it. Browsers send CR LF, and people leave out the last line end."""
     text = with_unix_line_ends(typed)
     if text and not text.endswith("\n"):
         return f"{text}\n"
