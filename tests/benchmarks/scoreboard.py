@@ -60,6 +60,8 @@ def _personal_pages(contest: LargeContest, *, rounds: int) -> Iterator[Figure]:
         site = WSGIHandler()
         for session in contest.sessions[: WARM + rounds]:
             _solve(contest)
+            # A process ranks each verdict once, whatever it serves afterwards. The rows above measure that.
+            board_of(contest.activity, EVERYTHING.to_standings(), now=database_now())
             for address in (MINIMAL, *pages.values()):
                 spent[address].append(_milliseconds(site, address, session))
     floor = Spread.of(spent[MINIMAL][WARM:])
