@@ -51,6 +51,9 @@ def test_a_cell_has_points_tries_and_the_failed_test_and_leads_to_the_latest_pro
     assert texts(page, ".az-progress-last")[2] == "nothing yet"
     assert texts(page, "#stuck p") == ["A Wrong answer on test 3: Ravens"]
 
+    course.judged(course.ravens, "Partial", props={"failedTest": 4})
+    assert texts(client.get(PAGE), "#stuck p") == ["A Test 4 fails: Ravens"]
+
 
 @pytest.mark.parametrize(("scoring", "points", "stuck"), [("best", "100", "Nobody is stuck."), ("last", "0", "A Runtime error: Otters")])
 def test_a_worse_program_after_a_right_one_matters_only_where_the_last_counts(course, client, scoring, points, stuck):

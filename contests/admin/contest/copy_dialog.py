@@ -12,17 +12,19 @@ from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog
 from contests.admin.shared.time_fields import MomentField
 from contests.importing.contest_copy import own_pools
+from contests.problems.packages import TITLE_LENGTH
+from judging.text import cut
 
 
 class Copying(Dialog):
     """The copy's name and start."""
 
-    title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget)
+    title = forms.CharField(label="Name", max_length=TITLE_LENGTH, widget=UnfoldAdminTextInputWidget)
     opens_at = MomentField(label="Start")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        self.initial["title"] = self.row.title
+        self.initial["title"] = cut(f"Copy of {self.row.title}", TITLE_LENGTH)
         self.fields["opens_at"].help_text = f"{html.zone_name()}. Choose the same day of the week, and the deadlines keep theirs."
 
     def may_choose_pools(self) -> bool:

@@ -121,6 +121,8 @@ def link(row: Model | None, text: object = None) -> SafeString:
 
 def job_name(job: Job) -> str:
     """Return what operators call a job. Select it with `submission` and `lane__problem`."""
+    if job.lane.is_for_runs:
+        return f"run of {job.lane.problem.slug}"
     return f"s{job.submission.number} {job.lane.problem.slug}, attempt {job.attempt}"
 
 

@@ -14,6 +14,7 @@ from contests.admin.shared.senders import in_contest
 from contests.models import ManualVerdict, Participant
 from judging.models import Delivery, Job, Result
 from judging.rules.states import OPEN, JobState
+from runners.agent.running import RUN_TYPE
 
 
 class State(DropdownFilter):
@@ -60,6 +61,7 @@ class VerdictWord(DropdownFilter):
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
         organization = model_admin.organization(request)
         seen = Job.objects.filter(finished_at__isnull=False, **({"thread__organization": organization} if organization else {}))
+        seen = seen.exclude(lane__problem_type=RUN_TYPE)
         lately = seen.order_by("-finished_at").values_list("result__verdict", flat=True)[:1000]
         return [(word, word) for word in sorted({word for word in lately if word})[: self.most_words]]
 

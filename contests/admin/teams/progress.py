@@ -15,6 +15,7 @@ from django.http import HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
+from contests.admin.submissions.manual_verdict import PARTIAL
 from contests.comments.threads import unread_answers
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
 from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
@@ -112,6 +113,15 @@ class Obstacle:
     test: int | None
     verdict: str
     cells: Sequence[ProgressCell]
+
+    @property
+    def label(self) -> str:
+        """Return the place in words. Partial is a verdict of the whole program, so it does not say how a test failed."""
+        if self.test is None:
+            return self.verdict
+        if self.verdict == PARTIAL:
+            return f"Test {self.test} fails"
+        return f"{self.verdict} on test {self.test}"
 
 
 @contest_page("judging.view_submission")
