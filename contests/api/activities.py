@@ -9,6 +9,7 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests import visibility
+from contests.accounts.login_addresses import note_login
 from contests.api.base import PeopleView, account, is_operator, only_of, operator
 from contests.api.requests import Tags
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
@@ -45,6 +46,8 @@ class Activities(PeopleView):
     def enrol(self, request: Request, slug: str) -> Response:
         """Take part; saying it again changes nothing."""
         participant, created = visibility.enrol(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
+        if created:
+            note_login(request._request, account(request), contest=participant.activity)
         status = HTTPStatus.CREATED if created else HTTPStatus.OK
         return Response(EnrolmentDocument(participant).data, status=status)
 

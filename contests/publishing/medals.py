@@ -6,6 +6,7 @@ from dataclasses import replace
 from fractions import Fraction
 
 from contests.models import Activity, options_of
+from contests.models.options import is_class
 from contests.publishing.published import newest
 from contests.publishing.ranking import ranking_of
 from contests.standings.awards import Medals
@@ -23,10 +24,12 @@ def medals_of(activity: Activity) -> Medals:
     options, published = options_of(activity), newest(activity)
     ranking = ranking_of(published.id) if published else None
     if ranking is None or ranking.medals is None:
+        if is_class(activity):
+            return Medals(0, 0, 0)
         if options.medal_shares:
             return medals_by_shares(options.medal_shares, ranked_teams(activity))
         return Medals(options.gold_medals, options.silver_medals, options.bronze_medals)
-    if options.medal_shares:
+    if options.medal_shares and not is_class(activity):
         teams = ranked_teams(activity)
         if teams != sum(line.place is not None for line in ranking.lines):
             return replace(medals_by_shares(options.medal_shares, teams), extra_bronze=ranking.medals.extra_bronze)
@@ -36,7 +39,7 @@ def medals_of(activity: Activity) -> Medals:
 def proposed_medals(activity: Activity) -> Medals:
     """Return the numbers to offer for the next publication. Shares go before the numbers of an earlier one."""
     present, shares = medals_of(activity), options_of(activity).medal_shares
-    if not shares:
+    if not shares or is_class(activity):
         return present
     return replace(medals_by_shares(shares, ranked_teams(activity)), extra_bronze=present.extra_bronze)
 

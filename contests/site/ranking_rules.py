@@ -3,9 +3,10 @@
 from collections.abc import Iterator
 
 from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
+from django.utils.translation import gettext_noop, ngettext
 
 from contests.models import Activity
+from contests.site.wording import translated
 from contests.standings.compute import MINUTE, REJECTION, Scoring
 
 
@@ -13,21 +14,24 @@ def ranking_rules(contest: Activity) -> list[str]:
     """Return the rules that `contests.standings` follows for this contest."""
     scoring = Scoring(contest.scoring)
     if scoring is Scoring.ICPC:
-        ahead = _(
+        ahead = gettext_noop(
             "The team that solved more problems is ahead. If that is equal, the lower time decides, then the earlier last solved problem."
         )
         time = _("The time adds up the minutes at which each problem was solved, plus the penalty.")
-        return [ahead, time, *_penalty(contest, contest.penalty_minutes)]
+        return [translated(ahead, contest), time, *_penalty(contest, contest.penalty_minutes)]
     if scoring is Scoring.POINTS_AND_TIME:
-        ahead = _("The team with more points is ahead. If that is equal, the lower time decides. Only solved problems give points.")
+        ahead = gettext_noop(
+            "The team with more points is ahead. If that is equal, the lower time decides. Only solved problems give points."
+        )
         time = _("The time is that of the last solved problem, plus the penalty.")
-        return [ahead, time, *_penalty(contest, REJECTION // MINUTE)]
+        return [translated(ahead, contest), time, *_penalty(contest, REJECTION // MINUTE)]
     counting = {
         Scoring.BEST: _("Each problem counts with its best submission."),
         Scoring.SUBTASKS: _("Each subtask counts with its best result in any submission."),
         Scoring.LAST: _("Each problem counts with its last submission, even if an earlier one was better."),
     }
-    return [_("The team with more points is ahead. Teams with equal points share a place: time does not matter."), counting[scoring]]
+    ahead = gettext_noop("The team with more points is ahead. Teams with equal points share a place: time does not matter.")
+    return [translated(ahead, contest), counting[scoring]]
 
 
 def _penalty(contest: Activity, minutes: int) -> Iterator[str]:

@@ -19,6 +19,7 @@ from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.cells import points_in_words
 from contests.site.languages import name_of
 from contests.site.viewer import Viewer, own_board
+from contests.site.wording import translated
 from contests.standings.compute import ACCEPTED, FREE, MINUTE
 from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
@@ -106,9 +107,10 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
     contest = viewer.contest
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
     if not shows_verdict(sent):
-        return Entry(**start, mark="cross", title=_("Not counted"), notes=(_("The jury: “%s”") % sent.submission.excluded_reason,))
+        reason = translated(gettext_noop("The jury: “%s”"), contest) % sent.submission.excluded_reason
+        return Entry(**start, mark="cross", title=_("Not counted"), notes=(reason,))
     if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent, board.rules, board.start)):
-        return _outside(side, start)
+        return _outside(contest, side, start)
     start["lateness"] = sent.lateness(board.rules, board.start)
     if not viewer.access.shows_results(sent.part_id):
         return _in_exam(contest, sent, start, following)
@@ -129,7 +131,8 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     # A part of the points can be the one that completes a problem.
     counts = _counts(sent, board, whole) if sent.verdict == ACCEPTED or (points and sent.score) else ()
     if sent.manual_verdict:
-        return Entry(**start, notes=_some(*points, language, *counts, _("Set by the jury: “%s”") % sent.manual_verdict.reason))
+        reason = translated(gettext_noop("Set by the jury: “%s”"), contest) % sent.manual_verdict.reason
+        return Entry(**start, notes=_some(*points, language, *counts, reason))
     before = _before(contest, sent)
     if sent.verdict == ACCEPTED:
         return Entry(**start, notes=_some(*points, language, *counts, before))
@@ -227,11 +230,15 @@ def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:
         return replace(entry, mark="clock", title=_("Too late"), notes=(_arrival(end, sent.created_at),))
     if shows_verdict(sent):
         return replace(entry, notes=(_("Practice, not counted"), *entry.notes), is_practice=True)
-    return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(_("The verdict is shown when all teams have finished."),))
+    note = translated(gettext_noop("The verdict is shown when all teams have finished."), viewer.contest)
+    return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(note,))
 
 
-def _outside(side: Outside, start: dict[str, Any]) -> Entry:
-    why = _("Sent before the start, which the jury moved.") if side is Outside.BEFORE else _("Sent after the end, which the jury moved.")
+def _outside(contest: Activity, side: Outside, start: dict[str, Any]) -> Entry:
+    if side is Outside.BEFORE:
+        why = translated(gettext_noop("Sent before the start, which the jury moved."), contest)
+    else:
+        why = translated(gettext_noop("Sent after the end, which the jury moved."), contest)
     return Entry(**start, mark="clock", title=_("Not counted"), notes=(why,))
 
 

@@ -11,7 +11,7 @@ from django.conf import settings
 from django.http import QueryDict
 from django.utils.html import format_html
 from django.utils.translation import gettext as _
-from django.utils.translation import gettext_lazy
+from django.utils.translation import gettext_lazy, gettext_noop
 
 from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
@@ -23,6 +23,7 @@ from contests.site.parts import PartState
 from contests.site.problem_set import read_problem_set
 from contests.site.viewer import Viewer
 from contests.site.widgets import HiddenInput, Select
+from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
@@ -33,8 +34,8 @@ from runners.agent.judging.languages import Language
 from runners.agent.packages import output_only
 from runners.keys import new_id
 
-NOT_OFFERED = gettext_lazy("This language is not offered in this contest.")
-NONE_OFFERED = gettext_lazy("This problem takes none of the offered languages. Tell the jury.")
+NOT_OFFERED = gettext_noop("This language is not offered in this contest.")
+NONE_OFFERED = gettext_noop("This problem takes none of the offered languages. Tell the jury.")
 SHORTEST_WORD = 3
 """So many letters must a file's name share with a title."""
 
@@ -82,7 +83,7 @@ class SubmitForm(forms.Form):
         titles = {language.id: _title(language) for language in choices if language.id in usable}
         narrower = {letter: [language.id for language in taken] for letter, taken in self.taken.items() if len(taken) < len(titles)}
         field.choices = [(language.id, language.title) for language in choices]
-        field.error_messages["invalid_choice"] = NOT_OFFERED
+        field.error_messages["invalid_choice"] = translated(NOT_OFFERED, self.contest)
         field.widget.choices = [("", "\N{EN DASH}"), *((code, titles[code]) for code in narrower.get(self["problem"].value(), titles))]
         field.widget.attrs["data-endings"] = json.dumps(endings(choices))
         if narrower:
@@ -221,10 +222,11 @@ class SubmitForm(forms.Form):
         if found is None and task is not None and task.problem.problem_type == IMAGE_TYPE:
             return ANOTHER
         if found is None and "language" not in self.errors:
-            self.add_error("language", NOT_OFFERED if guessed(name, languages()) else _("Choose the language."))
+            self.add_error("language", translated(NOT_OFFERED, self.contest) if guessed(name, languages()) else _("Choose the language."))
         elif task and found and found not in (*taken, ANSWERS):
             facts = {"letter": task.slug, "languages": ", ".join(language.title for language in taken)}
-            self.add_error("language", _("Problem %(letter)s takes only: %(languages)s.") % facts if taken else NONE_OFFERED)
+            only = _("Problem %(letter)s takes only: %(languages)s.") % facts
+            self.add_error("language", only if taken else translated(NONE_OFFERED, self.contest))
         return found
 
 

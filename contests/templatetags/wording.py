@@ -12,7 +12,6 @@ from contests.models.options import is_class
 from contests.site.wording import class_text, worded
 
 register = template.Library()
-register.filter(is_class)
 
 PLACEHOLDER = re.compile(r"%\((\w+)\)s")
 
@@ -21,6 +20,12 @@ def contest_in(context: template.Context) -> Activity | None:
     """Return the contest that a page is about: its variable `contest`, or that of its `viewer`."""
     contest = context.get("contest") or getattr(context.get("viewer"), "contest", None)
     return contest if isinstance(contest, Activity) else None
+
+
+@register.filter(name="is_class")
+def is_class_filter(contest: object) -> bool:
+    """Return True for a class. A template without a contest passes an empty text."""
+    return isinstance(contest, Activity) and is_class(contest)
 
 
 class ByKindNode(Node):

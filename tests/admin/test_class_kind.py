@@ -5,7 +5,9 @@ import pytest
 from contests.access import Role
 from contests.admin.shared.actions import NO_REASON
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
+from contests.publishing.medals import proposed_medals
 from contests.site.wording import class_text
+from contests.standings.awards import Medals
 from tests.support.classes import as_class
 from tests.support.reading import attributes, elements, texts, words
 
@@ -90,3 +92,27 @@ def test_a_class_has_dates_and_no_balloons_and_leaves_names_alone(cup, client):
     assert "Award ceremony" not in words(client.get("/admin/contest/cup/scoreboard/"))
     assert f"{sent.created_at:%H:%M}" in texts(client.get("/admin/contest/cup/submissions/"), "tbody td")[1]
     assert attributes(cup.browser(Role.TEAM).get("/contests/cup/clarifications"), "[name=about] option", "value") == [".general", "A"]
+
+
+@pytest.mark.slow
+def test_a_pupil_reads_of_the_teacher_and_has_no_empty_scoreboard_tab(cup):
+    cup.at("running")
+    pupil = cup.browser(Role.TEAM)
+    assert "Ask the jury" in words(pupil.get("/contests/cup"))
+
+    as_class(cup)
+
+    page = pupil.get("/contests/cup")
+    assert "Ask the teacher" in words(page)
+    assert "jury" not in words(page)
+    assert attributes(page, "nav.tabs a", "href") == ["/contests/cup", "/contests/cup/clarifications"]
+    Activity.objects.update(scoreboard_hidden=False)
+    assert "solved by 0 pupils" in words(pupil.get("/contests/cup/scoreboard"))
+    assert "Scoreboard" in texts(pupil.get("/contests/cup"), "nav.tabs a")
+
+
+@pytest.mark.slow
+def test_a_contest_that_became_a_class_gives_no_medals(cup):
+    ContestOptions.objects.create(activity=cup.activity, kind="class", medal_shares="1/12, 1/4, 1/2")
+
+    assert proposed_medals(Activity.objects.get()) == Medals(0, 0, 0)

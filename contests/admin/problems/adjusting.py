@@ -17,6 +17,7 @@ from contests.access import has_started
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.actions import Dialog, Reason
 from contests.models import HEX, Assignment, Round
+from contests.models.options import is_class
 from contests.problems.limits import limits_of
 from contests.problems.packages import MAX_SECONDS, time_limit, with_letter
 from contests.problems.sharing import contests_with
@@ -92,6 +93,8 @@ class Adjusting(Reason):
         super().__init__(*given, **about)
         row: Assignment = self.row
         contest = row.round.activity
+        if is_class(contest):
+            self.fields["color"].label = "Colour"
         place = [task.id for task in assignments_of(contest)].index(row.id)
         color = row.color or COLORS[place % len(COLORS)]
         limits = {"seconds": time_limit(row), "tries": row.submission_limit, "points": row.points}

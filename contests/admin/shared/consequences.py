@@ -8,12 +8,13 @@ from django.utils.html import format_html, format_html_join
 from contests.access import clock_start, has_ended, has_started
 from contests.admin.shared import html
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
-from contests.models import Participant
+from contests.models import Activity, Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
 from contests.schedule.contest_changes import AddMinutes, EndNow
 from contests.schedule.part_changes import AddProblems, GiveExtraTime, MoveProblem, new_long_windows
 from contests.schedule.plan import Plan
 from contests.schedule.values import PartTimes, Schedule
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Phase
 from judging.text import many
@@ -26,13 +27,13 @@ FREEZE_IGNORES_WINDOWS = (
 )
 
 
-def consequences_of(plan: Plan, *, is_saved: bool = False) -> Iterator[str]:
+def consequences_of(plan: Plan, *, is_saved: bool = False, contest: Activity | None = None) -> Iterator[str]:
     """Yield what follows from a change, the gravest first. After saving, the caller's own sentence names the contest's times."""
     yield from _problems(plan)
     yield from _submissions(plan, is_saved=is_saved)
     yield from effects_on_results(plan)
     if not is_saved:
-        yield from _contest(plan)
+        yield from _contest(plan, contest)
     yield from _parts(plan)
     yield from terms_of_late_work(plan)
     yield from _windows(plan)
@@ -86,25 +87,28 @@ def late_but_in_time(count: int) -> str:
     return f"{many(count, 'submission')} came too late, but now {verb} before the deadline."
 
 
-def _contest(plan: Plan) -> Iterator[str]:
+def _contest(plan: Plan, contest: Activity | None) -> Iterator[str]:
     before, after, now = plan.before, plan.after, plan.now
     if after.opens_at != before.opens_at:
         if has_started(after, at=now) and not has_started(before, at=now):
-            yield "The contest starts now." if after.opens_at in (None, now) else _at("The contest has run since {}.", after.opens_at)
+            if after.opens_at in (None, now):
+                yield worded("The contest starts now.", contest)
+            else:
+                yield _at(worded("The contest has run since {}.", contest), after.opens_at)
         else:
-            yield _at("The contest starts at {}.", clock_start(after))
+            yield _at(worded("The contest starts at {}.", contest), clock_start(after))
     if after.closes_at == before.closes_at:
         return
     if after.closes_at is None:
-        yield "The contest never ends."
+        yield worded("The contest never ends.", contest)
     elif after.closes_at == now:
-        yield "The contest ends now."
+        yield worded("The contest ends now.", contest)
     elif has_ended(after, at=now):
-        yield _at("The contest ends at {}. That has passed already.", after.closes_at)
+        yield _at(worded("The contest ends at {}. That has passed already.", contest), after.closes_at)
     elif has_ended(before, at=now):
-        yield _at("The contest is over, but will run again until {}.", after.closes_at)
+        yield _at(worded("The contest is over, but will run again until {}.", contest), after.closes_at)
     else:
-        yield _at("The contest ends at {}.", after.closes_at)
+        yield _at(worded("The contest ends at {}.", contest), after.closes_at)
 
 
 def _parts(plan: Plan) -> Iterator[str]:

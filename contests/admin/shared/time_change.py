@@ -159,7 +159,7 @@ class TimeChange(Dialog):
         if not self.is_bound and "preview" in self.request.GET:
             return self._previewed()
         plan = self.shown or self._plan_or_none(self.described)
-        return list(consequences_of(plan)) if plan else []
+        return list(consequences_of(plan, contest=self.contest)) if plan else []
 
     def _previewed(self) -> list[str]:
         """Return the consequences of the values in the address, or why they would be refused. A GET saves nothing."""
@@ -168,7 +168,7 @@ class TimeChange(Dialog):
             return [str(error) for error in typed.errors.get(NON_FIELD_ERRORS, ())]
         assert typed.described is not None
         try:
-            return list(consequences_of(store.preview(self.contest, typed.described)))
+            return list(consequences_of(store.preview(self.contest, typed.described), contest=self.contest))
         except Refusal as refusal:
             return [refusal_text(refusal)]
 

@@ -61,13 +61,13 @@ class RenderedRows:
         self._solvers: object = None
         self._head = ""
 
-    def update(self, board: Board) -> None:
+    def update(self, board: Board, contest: Activity) -> None:
         """Go on to a newer state of the scoreboard."""
         looks = board.balloons, board.scoring, board.has_results, board.table.first
         if looks != self._looks:
             self._teams.clear()
         if looks != self._looks or board.solvers != self._solvers:
-            self._head = render_to_string("site/board_head.html", {"board": board})
+            self._head = render_to_string("site/board_head.html", {"board": board, "contest": contest})
         self._looks, self._solvers = looks, board.solvers
 
     def state(self, contest: Activity, board: Board, positions: Sequence[int], *, language: str) -> RowsState:

@@ -122,7 +122,7 @@ class ContestWatch:
         with override(key.language):
             if board_key not in self._rendered:
                 self._rendered[board_key] = earlier.get(board_key) or RenderedRows()
-                self._rendered[board_key].update(board)
+                self._rendered[board_key].update(board, snapshot.contest)
             return self._rendered[board_key].state(snapshot.contest, board, paging.positions, language=key.language)
 
     def _due(self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot) -> list[Subscription]:
