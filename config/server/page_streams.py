@@ -80,7 +80,7 @@ class PageStreams:
         connection = Connection(scope, send)
         with watched(receive) as line, self._joined(slug, wanted, connection) as contest:
             line.add_done_callback(lambda _: connection.end())
-            # A reader who has only the public's rights cannot lose any by logging out.
+            # Logging out takes no right from the public.
             rechecking = None if reader.role is Role.PUBLIC else asyncio.create_task(self._recheck(scope, slug, reader, connection))
             try:
                 await self._follow(contest, wanted, connection)
@@ -144,7 +144,7 @@ class PageStreams:
             if connection.is_over:
                 return
             versions = contest.versions_for(wanted, connection)
-            events = [event for version in versions if (event := connection.event_for(version))]
+            events = list(filter(None, map(connection.event_for, versions)))
             if versions and ping is not self._ping:
                 ping = self._ping
                 events.append(ping)

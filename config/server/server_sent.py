@@ -38,7 +38,7 @@ class Event:
 
 
 class State(Protocol):
-    """What readers follow."""
+    """The content that a stream keeps current."""
 
     def whole(self) -> dict[str, Any]: ...
     def changes_since(self, earlier: Any) -> dict[str, Any]: ...

@@ -18,7 +18,7 @@ logger = logging.getLogger(__name__)
 URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
 BLIND_SECONDS = 5
-"""If polls fail for so long, the streams end: nobody's access can be checked, and the pages must not look current."""
+"""If polls fail for so long, the streams end: the server cannot check access, and the pages must not look current."""
 WOKEN_AT_ONCE = 25
 """Then the loop sees to other callers: writing to thousands of readers must not hold up a claim."""
 

@@ -3,15 +3,18 @@
 from urllib.parse import urlsplit
 
 import pytest
+from django.db import connection
 from django.db.models import F
 from django.http import QueryDict
+from django.test.utils import CaptureQueriesContext
 
 from contests import clarifications
 from contests.access import Feedback, Role
 from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant
+from contests.models.comments import LineComment
 from contests.site import board_pages
 from contests.site.live import watch
-from contests.site.live.subscription import Reader, Subscription
+from contests.site.live.subscription import PageKind, Reader, Subscription
 from judging import queue
 from judging.models import Delivery
 from judging.queue import Report
@@ -189,6 +192,33 @@ def test_progress_is_told_where_the_page_shows_it(cup, pages, level, is_told):
     Delivery.objects.update(tests_done=F("tests_done") + 1)
 
     assert bool(pages.poll()) is is_told
+
+
+def test_a_comment_changes_the_fingerprint_of_its_team_alone(cup, pages):
+    sent = cup.judged(cup.ravens, "Wrong answer")
+    own = pages.add("/submissions", cup.ravens)
+    pages.add("/submissions", cup.otters)
+    pages.poll()
+
+    LineComment.objects.create(submission=sent, team=cup.ravens, file=1, line=1, text="Why?", by="user:1", written_at=sent.created_at)
+
+    assert pages.poll() == [own]
+    pages.assert_fresh()
+
+
+def test_teams_that_come_back_together_cost_no_more_queries_than_one(cup, pages):
+    teams = [ParticipantFactory(activity=cup.activity, user__username=f"team{number}") for number in range(20)]
+    clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
+    wanted = [Subscription(Reader(Role.TEAM, str(team.id), team.user_id), PageKind.CONTEST, "en") for team in teams]
+
+    def queries(returning):
+        with CaptureQueriesContext(connection) as captured:
+            found = watch.ContestWatch("cup").poll(returning, urgent=returning, is_regular=True)
+        assert list(found.pages) == returning
+        return len(captured)
+
+    queries(wanted[:1])  # The process reads the scoreboard.
+    assert queries(wanted) == queries(wanted[:1])
 
 
 def test_one_verdict_sends_one_row(cup, pages):

@@ -116,6 +116,6 @@ def own_fingerprint(viewer: Viewer, sent: Sequence[Sent]) -> str:
 
 
 def _digest(values: object) -> str:
-    """Every process gives the same text for equal values, and nobody can guess the values from it."""
+    """Every process gives the same text for equal values, and a reader cannot guess the values from it."""
     written = msgspec.json.encode(values, order="deterministic")
     return salted_hmac("fingerprint", written, algorithm="sha256").hexdigest()[:16]

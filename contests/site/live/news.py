@@ -33,7 +33,7 @@ def news_versions(contest: Activity) -> dict[str, str]:
 
 
 class News:
-    """What `contests.clarifications.seen_by` would find for each of some teams. `with_own` are those that have any of their own."""
+    """The rows of `contests.clarifications.seen_by` for each of some teams. `with_own` are the teams that have rows of their own."""
 
     def __init__(self, contest: Activity, teams: Collection[str], *, with_own: Collection[str]) -> None:
         self._rows = Clarification.objects.filter(activity=contest).select_related("about")

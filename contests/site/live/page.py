@@ -1,4 +1,4 @@
-"""The parts of an open page that its stream carries, but for the rows of a scoreboard. The page's own templates render them."""
+"""The parts of an open page that its stream carries, except the rows of a scoreboard. The page's own templates render them."""
 
 from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field, replace
@@ -54,7 +54,7 @@ class PageState:
 
 @dataclass(frozen=True, slots=True)
 class OwnFacts:
-    """What was read of one team. `news_version` changes with the texts of its clarifications."""
+    """The rows that were read of one team. `news_version` changes with the texts of its clarifications."""
 
     team: Participant
     sent: list[Sent]

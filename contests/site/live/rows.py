@@ -8,6 +8,7 @@ from typing import Any, NamedTuple
 from django.template.loader import render_to_string
 
 from contests.models import Activity
+from contests.models.options import is_class
 from contests.scoreboard.affiliations import affiliations_of
 from contests.scoreboard.board import Board
 from contests.site.cells import decimals_at, rank_cell, result_cells
@@ -61,9 +62,9 @@ class RenderedRows:
         self._solvers: object = None
         self._head = ""
 
-    def update(self, board: Board, contest: Activity) -> None:
+    def update(self, contest: Activity, board: Board) -> None:
         """Go on to a newer state of the scoreboard."""
-        looks = board.balloons, board.scoring, board.has_results, board.table.first
+        looks = board.balloons, board.scoring, board.has_results, board.table.first, is_class(contest)
         if looks != self._looks:
             self._teams.clear()
         if looks != self._looks or board.solvers != self._solvers:

@@ -1,4 +1,4 @@
-"""Who reads a stream, and which page that reader has open."""
+"""The reader of a stream, and the page that this reader has open."""
 
 from enum import StrEnum
 from typing import NamedTuple, Self

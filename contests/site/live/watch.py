@@ -22,7 +22,7 @@ from contests.site.live.subscription import PageKind, Subscription
 from contests.site.scoreboard import has_table
 
 TEAMS_A_SECOND = 50
-"""So many teams' pages are checked in turn, for what nobody announces: a place, or a ruling of the jury."""
+"""So many teams' pages are checked in turn, for changes without an announcement: a place, or a ruling of the jury."""
 CHECK_SECONDS = (2, 30)
 """The shortest and the longest time between two such checks of one page."""
 WAITING_SPEEDUP = 5
@@ -43,7 +43,7 @@ class BoardPageKey(NamedTuple):
 
 @dataclass(slots=True)
 class Poll:
-    """What one poll found. `pages` lacks those that were not due. `rows` and `boards` are None unless the poll was a regular one."""
+    """The result of one poll. `pages` lacks those that were not due. `rows` and `boards` are None unless the poll was a regular one."""
 
     pages: dict[Subscription, PageState] = field(default_factory=dict)
     refused: set[Subscription] = field(default_factory=set)
@@ -122,7 +122,7 @@ class ContestWatch:
         with override(key.language):
             if board_key not in self._rendered:
                 self._rendered[board_key] = earlier.get(board_key) or RenderedRows()
-                self._rendered[board_key].update(board, snapshot.contest)
+                self._rendered[board_key].update(snapshot.contest, board)
             return self._rendered[board_key].state(snapshot.contest, board, paging.positions, language=key.language)
 
     def _due(self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot) -> list[Subscription]:
