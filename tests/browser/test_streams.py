@@ -10,6 +10,7 @@ from playwright.sync_api import expect
 from contests import clarifications
 from contests.access import Role
 from contests.models import Participant
+from runners.database import database_now
 from tests.factories import ParticipantFactory
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.live_server import Server
@@ -22,7 +23,7 @@ pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 # All that a reader sees of the live parts. The clock ticks, and a mark for a recent change fades.
 SHOWN = """[...document.querySelectorAll("#standings, #news, #sent, #problems, #place, #letters, #facts, #clarification-rows")]
     .map((part) => part.textContent.replace(/\\s+/g, "") + [...part.querySelectorAll("tr")].map((row) => row.className))"""
-OTHERS = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()"
+END_CONNECTIONS = "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND backend_start > %s"
 
 
 @pytest.fixture
@@ -90,11 +91,12 @@ def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server,
     cup.judged(cup.ravens, "Wrong answer")
     ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
     clarifications.message(cup.ravens, "Your keyboard is on its way.", by="user:1")
+    restarted_at = database_now()
     server.start()
     own.get_by_text("2 of 3 solved it").wait_for(state="attached")
-    # The database's connections end as in a failover, and a change comes that nobody announces.
+    # The server's connections to the database end as in a failover, and a change comes that nobody announces.
     with connection.cursor() as cursor:
-        cursor.execute(OTHERS)
+        cursor.execute(END_CONNECTIONS, [restarted_at])
     Participant.objects.filter(id=cup.otters.id).update(penalty_minutes=30)
     hall.get_by_text("Foxes").wait_for()
 
