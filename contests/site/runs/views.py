@@ -29,7 +29,7 @@ from runners.agent.running import INPUT_ROLE
 from runners.prepared import Parameter, prepared
 
 WAIT_SECONDS = 10
-"""How long the server holds a request for a result. It holds only addresses with `waitSeconds` (config/server/long_poll.py)."""
+"""The server holds a request for a result this long. It holds only addresses with `waitSeconds` (config/server/long_poll.py)."""
 
 
 @never_cache
