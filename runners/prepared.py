@@ -9,7 +9,7 @@ from typing import Any, Generic, TypeVar
 
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Expression, Field, Lookup, Model, QuerySet
-from django.db.models.query import get_related_populators  # type: ignore[attr-defined]
+from django.db.models.query import get_related_populators
 
 from runners.database import prepared_cursor
 
@@ -26,11 +26,11 @@ class Parameter(Expression):
         super().__init__(output_field=Field())
         self.position = position
 
-    def as_sql(self, compiler: Any, connection: Any) -> tuple[str, list[Any]]:
+    def as_sql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
         return "%s", [self]
 
 
-class InArray(Lookup):  # type: ignore[type-arg]
+class InArray(Lookup):
     """Like `__in`, for a list that is one value: the SQL is the same for any length."""
 
     prepare_rhs = False
@@ -55,10 +55,11 @@ class _Statement:
             own = self._compiler.klass_info["select_fields"]
             self._own = slice(own[0], own[-1] + 1)
             self._names = [column.target.attname for column in columns[self._own]]
-            self._related = get_related_populators(self._compiler.klass_info, self._compiler.select, DEFAULT_DB_ALIAS)
+            compiled = self._compiler.klass_info, self._compiler.select
+            self._related = get_related_populators(*compiled, DEFAULT_DB_ALIAS)  # type: ignore[call-arg] # the stubs are Django 6's
 
     def run(self, values: Sequence[object]) -> list[Any]:
-        params = [values[one.position] if isinstance(one, Parameter) else one for one in self._params]
+        params: list[Any] = [values[one.position] if isinstance(one, Parameter) else one for one in self._params]
         with prepared_cursor() as cursor:
             cursor.execute(self._sql, params)
             rows: Iterable[Any] = cursor.fetchall()

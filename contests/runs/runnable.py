@@ -1,6 +1,7 @@
 """Decide whether programs for a problem can be run now, and on which samples."""
 
 from dataclasses import dataclass
+from uuid import UUID
 
 from django.conf import settings
 
@@ -61,7 +62,7 @@ def samples_of(version: ProblemVersion) -> dict[int, Sample]:
 
 
 def _has_runner(assignment: Assignment, version: ProblemVersion, language: str) -> bool:
-    values = {
+    values: dict[str, UUID | str] = {
         "assignment": assignment.id,
         "lane": assignment.lane_id,
         "type": RUN_TYPE,

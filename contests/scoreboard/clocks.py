@@ -26,5 +26,5 @@ def team_clocks(
 def late_work_by_lane(timetable: Timetable, start: datetime) -> dict[str, LateWork]:
     """Return the terms of the problems that take late work."""
     by_part = timetable.late_work(since=start)
-    lanes = Assignment.objects.filter(round__in=by_part).order_by("lane").values_list("lane", "round")
+    lanes = Assignment.objects.filter(round__in=[UUID(part) for part in by_part]).order_by("lane").values_list("lane", "round")
     return {str(lane): by_part[str(part)] for lane, part in lanes}

@@ -5,6 +5,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TypedDict
+from uuid import UUID
 
 from django.db import transaction
 
@@ -60,7 +61,7 @@ def compare_programs(*, contest_id: str) -> None:
     """Compare the problems together, because what a team writes for every problem is its template."""
     began_at = database_now()
     problems = []
-    for assignment in Assignment.objects.filter(round__activity=contest_id):
+    for assignment in Assignment.objects.filter(round__activity=UUID(contest_id)):
         compare_programs.note_progress(f"The programs for {assignment.slug} are being read.", contest_id=contest_id)
         problems.append(_read_programs(assignment))
 

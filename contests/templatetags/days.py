@@ -5,7 +5,7 @@ from datetime import datetime
 from django import template
 from django.utils.formats import date_format
 from django.utils.safestring import SafeString, mark_safe
-from django.utils.timezone import template_localtime
+from django.utils.timezone import localtime
 
 from contests.models.options import is_class
 from contests.site.viewer import Viewer
@@ -24,7 +24,7 @@ def time_beside(at: datetime, other: datetime | None) -> str:
 @register.simple_tag
 def time_element(at: datetime, *, soft: object = False, exact: object = False) -> SafeString:
     """Return a moment as HTML, with seconds if it is `exact`. Django's filter `date` would cost a list of times a tenth of its page."""
-    local = template_localtime(at)
+    local = localtime(at)
     shown = local.strftime("%H:%M:%S" if exact else "%H:%M")
     style = ' class="soft"' if soft else ""
     seconds = " data-seconds" if exact else ""

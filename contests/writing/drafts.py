@@ -5,6 +5,7 @@ import shutil
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import Any
 
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
@@ -64,7 +65,7 @@ class Draft:
     def _rows(self) -> QuerySet[ProblemDraft]:
         return ProblemDraft.objects.filter(**self._key())
 
-    def _key(self) -> dict[str, object]:
+    def _key(self) -> dict[str, Any]:
         return {"user": self.user, "contest": self.contest, "assignment": self.assignment, "language": self.language}
 
 

@@ -3,6 +3,7 @@
 from dataclasses import dataclass, replace
 from itertools import count
 from pathlib import Path
+from typing import Any
 
 from django.utils.text import slugify
 
@@ -109,7 +110,7 @@ def _inherit_origin(assignment: Assignment, earlier: ProblemVersion, *, changes_
     """Keep what is known of the conversion, and note if earlier verdicts still hold."""
     assert earlier.package is not None
     origin = VersionOrigin.objects.filter(version=earlier).values("original", "notes", "revision", "mistakes", "refusal", "judges_like")
-    inherited = dict(origin.first() or {"notes": [], "judges_like": None})
+    inherited: dict[str, Any] = dict(origin.first() or {"notes": [], "judges_like": None})
     if changes_judging or lacks_tests(earlier):
         inherited["judges_like"] = None
         inherited["notes"] = [note for note in inherited["notes"] if not note.startswith(EMPTY_ANSWER)]

@@ -159,12 +159,12 @@ def _with_points(tests: WrittenTests, rows: dict[str, WrittenTest], package: Pac
         return replace(tests, rows=tuple(rows.values()), points_rule=PointsRule.TESTS)
 
     for number, subtask in enumerate(subtasks, start=1):
-        is_flat = {case.input.parent for case in subtask.tests} == {package.root / "data" / subtask.folder}
+        is_flat = {test.input.parent for test in subtask.tests} == {package.root / "data" / subtask.folder}
         is_all_or_nothing = points.shares[subtask.folder].how != SUM or len(subtask.tests) == 1
         if not (is_flat and is_all_or_nothing):
             raise NotEditable(OTHER_POINTS)
-        for case in subtask.tests:
-            rows[case.name] = replace(rows[case.name], subtask=number)
+        for test in subtask.tests:
+            rows[test.name] = replace(rows[test.name], subtask=number)
     subtask_points = tuple(_whole(subtask.points) for subtask in subtasks)
     return replace(tests, rows=tuple(rows.values()), points_rule=PointsRule.SUBTASKS, subtask_points=subtask_points)
 

@@ -8,7 +8,7 @@ from contests.site.wording import worded
 
 def word_fields(form: forms.BaseForm, contest: Activity | None) -> None:
     """Reword the texts that the form's class declares. A text that was set later may quote a user, so it stays."""
-    for name, declared in form.base_fields.items():
+    for name, declared in form.base_fields.items():  # type: ignore[attr-defined]
         field = form.fields.get(name)
         if field is None:
             continue

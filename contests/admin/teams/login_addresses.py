@@ -62,8 +62,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 def address_rows(logins: QuerySet[LoginAddress]) -> list[AddressRow]:
     """Return a row for each team and address, by the team's name."""
-    groups = logins.values_list("team", "address").annotate(Count("id"), Min("at"), Max("at"))
-    used = list(groups.order_by("team__name", "team", "at__min"))
+    groups = logins.values_list("team", "address").annotate(Count("id"), first_at=Min("at"), last_at=Max("at"))
+    used = list(groups.order_by("team__name", "team", "first_at"))
     teams = Participant.objects.in_bulk({team for team, *_ in used})
     addresses_of = defaultdict(list)
     teams_at = defaultdict(list)

@@ -7,7 +7,7 @@ from django.http import QueryDict
 
 from contests.admin.writing.rows import add_row, code_field
 from contests.admin.writing.tests_form import TestsForm, add_tests
-from contests.models import Activity, options_of
+from contests.models import Activity, Round, options_of
 from contests.problems.offered import offered
 from contests.problems.packages import TITLE_LENGTH
 from contests.problems.starter_code import MAX_BYTES
@@ -28,7 +28,7 @@ class ProblemForm(forms.Form):
 
     title = forms.CharField(label="Title", max_length=TITLE_LENGTH, widget=forms.TextInput({"autocomplete": "off"}))
     text = forms.CharField(label="Text", required=False, strip=False, widget=forms.Textarea({"rows": 14, "placeholder": TEXT_HINT}))
-    part = forms.ModelChoiceField(label="Part", queryset=None, empty_label="Choose a part")
+    part: "forms.ModelChoiceField[Round]" = forms.ModelChoiceField(label="Part", queryset=None, empty_label="Choose a part")
 
     def __init__(self, data: QueryDict, *, contest: Activity, shown: WrittenProblem, is_new: bool) -> None:
         super().__init__(data)

@@ -158,12 +158,12 @@ def _written(row: TestRow) -> WrittenTest:
 
 def _points_of_tests(secret: list[TestRow]) -> list[int]:
     """Tests without points share what the others leave of the usual total."""
-    typed = [row.cleaned_data["points"] for row in secret]
+    typed: list[int | None] = [row.cleaned_data["points"] for row in secret]
     left = USUAL_POINTS - sum(points or 0 for points in typed)
     if None in typed and left < typed.count(None):
         raise forms.ValidationError(f"Too few of {USUAL_POINTS} points are left for the tests without points. Give each test its points.")
     shares = iter(whole_shares(left, typed.count(None)))
-    all_points = [next(shares) if points is None else points for points in typed]
+    all_points: list[int] = [next(shares) if points is None else points for points in typed]
     if not any(all_points):
         raise forms.ValidationError("All tests have 0 points. Give at least one of them points.")
     return all_points
