@@ -169,6 +169,18 @@ def test_a_draft_that_cannot_be_opened_is_not_replaced(visit, lesson):
     holds(page, f"{PROGRAM}\n# meanwhile!\n# early")
 
 
+def test_the_request_to_choose_a_language_goes_when_one_is_chosen(visit, lesson):
+    page = visit(refused="422")
+    log_in(page)
+    opened(page).fill("print(1)")
+    page.get_by_role("button", name="Submit to A").click()
+    page.get_by_text("Choose the language.").wait_for()
+
+    page.locator("#id_language").select_option("python3")
+
+    expect(page.get_by_text("Choose the language.")).to_have_count(0)
+
+
 def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, contest):
     contest.at("running")
     page = visit()

@@ -304,6 +304,10 @@ document.addEventListener("DOMContentLoaded", () => {
     offerStarter();
     keepDraft();
   });
+  // A message such as "Choose the language." is about the value that the field had.
+  for (const field of [problem, language]) {
+    field.addEventListener("change", () => form.querySelector(`[data-errors=${field.name}]`).replaceChildren());
+  }
   for (const field of [file, language]) field.addEventListener("change", () => remember(usualLanguage, language.value));
   form.addEventListener("keydown", (event) => {
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
@@ -358,5 +362,8 @@ document.addEventListener("DOMContentLoaded", () => {
     query.delete("sent");
     history.replaceState(null, "", query.size ? `?${query}` : location.pathname);
     document.querySelector("#sent .said")?.scrollIntoView({ block: "nearest" });
+  } else if (query.has("edit")) {
+    // On a phone, the program is below the whole statement.
+    form.querySelector("[data-code]").scrollIntoView({ block: "nearest" });
   }
 });
