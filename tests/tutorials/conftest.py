@@ -9,7 +9,8 @@ from tests.support.chromium import chromium
 from tests.tutorials.terminal import new_terminal
 
 __all__ = ["chromium"]
-WINDOW = {"width": 1280, "height": 1000}
+LAPTOP = {"viewport": {"width": 1280, "height": 1000}}
+PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
 PATIENCE_MS = 90_000
 
 
@@ -32,8 +33,9 @@ def open_window(chromium, terminal):
     """Opens a private window. An error in one of its scripts fails the test."""
     pages, errors = [], []
 
-    def opened():
-        page = chromium.new_page(viewport=WINDOW, base_url=terminal.url, timezone_id="UTC", reduced_motion="reduce")
+    def opened(*, on_phone=False):
+        device = PHONE if on_phone else LAPTOP
+        page = chromium.new_page(**device, base_url=terminal.url, timezone_id="UTC", reduced_motion="reduce")
         page.set_default_timeout(PATIENCE_MS)
         page.on("pageerror", lambda error: errors.append(f"{page.url}: {error}"))
         pages.append(page)

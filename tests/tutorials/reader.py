@@ -55,7 +55,11 @@ class Reader:
         # A button does nothing before the page's scripts have seen it. No person is that fast.
         control.page.wait_for_load_state()
         control.page.locator(".htmx-settling").first.wait_for(state="detached")
-        control.click()
+        has_touch_screen = control.page.evaluate("navigator.maxTouchPoints > 0")
+        if has_touch_screen:
+            control.tap()
+        else:
+            control.click()
         return control.page
 
     def open_dialog(self, place, label, *, of=None):
@@ -64,6 +68,14 @@ class Reader:
         dialog = page.get_by_role("dialog")
         dialog.get_by_role("heading", level=1).wait_for()
         return dialog
+
+    def download(self, page, label, folder):
+        """Press a link, save its file in the folder under the name that the site gives it, and return the path."""
+        with page.expect_download() as download:
+            self.press(page, label)
+        path = folder / download.value.suggested_filename
+        download.value.save_as(path)
+        return path
 
     def field(self, place, label, *, exact=False):
         return place.get_by_label(self.label(label), exact=exact)

@@ -8,35 +8,19 @@ from playwright.sync_api import expect
 
 from tests.browser.asking import told
 from tests.tutorials.reader import Reader
+from tests.tutorials.steps import LAST_UPLOAD_SECONDS, start_now, start_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
-PASSWORD = "chalk and blackboard"
-LAST_UPLOAD_SECONDS = 30
-
-
-def start_site(reader, terminal, jury):
-    site = terminal.serve(reader.code("sh"))
-    site.wait_for("Running until Ctrl-C")
-    jury.goto(re.search(r"Create the administrator.*\n(\S+)", site.output)[1])
-    reader.field(jury, "Username").fill("jury")
-    for field in jury.locator("input[type=password]").all():
-        field.fill(PASSWORD)
-    reader.press(jury, "Create and log in")
-    return site
 
 
 def create_contest(reader, jury):
-    jury.get_by_role("heading", name="New contest").wait_for()
     reader.field(jury, "Name").fill("Lake Cup")
     reader.picture("first-contest-new", jury.locator("[data-new-contest]"))
     reader.press(jury, "Continue with problems")
 
 
 def add_problem(reader, jury, home):
-    with jury.expect_download() as download:
-        reader.press(jury, "Download an example problem")
-    example = home / download.value.suggested_filename
-    download.value.save_as(example)
+    example = reader.download(jury, "Download an example problem", home)
     assert example.name == "ferry.zip"
 
     jury.locator("input[name=package]").set_input_files(example)
@@ -60,12 +44,7 @@ def check_and_start(reader, jury):
     reader.press(jury, "Try all")
     told(jury, "All 2 jury solutions fared as expected")
     reader.picture("first-contest-checks", jury.locator("#checks"))
-
-    dialog = reader.open_dialog(jury, "Change")
-    reader.press(dialog, "Start now")
-    dialog.get_by_role("heading", name="Start now").wait_for()
-    reader.press(dialog, "Start now")
-    told(jury, "has started")
+    start_now(reader, jury)
 
 
 def submit_as_team(reader, team, password):
@@ -111,7 +90,7 @@ def test_a_newcomer_gets_from_the_first_start_to_published_results(terminal, ope
     reader = Reader("first-contest.md", pictures=pictures)
     jury, team = open_window(), open_window()
 
-    site = start_site(reader, terminal, jury)
+    site = start_site(reader, terminal, jury, username="jury")
     create_contest(reader, jury)
     add_problem(reader, jury, terminal.home)
     password = add_teams(reader, jury)
