@@ -3,10 +3,10 @@
 import asyncio
 import logging
 import time
-from collections.abc import Awaitable, Callable, Hashable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
 from config.server.server_sent import Connection, State, Version
 from contests.site.live.subscription import Subscription
@@ -14,6 +14,7 @@ from contests.site.live.watch import BoardPageKey, ContestWatch, Poll
 from judging.errors import Refusal
 
 logger = logging.getLogger(__name__)
+Key = TypeVar("Key")
 
 URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
@@ -160,5 +161,5 @@ def _versions(name: str, states: Mapping[Any, State], present: Mapping[Any, Vers
     return versions
 
 
-def _changed(new: Mapping[Any, Version], old: Mapping[Any, Version]) -> set[Hashable]:
+def _changed(new: Mapping[Key, Version], old: Mapping[Key, Version]) -> set[Key]:
     return {key for key, version in new.items() if key not in old or old[key].identity is not version.identity}

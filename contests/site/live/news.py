@@ -41,7 +41,7 @@ class News:
         self._own: dict[str, list[Clarification]] = defaultdict(list)
         self._read: dict[str, set[UUID]] = defaultdict(set)
         if with_own:
-            for row in self._rows.filter(team__in=with_own):
+            for row in self._rows.filter(team__in=[UUID(team) for team in with_own]):
                 self._own[str(row.team_id)].append(row)
         with prepared_cursor() as cursor:
             cursor.execute(_READ, [",".join(teams)])

@@ -11,7 +11,7 @@ from contests.models import Clarification, Participant, Publication
 from contests.scoreboard.affiliations import affiliations_of
 from contests.scoreboard.board import Board
 from contests.site import scoreboard
-from contests.site.board_pages import hall_page, page_for
+from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for
 from contests.site.cells import decimals_at, rank_cell, reached, result_cells, row_key
 from contests.site.contest import SHOWN
 from contests.site.live.fingerprints import Sent, own_fingerprint
@@ -99,6 +99,7 @@ class PageRenderer:
         self._final = self._shared(("final", group), lambda: scoreboard.final_of(self._viewer, board))
         self._add_timeline(board, group)
         known = self._own_row() if team and self._viewer.access.frozen_since else None
+        paging: HallPage | BoardPage
         if self._wanted.kind is PageKind.HALL:
             template, paging = "site/hall_standings.html", hall_page(query, board)
             chosen: Hashable = paging
