@@ -13,6 +13,7 @@ from contests.admin.shared.html import page_of
 from contests.admin.shared.page import contests_of
 from contests.models import Activity, Participant
 from contests.scoreboard.board import assignments_of
+from contests.site.wording import worded
 from judging.models import Submission
 from runners.models import Runner
 
@@ -46,8 +47,9 @@ def _teams(contest: Activity, term: str) -> Iterator[SearchResult]:
         fits |= Q(number=int(called))
     elif called:
         fits |= Q(name__icontains=called)
+    description = f"{worded('Team', contest)}, {contest.title}"
     for team in Participant.objects.filter(fits, activity=contest).order_by("number", "name")[:MOST]:
-        yield SearchResult(team.called, f"Team, {contest.title}", reverse("jury_team", args=[contest.slug, team.id]), "groups")
+        yield SearchResult(team.called, description, reverse("jury_team", args=[contest.slug, team.id]), "groups")
 
 
 def _problems(contest: Activity, term: str) -> Iterator[SearchResult]:

@@ -74,7 +74,7 @@ def write_problem(reader, teacher):
     points = teacher.get_by_role("combobox", name=reader.label("Points"))
     points.select_option(reader.label("Points for each passed test"))
     reader.press(teacher, "Save the problem")
-    teacher.get_by_role("row", name=re.compile("Warmest day.* 1 as expected ready")).wait_for()
+    teacher.get_by_role("row", name=re.compile("Warmest day.* ready")).wait_for()
 
 
 def invitation(teacher):
@@ -172,6 +172,7 @@ def see_progress(reader, teacher):
 def comment_and_answer(reader, teacher, phone):
     with teacher.expect_navigation():
         teacher.get_by_role("link", name="fails test 3").click()
+    told(teacher, "Pupil's output")
     teacher.locator("#L1").click()
     teacher.keyboard.type(QUESTION)
     reader.press(teacher, "Send comment")
@@ -214,6 +215,8 @@ def correct_typo(reader, teacher, phone):
     text.fill(text.input_value().replace("hihgest", "highest"))
     reader.press(teacher, "Save the problem")
     told(teacher, "all verdicts hold")
+    # The trial of the model solution holds too.
+    told(teacher, "1 as expected")
     assert teacher.get_by_role("button", name="Rejudge").count() == 0
 
     teacher.goto("/admin/contest/python-9b/")
@@ -245,6 +248,7 @@ def publish_and_check(reader, teacher, terminal):
 
     with teacher.expect_navigation():
         reader.press(panel(teacher, "To finish"), "Open")
+    told(teacher, "For pupils")
     for label in ("Download", "The audit log", "the checker"):
         reader.download(teacher, label, terminal.home)
     command = reader.code("sh")

@@ -20,6 +20,7 @@ from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Re
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.values import Change
 from contests.scoreboard.board import assignments_of
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from judging.text import many
 from runners.database import database_now
@@ -191,7 +192,9 @@ class Starting(FixedChange):
     change = StartNow()
 
     def facts(self) -> Iterator[object]:
-        yield f"{many(assignments_of(self.contest).count(), 'problem')}, {many(self.contest.participants.count(), 'team')}."
+        problems = many(assignments_of(self.contest).count(), "problem")
+        teams = many(self.contest.participants.count(), "team")
+        yield worded(f"{problems}, {teams}.", self.contest)
 
 
 class Ending(FixedChange, Reason):

@@ -99,6 +99,7 @@ class PublicationPages(Watched):
         return {
             "title": str(row),
             "publication": row,
+            "contest": row.activity,
             "by": names[row.by].name,
             "despite": [Override(each).label for each in row.despite],
             "withdrawal": withdrawal,
