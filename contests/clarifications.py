@@ -117,7 +117,7 @@ def ask(team: Participant, question: str, *, about: Assignment | None, category:
     with one_transaction():
         Participant.objects.select_for_update().get(id=team.id)
         if Clarification.objects.filter(team=team, answered_at=None).count() >= MOST_OPEN:
-            raise TooManyQuestions
+            raise TooManyQuestions(_("Your earlier questions have no answer yet. Ask again when they have."))
         more = {"about": about, "category": category, "number": _next_number(team.activity_id)}
         return Clarification.objects.create(activity_id=team.activity_id, team=team, question=text, asked_at=Clock(), **more)
 
@@ -182,5 +182,5 @@ def _said(text: str) -> str:
     if len(kept) > MOST_CHARACTERS:
         raise PayloadTooLarge(_("The text is too long. The limit is %(most)d characters.") % {"most": MOST_CHARACTERS})
     if not kept:
-        raise NothingSaid
+        raise NothingSaid(_("The text is empty."))
     return kept

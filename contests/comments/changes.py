@@ -105,7 +105,7 @@ def sharing(file: int, files: int) -> int:
 def _add(sent: ContestSubmission, team: UUID, place: Place, typed: str, *, by: str) -> None:
     text = trimmed(typed)
     if not text:
-        raise NothingSaid
+        raise NothingSaid(_("The text is empty."))
     if len(text) > MAX_CHARACTERS:
         raise PayloadTooLarge(_("The text is too long. The limit is %(most)d characters.") % {"most": MAX_CHARACTERS})
     last = _thread(sent, place).last()

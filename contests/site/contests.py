@@ -28,6 +28,7 @@ ALWAYS = datetime.min.replace(tzinfo=UTC)
 def index(request: HttpRequest) -> HttpResponse:
     """Show every contest that this reader may know of."""
     found = Activity.objects.filter(known_to(request.user), practice_for=None).annotate(teams=Count("participants"))
+    found = found.select_related("options")  # a class counts pupils
     now = database_now()
     running, coming, past = by_phase(found.annotate(is_postponed=postponed()), at=now)
     own = set(Participant.objects.filter(user=request.user.pk).values_list("activity", flat=True))

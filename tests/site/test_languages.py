@@ -14,6 +14,7 @@ from django.utils.translation import trans_real
 from django.utils.translation.template import templatize
 
 from contests.access import Role
+from contests.models.options import ContestOptions
 from contests.site.wording import class_text
 from runners.agent.judging.language_table import languages
 from runners.models import Runner
@@ -97,6 +98,10 @@ def test_every_word_of_the_site_is_translated(language):
         *(project / "templates").glob("4*.html"),
         *(project / "contests/site").rglob("*.py"),
         *(project / "contests/accounts").glob("*.py"),
+        *(project / "contests/comments").glob("*.py"),
+        *(project / "contests/runs").glob("*.py"),
+        project / "contests/clarifications.py",
+        project / "contests/login.py",
     ]
     words = {text for place in places for text in words_of(place) if text}
 
@@ -115,3 +120,30 @@ def test_a_reader_gets_the_language_of_the_browser_and_may_change_it(cup):
     assert "Clasificación" in words(before)
     assert texts(before, "header button[name=language]") == ["English", "Español", "Português", "Deutsch"]
     assert "Rangliste" in after
+
+
+@pytest.mark.parametrize(
+    ("language", "ask", "empty"),
+    [
+        ("de", "Die Lehrkraft fragen", "Der Text ist leer."),
+        ("es", "Preguntar al profesor", "El texto está vacío."),
+        ("pt", "Perguntar ao professor", "O texto está vazio."),
+    ],
+)
+def test_a_pupil_reads_the_words_of_a_class_and_a_refusal_in_the_chosen_language(cup, language, ask, empty):
+    cup.at("running")
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"kind": "class"})
+    pupil = cup.browser(Role.TEAM)
+    pupil.cookies[settings.LANGUAGE_COOKIE_NAME] = language
+
+    page = words(pupil.post("/contests/cup/clarifications", {"question": " "}))
+
+    assert ask in page
+    assert empty in page
+
+
+def test_the_list_of_contests_counts_the_pupils_of_a_class(cup):
+    cup.at("results shown")
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"kind": "class"})
+
+    assert "2 alumnos" in words(Client(headers={"Accept-Language": "es"}).get("/"))
