@@ -87,9 +87,12 @@ class WatchedContest:
         while True:
             began = time.monotonic()
             is_regular = began >= due_at
-            if await self._poll(is_regular=is_regular):
-                answered_at = time.monotonic()
-            self.is_blind = time.monotonic() - answered_at > BLIND_SECONDS
+            is_answered = await self._poll(is_regular=is_regular)
+            # Only a regular poll checks everybody's access. Another one may not even ask the database.
+            if is_regular:
+                if is_answered:
+                    answered_at = time.monotonic()
+                self.is_blind = time.monotonic() - answered_at > BLIND_SECONDS
             if self.is_blind:
                 self._end(self.readers)
             took = time.monotonic() - began

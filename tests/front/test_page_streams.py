@@ -10,12 +10,15 @@ import httpx
 import pytest
 from django.conf import settings
 
+from config.server import watched_contest
 from config.server.page_streams import MOST_OF_A_TEAM
 from config.server.server_sent import Connection, Version
 from contests import clarifications
 from contests.access import Role
 from contests.models import Clarification, Participant
 from contests.site.live.rows import RowsState
+from contests.site.live.subscription import PageKind, Reader, Subscription
+from judging.errors import StorageUnavailable
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.live_server import Server
 from tests.support.patience import SOON, until
@@ -115,3 +118,25 @@ def test_a_reader_that_missed_versions_gets_only_the_newest_one_whole():
 
     assert (to_quick, to_slow, again) == (version.changes, version.whole, None)
     assert b"first" not in to_quick.plain
+
+
+def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeypatch):
+    """uvloop's timers can fire a little early, and the task then finds nothing to do."""
+    monkeypatch.setattr(watched_contest, "BLIND_SECONDS", 0.1)
+
+    async def failing(_act):
+        raise StorageUnavailable
+
+    async def is_ended():
+        contest = watched_contest.WatchedContest("cup", failing, period=lambda: 0.02)
+        connection = Connection({"headers": []}, send=None)
+        contest.join(Subscription(Reader(), PageKind.SCOREBOARD, "en"), connection)
+        polling = asyncio.create_task(contest.keep_polling())
+        given_up_at = time.monotonic() + 3
+        while not connection.is_over and time.monotonic() < given_up_at:
+            contest.hurry(Subscription(Reader(Role.TEAM, "has left"), PageKind.CONTEST, "en"))
+            await asyncio.sleep(0.002)
+        polling.cancel()
+        return connection.is_over
+
+    assert asyncio.run(is_ended())
