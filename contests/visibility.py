@@ -89,7 +89,7 @@ def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -
     `evidence` brings the deliveries and who held them, and the attempts whose results are on hold: operators see those.
     """
     found = activity.submissions.all() if author is None else activity.submissions.filter(team=author)
-    withheld = () if evidence else _contested_lanes(activity, activity.timetable(author))
+    withheld = () if evidence else contested_lanes(activity, activity.timetable(author))
     if evidence:
         held = Delivery.objects.select_related("runner").order_by("fence")
         jobs = _attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
@@ -105,7 +105,7 @@ def latest_submissions(team: Participant, times: Timetable, *, count: int, lane:
 
     Only those without a verdict come with their files.
     """
-    withheld = _contested_lanes(team.activity, times)
+    withheld = contested_lanes(team.activity, times)
     found = _latest(team.activity_id, team.id, lane, count=count, withheld=withheld, in_one_lane=lane is not None)
     if not found:
         return []
@@ -159,7 +159,7 @@ def _attempts_shown_to(team: UUID | Parameter | None, withheld: tuple[UUID, ...]
     return _attempts().filter(aside=False).exclude(submission__in=hidden.values("id"))  # type: ignore[misc]
 
 
-def _contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
+def contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
     """Return the problems whose verdicts a team does not get after its own end, because other teams still have time.
 
     It could try programs for them. That gains nothing where tries are free, so there practice goes on.

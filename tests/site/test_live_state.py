@@ -12,6 +12,7 @@ from contests import clarifications
 from contests.access import Feedback, Role
 from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant
 from contests.models.comments import LineComment
+from contests.schedule.parts import give_extra_time
 from contests.site import board_pages
 from contests.site.live import watch
 from contests.site.live.subscription import PageKind, Reader, Subscription
@@ -192,6 +193,29 @@ def test_progress_is_told_where_the_page_shows_it(cup, pages, level, is_told):
     Delivery.objects.update(tests_done=F("tests_done") + 1)
 
     assert bool(pages.poll()) is is_told
+
+
+@pytest.mark.parametrize(("others_extra_minutes", "is_told"), [(180, False), (30, True)])
+def test_judging_of_practice_is_told_only_when_no_other_team_has_time_left(cup, pages, others_extra_minutes, is_told):
+    options = {"feedback": Feedback.FIRST_FAILED, "practice_after_end": True}
+    ContestOptions.objects.update_or_create(activity=cup.activity, defaults=options)
+    give_extra_time(cup.otters, minutes=others_extra_minutes)
+    cup.at("ended, still frozen")
+    cup.sent(cup.ravens)
+    own = pages.add("", cup.ravens)
+    pages.poll()
+
+    box = factories.box()
+    job = factories.claimed(box).row
+    told = [bool(pages.poll())]
+    note_tests(job.id, token=job.token, runner=box.id, done=3, tests=9)
+    told.append(bool(pages.poll()))
+    queue.report(job.id, Report(verdict="Accepted"), token=job.token, runner=box.id)
+    told.append(bool(pages.poll()))
+
+    assert ("Accepted" in own.fresh().text) is is_told
+    assert told == [is_told] * 3
+    pages.assert_fresh()
 
 
 def test_a_comment_changes_the_fingerprint_of_its_team_alone(cup, pages):

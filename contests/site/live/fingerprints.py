@@ -9,6 +9,7 @@ from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
 from functools import wraps
 from typing import Any, NamedTuple
+from uuid import UUID
 
 import msgspec
 from django.http import HttpRequest
@@ -16,7 +17,9 @@ from django.http.response import HttpResponseBase
 from django.utils.crypto import salted_hmac
 
 from contests.access import Role, feedback_for
+from contests.models import AFTER_THE_END
 from contests.site.viewer import Viewer
+from contests.visibility import contested_lanes
 from judging.ledger.restarts import SERVER_RUN
 from runners.database import prepared_cursor
 
@@ -40,24 +43,31 @@ SELECT contest.setup, team.user_id, sent.* FROM contest
         ON team.activity_id = contest.id AND team.user_id = ANY (string_to_array(%(accounts)s, ',')::integer[])
     LEFT JOIN LATERAL (
         SELECT s.part_id::text,
+            CASE WHEN s.kind = ANY (%(after_the_end)s) THEN s.lane_id END AS late_lane,
             bool_or(s.state IN ('queued', 'running')),
-            string_agg(concat_ws('/', s.id, s.kind, s.state, s.attempt), ',' ORDER BY s.id)
+            string_agg(concat_ws('/', s.id, s.kind), ',' ORDER BY s.id)
                 || (SELECT concat_ws('/', '', count(*), max(c.id), count(*) FILTER (WHERE c.is_read AND c."by" <> ''))
                     FROM contests_linecomment c WHERE c.team_id = team.id),
+            string_agg(concat_ws('/', s.state, s.attempt), ',' ORDER BY s.id),
             string_agg(concat_ws('/', s.verdict, s.score, s.voided, s.manual_verdict_id), ',' ORDER BY s.id),
             string_agg(CASE WHEN s.state = 'running' THEN (
                 SELECT d.tests_done::text FROM judging_delivery d WHERE d.job_id = s.job_id AND d.ended_at IS NULL LIMIT 1) END,
                 ',' ORDER BY s.id)
         FROM contests_contestsubmission s WHERE s.team_id = team.id AND s.kind <> 'deleted'
-        GROUP BY s.part_id ORDER BY s.part_id) sent ON true
+        GROUP BY s.part_id, late_lane ORDER BY s.part_id, late_lane) sent ON true
 """
 
 
 class Sent(NamedTuple):
-    """A team's submissions in one part, as texts that change with them. `states` also changes with the comments on them."""
+    """A team's submissions in one part, as texts that change with them. `identities` also changes with the comments on them.
+
+    Those that came after the team's end stand apart for each problem, which is their `late_lane`.
+    """
 
     part: str
+    late_lane: UUID | None
     is_waiting: bool
+    identities: str
     states: str
     results: str
     progress: str | None
@@ -73,8 +83,9 @@ class Stored:
 
 def read_stored(slug: str, accounts: Collection[int]) -> Stored:
     """Call it before reading anything else for a page, which must not be older than its fingerprints."""
+    values = {"slug": slug, "accounts": ",".join(map(str, accounts)), "after_the_end": [kind.value for kind in AFTER_THE_END]}
     with prepared_cursor() as cursor:
-        cursor.execute(_STORED, {"slug": slug, "accounts": ",".join(map(str, accounts))})
+        cursor.execute(_STORED, values)
         rows = cursor.fetchall()
     sent = defaultdict(list)
     for _, account, part, *texts in rows:
@@ -106,8 +117,13 @@ def setup_fingerprint(viewer: Viewer, setup: str) -> str:
 def own_fingerprint(viewer: Viewer, sent: Sequence[Sent]) -> str:
     """Return what changes with a team's own submissions, as far as the level of feedback shows them."""
     shows_progress = feedback_for(viewer.contest.feedback_level, Role.TEAM).first_failed
+    has_late = any(in_part.late_lane for in_part in sent)
+    contested = contested_lanes(viewer.contest, viewer.timetable) if has_late else ()
     known: list[str | None] = []
     for in_part in sent:
+        known.append(in_part.identities)
+        if in_part.late_lane in contested:
+            continue  # How long it is judged would tell how many tests it passes.
         known.append(in_part.states)
         if viewer.access.shows_results(in_part.part):
             known.append(in_part.results)
