@@ -336,7 +336,8 @@ if PRODUCTION:
     STATIC_ROOT = (BASE_DIR if launch.IN_CHECKOUT else DATA_DIR) / "staticfiles"
     _static = "whitenoise.storage.CompressedManifestStaticFilesStorage"
 elif switch("ASSIZE_COLLECTS_STATIC"):
-    STATIC_ROOT = DATA_DIR / "static"
+    # `start` empties this folder. The data folder can be any of the user's, so a usual name such as "static" would be unsafe.
+    STATIC_ROOT = DATA_DIR / "collected-static"
     _static = "config.standalone.static_files.Storage"
 else:
     _static = ""

@@ -1,10 +1,23 @@
 """Under `start`, static files have names by their content, and browsers keep them."""
 
+import os
+import subprocess
+import sys
+
 import pytest
 from django.templatetags.static import static
 from django.test import Client
 
 from config.standalone.static_files import collect_if_changed
+
+COLLECT_NOTHING = """
+import django
+from django.conf import settings
+from config.standalone.static_files import collect_if_changed
+settings.INSTALLED_APPS = ["django.contrib.staticfiles"]
+django.setup()
+collect_if_changed()
+"""
 
 
 @pytest.mark.slow
@@ -32,3 +45,16 @@ def test_a_file_gets_a_new_name_when_it_changes_and_its_plain_name_still_answers
     source.write_text("p { color: blue }")
     collect_if_changed()
     assert static("site/hall.css") != first
+
+
+@pytest.mark.slow
+def test_collecting_leaves_a_static_folder_of_the_user_alone(settings, tmp_path):
+    logo = tmp_path / "static" / "logo.svg"
+    logo.parent.mkdir()
+    logo.touch()
+    env = os.environ | {"DJANGO_SETTINGS_MODULE": "config.settings", "ASSIZE_DATA": str(tmp_path), "ASSIZE_COLLECTS_STATIC": "1"}
+
+    subprocess.run([sys.executable, "-c", COLLECT_NOTHING], cwd=settings.BASE_DIR, env=env, check=True)
+
+    assert logo.exists()
+    assert list(tmp_path.glob("*/.sources"))
