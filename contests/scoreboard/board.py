@@ -122,7 +122,7 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
     if withheld:
         balloons = tuple(replace(one, is_withheld=one.id in withheld) for one in balloons)
     shown = {one.id for one in balloons}
-    problems = {problem.id: problem for problem in live.problems(before=access.frozen_since) if problem.id in shown}
+    problems = {problem.id: problem for problem in live.problems(before=access.frozen_since, withheld=withheld) if problem.id in shown}
     if live.rules.scoring in POINTS:
         balloons = tuple(replace(one, points=problems[one.id].worth) for one in balloons)
     view = View(

@@ -155,12 +155,16 @@ class LiveContest:
         for kept in self._views.values():
             kept.stale.add(team)
 
-    def problems(self, *, before: datetime | None) -> list[Problem]:
-        """Return what each problem is worth. Without facts, the reports for submissions sent before this moment tell it."""
+    def problems(self, *, before: datetime | None, withheld: frozenset[str] = frozenset()) -> list[Problem]:
+        """Return what each problem is worth. Without facts, the reports for submissions sent before this moment tell it.
+
+        No report is used for the `withheld` lanes of an exam.
+        """
         problems = []
         for task in self.tasks:
             lane = str(task.lane_id)
-            problems.append(Problem.of(lane, task.points, self._versions[lane].facts, self._reports(lane, before)))
+            reports = () if lane in withheld else self._reports(lane, before)
+            problems.append(Problem.of(lane, task.points, self._versions[lane].facts, reports))
         return problems
 
     def _reports(self, lane: str, before: datetime | None) -> Iterator[ReportedScore]:

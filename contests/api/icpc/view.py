@@ -113,9 +113,10 @@ class View:
     def shown_worth(self) -> dict[UUID, Problem]:
         """Return the same as the audience's scoreboard has it.
 
-        Only reports tell the highest score of a package without facts, and those of the freeze must not show.
+        Only reports tell the highest score of a package without facts, and those of the freeze or of an exam must not show.
         """
-        if self.setup.is_pass_fail or self.access.frozen_since is None:
+        hides_results = self.access.frozen_since is not None or bool(self.access.withheld)
+        if self.setup.is_pass_fail or not hides_results:
             return self.worth
         return {lane: self.board.problems.get(str(lane), problem) for lane, problem in self.worth.items()}
 
