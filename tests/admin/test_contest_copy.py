@@ -10,6 +10,7 @@ from contests.importing.contest_copy import CONTEST_SETTINGS, OPTIONS
 from contests.importing.copying import PROBLEM_SETTINGS
 from contests.models import Activity, Assignment, ContestOptions, Reservation, Round
 from contests.pools.routing import assign, configure
+from contests.schedule.clock_changes import Interrupt
 from contests.schedule.part_changes import SavePart
 from contests.schedule.parts import save_part
 from contests.schedule.store import change_times, schedule_of
@@ -111,6 +112,19 @@ def test_a_sitting_keeps_its_length_and_freeze_but_not_the_reveal_that_the_jury_
     assert copy.closes_at - copy.opens_at == timedelta(hours=4)
     assert copy.closes_at - copy.freeze_at == timedelta(hours=1)
     assert copy.thaw_at is None
+
+
+@pytest.mark.slow
+def test_the_dialog_warns_that_an_interruption_makes_the_copy_longer(cup, client):
+    cup.at("running")
+    dialog = f"/admin/contests/activity/{cup.activity.id}/copy-contest/"
+    assert "interrupted" not in words(client.get(dialog))
+    stopped = cup.activity.opens_at + timedelta(minutes=10)
+    change_times(cup.activity.id, Interrupt(stopped, stopped + timedelta(minutes=20), "No power.", ends_later=True))
+
+    assert "The original was interrupted." in words(client.get(dialog))
+    copy = copied(client, cup.activity, "2027-03-27T10:00")
+    assert copy.closes_at - copy.opens_at == timedelta(hours=5, minutes=20)
 
 
 def test_the_days_of_an_olympiad_move_with_the_hour_of_its_start(cup, client):

@@ -33,9 +33,12 @@ class Copying(Dialog):
         return self.request.user.has_perm("contests.retag_activity") and site.organization(self.request) is None
 
     def effects(self) -> Iterator[object]:
-        """Yield the weekday of the present start, and warnings about readers and runners."""
+        """Yield the weekday of the present start, and warnings about times, readers and runners."""
         if self.row.opens_at:
             yield f"The original starts on a {timezone.localtime(self.row.opens_at):%A}."
+        if self.row.interruptions.exists():
+            # Nothing stores whether an interruption moved the end.
+            yield "The original was interrupted. If its end was moved for that, the copy is longer too. Check its times afterwards."
         if self.row.public or self.row.enrolment_open:
             yield "The copy is open to strangers too. They can read its problems from its start on, even before the original shows them."
         has_pools = own_pools(self.row) or self.row.rounds.exclude(pools=[]).exists()
