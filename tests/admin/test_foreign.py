@@ -12,9 +12,13 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import URLPattern, URLResolver
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from contests.admin.comments import urls as comments
+from contests.admin.similarity import urls as similarity
+from contests.admin.writing import urls as writing
 from judging.models import Installation
 from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
+from tests.support.doors import NAMES
 from tests.support.houses import OWNED, ROLES, said
 
 pytestmark = pytest.mark.django_db
@@ -125,6 +129,30 @@ def test_where_a_thing_is_shown_on_the_site_is_not_told(world, role):
         nothing = made_up(row)
         answers = [client.get(f"/admin/r/{kind}/{id_}/") for id_ in (row.pk, nothing)]
         assert said(answers[0], row.pk) == said(answers[1], nothing)
+
+
+@pytest.mark.slow
+def test_writing_comments_and_reports_tell_nothing_of_their_contest_or_of_their_rows(world):
+    ours, theirs = world
+    client = ours.account("administrator")
+    client.get(f"/admin/contest/{ours.activity.slug}/colors.css")  # the first page of a contest changes the session's cookie
+    rows = {"submission": theirs.submission.id, "first": theirs.submission.id}
+    routes = [*writing.ROUTES, *comments.ROUTES, *similarity.ROUTES]
+
+    for method, page in itertools.product(("GET", "POST"), routes):
+        place = f"contest/{page.pattern}"
+        names = IDS.findall(place)
+        nothing = {name: NAMES.get(name, uuid4()) for name in names}
+        their_rows = {name: rows[name] for name in names if name in rows}
+        pairs = [({**their_rows, "slug": theirs.activity.slug}, {"slug": "none-cup"})]
+        if their_rows:
+            pairs.append(({**their_rows, "slug": ours.activity.slug}, {"slug": ours.activity.slug}))
+        for there, absent in pairs:
+            of_theirs, of_nothing = (asked(client, method, place, nothing | ids) for ids in (there, absent))
+            ids = [value for value in (*there.values(), *nothing.values()) if isinstance(value, UUID)]
+
+            assert said(of_theirs, there["slug"], *ids) == said(of_nothing, absent["slug"], *ids), (method, place)
+            assert of_theirs.status_code in {403, 404, 405}, (method, place)
 
 
 FORMS = {

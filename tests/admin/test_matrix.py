@@ -10,6 +10,10 @@ from django.contrib.admin.models import LogEntry
 from django.urls import reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
+from contests.admin.comments import urls as comments
+from contests.admin.similarity import urls as similarity
+from contests.admin.urls import urlpatterns
+from contests.admin.writing import urls as writing
 from contests.models import Publication
 from contests.pools import routing
 from judging import rejudging
@@ -27,6 +31,7 @@ from tests.factories import (
     StaffFactory,
     logged_in,
 )
+from tests.support.doors import NAMES
 from tests.support.reading import words
 
 pytestmark = pytest.mark.django_db
@@ -97,6 +102,7 @@ ACTS = {
         "count_late": "AC",
         "take_in": "AC",
         "import_package": "AC",
+        "copy_contest": "AC",
         "copy_teams": "AC",
         "copy_problems": "AC",
         "add_part": "AC",
@@ -115,6 +121,7 @@ ACTS = {
         "replace": "AC",
         "convert_again": "AC",
         "generate_again": "AC",
+        "set_limit": "AC",
         "upload_pdf": "AC",
         "remove": "AC",
     },
@@ -147,10 +154,31 @@ NO_QUESTION = {
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "forget", "pause_many", "resume_many", "retag_many"},
     "contests.Activity": {"retag", "give_back"},
+    "contests.Assignment": {"set_limit"},
     "contests.Round": {"retag", "remove"},
 }
 ON_ALL = {"judging_job_prioritise_listed": "AC", "judging_submission_rejudge_listed": "ACJ", "judging_submission_sources": "ACJ"}
 READS_SOURCES = "ACJ"
+# The pages of a contest for classes: the method, and who may.
+OF_A_CLASS = {
+    "jury_write": ("GET", "AC"),
+    "jury_write_draft": ("POST", "AC"),
+    "jury_write_preview": ("POST", "AC"),
+    "jury_write_upload": ("POST", "AC"),
+    "jury_write_picture": ("GET", "AC"),
+    "jury_edit": ("GET", "AC"),
+    "jury_edit_draft": ("POST", "AC"),
+    "jury_edit_preview": ("POST", "AC"),
+    "jury_edit_upload": ("POST", "AC"),
+    "jury_comment": ("POST", "ACJ"),
+    "jury_comments_read": ("POST", "ACJ"),
+    "jury_comment_remove": ("POST", "ACJ"),
+    "jury_similar": ("GET", "ACJO"),
+    "jury_compare_programs": ("POST", "ACJ"),
+    "jury_similar_pair": ("GET", READS_SOURCES),
+    "jury_progress": ("GET", "ACJO"),
+    "jury_login_addresses": ("GET", "AC"),
+}
 SITE: dict[str, Any] = {page.model._meta.label: page for page in django_admin.site._registry.values()}
 
 
@@ -220,6 +248,20 @@ def test_the_table_names_every_page_and_every_act():
     assert set(PAGES) == set(SITE)
     assert {label: set(row) for label, row in ACTS.items()} == {label: names for label, names in acts.items() if names}
     assert {label: set(row) for label, row in ON_MANY.items()} == {label: set(page.actions) for label, page in SITE.items() if page.actions}
+    assert {page.name for urls in (writing, comments, similarity) for page in urls.ROUTES} <= set(OF_A_CLASS)
+
+
+@pytest.mark.slow
+def test_the_pages_for_classes_are_refused_to_those_who_are_not_in_the_table(scene, client, role):
+    patterns = {page.name: page.pattern for page in urlpatterns}
+    wrong = {}
+    for name, (method, who) in OF_A_CLASS.items():
+        address = reverse(name, kwargs={key: NAMES.get(key, scene[0]) for key in patterns[name].converters})
+        status = client.generic(method, address).status_code
+        if (status == 403) is (role in who) or status == 405:
+            wrong[name] = status
+
+    assert wrong == {}
 
 
 @pytest.mark.slow

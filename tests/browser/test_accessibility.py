@@ -21,6 +21,7 @@ RULES = {
 LOOKS = pytest.mark.parametrize("look", [{"size": LAPTOP}, {"size": PHONE, "dark": True}], ids=["light desktop", "dark phone"])
 OF_TEAMS = ("", "/problems/A", "/clarifications", "/submissions", "/scoreboard", "/languages", "/hall")
 OF_A_CONTEST = ("", "submissions/", "clarifications/", "scoreboard/", "balloons/", "rejudgings/", "problems/", "teams/", "settings/")
+OF_A_CLASS = ("progress/", "similar/", "teams/addresses/", "problems/write")
 OF_JUDGING = ("runners/runner/", "runners/runner/new/", "runners/pool/", "judging/job/", "judging/delivery/", "reaper/", "health/")
 OF_ALL = ("contests/activity/", "judging/problem/", "auth/user/", *OF_JUDGING)
 
@@ -49,7 +50,8 @@ def test_the_teams_and_the_public_site(visit, contest, subtests, look):  # noqa:
 def test_the_operators_site(visit, scene, log_in, subtests, look):
     page = visit(**look)
     log_in(page)
-    addresses = [f"/admin/contest/{scene.activity.slug}/{path}" for path in OF_A_CONTEST] + [f"/admin/{path}" for path in OF_ALL]
+    addresses = [f"/admin/contest/{scene.activity.slug}/{path}" for path in (*OF_A_CONTEST, *OF_A_CLASS)]
+    addresses += [f"/admin/{path}" for path in OF_ALL]
     addresses += [page_of(row) for row in (scene.boxes[0].runner, PoolFactory(name="hall-a"), scene.held, scene.judged.submission)]
     for address in addresses:
         with subtests.test(address):

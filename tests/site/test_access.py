@@ -10,16 +10,14 @@ import pytest
 from contests import clarifications
 from contests.access import Feedback, Role, access_to, has_ended
 from contests.admin.urls import urlpatterns
-from contests.api.icpc.queries import TYPES
-from contests.api.urls import urlpatterns as api_routes
 from contests.models import ContestOptions
 from contests.scoreboard import live
-from contests.site.urls import OF_A_CONTEST
 from runners.database import database_now
 from tests import factories
 from tests.factories import StaffFactory, logged_in
 from tests.support.checker import publish
 from tests.support.contest_api import Tool
+from tests.support.doors import first_events, jury_addresses, site_addresses
 from tests.support.ledger import damage
 from tests.support.reading import texts, words
 from tests.support.site import PHASES, judged_with
@@ -107,16 +105,6 @@ def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role
         assert client.get("/contests/cup/problems/A").status_code == (200 if reads else 404), phase
 
 
-def every_address(sent) -> list[str]:
-    """Return the addresses of the site, of both APIs and of the operators' pages, taken from their routes."""
-    given = {"slug": "cup", "letter": "A", "problem": "A", "number": "1", "name": "a.png"}
-    routes = [f"/contests/cup{route.pattern}" for route in OF_A_CONTEST] + [f"/api/v1/{route.pattern}" for route in api_routes]
-    routes += [f"/admin/contest/{route.pattern}" for route in urlpatterns]
-    found = [re.sub(r"<\w+:(\w+)>", lambda name: given.get(name[1], str(sent.id)), route) for route in routes]
-    kinds = (*TYPES, "scoreboard", "event-feed?stream=false", "problems/A/A.pdf")
-    return ["/", "/admin/", "/admin/search/?s=zebra&extended=1", *found, *(f"/api/ccs/contests/cup/{kind}" for kind in kinds)]
-
-
 @pytest.mark.slow
 @pytest.mark.parametrize("role", [Role.PUBLIC, Role.TEAM, "balloons"])
 @pytest.mark.parametrize("closed", ["contest", "part", "window"])
@@ -134,7 +122,9 @@ def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     login = Tool.of_team(cup.ravens).headers if role is Role.TEAM else {}
     client, role = browser_of(cup, role)
 
-    told = {address for address in every_address(sent) if b"Zebra" in client.get(address, headers=login).getvalue()}
+    addresses = [*site_addresses(sent), *jury_addresses(sent)]
+    told = {address for address in addresses if b"Zebra" in client.get(address, headers=login).getvalue()}
+    told |= {stream for stream, text in first_events(client).items() if "Zebra" in text}
 
     assert bool(told) is (role is Role.HELPER and closed == "window"), told
 
@@ -283,7 +273,17 @@ LEARNED = {
     Feedback.FIRST_FAILED: {"sample", "first failed"},
     Feedback.SUBTASKS: {"sample", "subtask", "score"},
     Feedback.EVERYTHING: {"sample", "first failed", "time", "memory", "score"},
+    Feedback.FAILED_TEST: {"sample", "first failed", "time", "memory", "score"},
+    Feedback.EXAM: {"sample", "first failed", "time", "memory", "score"},
 }
+LEARNED_DURING_AN_EXAM = {"sample"}
+
+
+def to_learn(level, phase) -> set[str]:
+    """Return the facts that a team learns of its own judgement."""
+    is_withheld = level == Feedback.EXAM and phase in {"before", "running", "frozen"}
+    facts = LEARNED_DURING_AN_EXAM if is_withheld else LEARNED[level]
+    return facts & {"score"} if phase == "before" else facts
 
 
 def set_feedback(cup, level):
@@ -317,7 +317,7 @@ def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
         set_feedback(cup, level)
         cup.at(phase)
         damage("UPDATE judging_submission SET created_at = %s", cup.activity.opens_at)
-        own = LEARNED[level] & {"score"} if phase == "before" else LEARNED[level]
+        own = to_learn(level, phase)
         doors = [*RESULT_DOORS, f"/submissions/{sent.id}/source?file=details"] if phase == "running" else []
 
         assert learned(client, doors, sent) == {Role.TEAM: own, Role.JURY: {"score"}}.get(role, set()), (level, phase)
@@ -331,11 +331,13 @@ def test_points_that_count_are_always_shown_and_subtasks_by_the_level(cup):
 
     for level in Feedback:
         set_feedback(cup, level)
+        cup.at("results shown" if level == Feedback.EXAM else "running")
+        damage("UPDATE judging_submission SET created_at = %s", cup.activity.opens_at)
         page = client.get(f"/contests/cup/submissions/{sent.id}")
 
         assert "37.5 of 100 points" in words(page)
         assert "score" in learned(client, [], sent)
-        assert texts(page, "#subtasks tbody tr") == (rows if level in {Feedback.SUBTASKS, Feedback.EVERYTHING} else [])
+        assert texts(page, "#subtasks tbody tr") == ([] if level in {Feedback.VERDICT, Feedback.FIRST_FAILED} else rows)
         assert ("Test 3 of 3" in words(page)) is (level == Feedback.FIRST_FAILED)
 
 
@@ -348,6 +350,6 @@ def test_the_progress_of_judging_does_not_give_the_failed_test_away(cup):
 
     for level in Feedback:
         set_feedback(cup, level)
-        expected = "Judging, test 3 of 7" if "first failed" in LEARNED[level] else "Judging"
+        expected = "Judging, test 3 of 7" if "first failed" in to_learn(level, "running") else "Judging"
 
         assert texts(client.get("/contests/cup/submissions"), ".said b") == [expected]

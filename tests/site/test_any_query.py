@@ -10,6 +10,7 @@ from django.urls import get_resolver
 from contests.access import Role
 
 READS = re.compile(r"\b(GET|query_params)\b")
+METHODS = {"GET", "HEAD", "POST"}
 ODD = ["\x00", "9" * 4301, "9" * 30, "s" + "9" * 4301]
 NUMBERS = ["1", "9" * 30, "9" * 4301]
 ENOUGH = 100
@@ -26,7 +27,7 @@ def pages(resolver, before=""):
             view = getattr(pattern.callback, "cls", None) or getattr(pattern.callback, "view_class", pattern.callback)
             source = Path(str(sys.modules[view.__module__].__file__)).read_text(encoding="utf-8")
             reading = [line for line in source.splitlines() if READS.search(line)]
-            yield route, sorted(set(re.findall(r'"(\w+)"', "".join(reading))))
+            yield route, sorted(set(re.findall(r'"(\w+)"', "".join(reading))) - METHODS)
 
 
 @pytest.mark.slow
@@ -41,9 +42,16 @@ def test_no_query_and_no_number_is_an_error_of_ours(cup):
             asked += [(address, {}), *((address, {name: value}) for name in names for value in ODD)]
 
     errors = []
-    for client in map(cup.browser, (Role.TEAM, Role.JURY)):
+    # The operators' pages send a team to their login before they read anything.
+    of_teams = [call for call in asked if not call[0].startswith("admin/")]
+    for role, calls in ((Role.TEAM, of_teams), (Role.JURY, asked)):
+        client = cup.browser(role)
         client.raise_request_exception = False
-        errors += [call for call in asked if client.get(f"/{call[0]}", call[1]).status_code >= 500]
+        for address, query in calls:
+            answer = client.get(f"/{address}", query)
+            answer.getvalue()  # a streamed answer can fail late, and closes its file only when it is read
+            if answer.status_code >= 500:
+                errors.append((address, query))
 
     assert errors == []
     assert len(asked) > ENOUGH

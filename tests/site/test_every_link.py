@@ -7,7 +7,9 @@ from urllib.parse import urljoin, urlsplit
 import pytest
 
 from contests.access import Role
-from contests.models import Clarification
+from contests.comments import changes
+from contests.comments.threads import Place
+from contests.models import Clarification, ContestSubmission
 from judging import rejudging
 from judging.rejudging import Wanted
 from tests import factories
@@ -42,6 +44,9 @@ def test_every_link_leads_to_a_page(cup):
     cup.at("running")
     sent = cup.judged(cup.ravens, "Wrong answer", props={"failedTest": 1})
     cup.sent(cup.otters)
+    commented = ContestSubmission.objects.get(id=sent.id)
+    changes.comment(commented, Place(1, 1), "Why 1?", by="user:1")
+    changes.answer(commented, Place(1, 1), "It is the sum.")
     factories.pending_box()
     Clarification.objects.create(activity=cup.activity, team=cup.ravens, question="Why?")
     rejudging.begin([sent.id], by="user:1", wanted=Wanted(reason="again"))
@@ -50,3 +55,4 @@ def test_every_link_leads_to_a_page(cup):
 
     assert {kind: status for kind, status in statuses.items() if status >= 400} == {}
     assert len(statuses) > ENOUGH
+    assert {f"/admin/contest/cup/{page}" for page in ("problems/write", "similar/", "teams/addresses/")} <= statuses.keys()
