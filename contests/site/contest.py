@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from django.conf import settings
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
@@ -30,6 +30,9 @@ from contests.standings.compute import MINUTE, Cell, Row
 from contests.submissions.submit import arrival
 from contests.visibility import count_submissions, latest_submissions
 from judging.errors import Refusal
+from judging.notify import Concerns, announce
+from judging.queue import Receipt
+from runners.keys import new_id
 
 SHOWN = 8
 """This many submissions stand beside the problems; the others have a page of their own."""
@@ -79,12 +82,22 @@ def send(request: HttpRequest, slug: str) -> HttpResponse:
     form = SubmitForm(viewer, request.POST, request.FILES)
     if form.is_valid():
         try:
-            submit_form(viewer, form.cleaned_data, at=arrived)
-            # The page forgets the draft only now: a connection may be lost while it is sent.
-            return redirect(f"{_after(slug, form)}?sent")
+            receipt = submit_form(viewer, form.cleaned_data, at=arrived)
+            return _taken(request, slug, form, receipt)
         except Refusal as refusal:
             form.add_error(None, refusal.detail)
     return render(request, "site/contest.html", overview(viewer) | {"form": form, "tab": "contest"}, status=422)
+
+
+def _taken(request: HttpRequest, slug: str, form: SubmitForm, receipt: Receipt) -> HttpResponse:
+    """Lead to the page that shows the submission. A page's script gets what it needs to stay open, with the form's next key."""
+    address = _after(slug, form)
+    if request.headers.get("X-Requested-With") != "fetch":
+        return redirect(f"{address}?sent")
+    # The page's stream stays open too, and would find the submission only at its next check of this team.
+    announce(Concerns(form.team.id))
+    letter = form.cleaned_data["task"].slug
+    return JsonResponse({"id": str(receipt.submission), "letter": letter, "address": address, "key": str(new_id())}, status=201)
 
 
 def _after(slug: str, form: SubmitForm) -> str:

@@ -28,6 +28,7 @@ from contests.submissions.sources import MAX_FILES, Source, main_first, store_so
 from contests.submissions.submit import is_repeat, submit
 from judging.files.images import IMAGE_TYPE
 from judging.files.source_text import decode
+from judging.queue import Receipt
 from runners.agent.judging.file_names import pasted_name
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
@@ -249,7 +250,7 @@ def _pasted_name(source: Source, language: Language) -> str:
     return "answer.txt" if language is ANSWERS else pasted_name(source.content, language)
 
 
-def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> None:
+def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> Receipt:
     """Submit what a valid form gave. Raises a Refusal."""
     task, tool = given["task"], given["tool"]
     if not viewer.access.problems:
@@ -257,4 +258,4 @@ def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> None:
     stored = store_sources([Source(source.name or _pasted_name(source, tool), source.content) for source in given["sources"]])
     props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
     assert viewer.team is not None
-    submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)
+    return submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)

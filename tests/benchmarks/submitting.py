@@ -28,7 +28,7 @@ WARM = 2
 """The first submissions make the runner fetch the package, and the server's threads load their code."""
 PAGE = "/contests/class/problems/A"
 
-# The page loads again after Submit, so the moments are kept in the tab's storage. The verdict counts once its frame is drawn.
+# The verdict counts once its frame is drawn.
 STOPWATCH = """
 addEventListener("click", ({ target }) => {
   if (!target.matches("form[data-draft] button.main")) return;

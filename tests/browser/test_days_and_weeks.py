@@ -93,7 +93,8 @@ def add_problem(page, title, part, *, package=problem):
 def solve(page, letter, *points):
     """Send a program, let a machine give it these points for subtasks of 40 and 60, and return what the pupil reads."""
     page.locator("#id_file").set_input_files({"name": f"{letter}.py", "mimeType": "text/plain", "buffer": f"# {new_id()}".encode()})
-    click(page, f"Submit to {letter}")
+    with page.expect_response("**/submit"):
+        page.get_by_role("button", name=f"Submit to {letter}").click()
     box = factories.box(problem_types=[Activity.objects.values_list("rounds__assignments__lane__problem_type", flat=True)[0]])
     job = factories.claimed(box).row
     groups = [

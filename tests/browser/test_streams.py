@@ -10,8 +10,9 @@ from playwright.sync_api import expect
 from contests import clarifications
 from contests.access import Role
 from contests.models import Participant
+from judging import queue
 from runners.database import database_now
-from tests.factories import ParticipantFactory
+from tests import factories
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.live_server import Server
 from tests.support.patience import until
@@ -89,7 +90,7 @@ def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server,
     server.end(signal.SIGKILL)
     cup.judged(cup.otters, "Accepted")
     cup.judged(cup.ravens, "Wrong answer")
-    ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
+    factories.ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
     clarifications.message(cup.ravens, "Your keyboard is on its way.", by="user:1")
     restarted_at = database_now()
     server.start()
@@ -105,3 +106,20 @@ def test_pages_are_told_and_after_a_restart_end_equal_to_fresh_ones(cup, server,
         shoot(page, f"stream-{name}")
     own.get_by_role("button", name="Mark as read").first.click()
     expect(own.locator("#news .answer")).to_have_count(1)
+
+
+def test_a_submission_and_its_verdict_come_over_the_stream_that_was_open(cup, browser_of):
+    page = opened(browser_of(Role.TEAM, LAPTOP), "/problems/A")
+    kinds = set()
+    page.on("request", lambda request: kinds.add(request.resource_type))
+    page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": b"print(1)"})
+
+    page.get_by_role("button", name="Submit to A").click()
+    page.locator("#sent [data-waiting]").wait_for()
+    box = factories.box()
+    held = factories.claimed(box)
+    queue.report(held.row.id, queue.Report(verdict="Accepted"), token=held.row.token, runner=box.id)
+
+    page.locator("#spoken").get_by_text("Accepted: A").wait_for()
+    assert not kinds & {"document", "eventsource"}
+    assert_equal_to_fresh(page)

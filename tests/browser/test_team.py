@@ -4,6 +4,7 @@ from dataclasses import replace
 from datetime import timedelta
 
 import pytest
+from playwright.sync_api import expect
 
 from contests import clarifications
 from contests.models import Activity, Clarification
@@ -201,6 +202,64 @@ def test_a_file_says_its_problem_and_language_and_another_one_says_them_anew(vis
     page.get_by_text("Queued").first.wait_for()
 
 
+def test_a_page_without_a_stream_stays_open_for_each_submission_and_polls_for_the_verdict(visit, shoot, contest):
+    contest.at("running")
+    page = visit(refused="422|ERR_FAILED")
+    log_in(page)
+    page.wait_for_url("**/contests/cup")
+    page.goto("/contests/cup/problems/A")
+    page.evaluate("document.body.dataset.first = 1")
+    submit, tries, spoken = page.get_by_role("button", name="Submit to A"), page.locator("#sent [data-id]"), page.locator("#spoken")
+    page.get_by_label("Code").fill(PROGRAM)
+    page.locator("#id_language").select_option("python3")
+
+    page.locator("#id_file").set_input_files({"name": "A.cpp", "mimeType": "text/plain", "buffer": b"int main() {}"})
+    submit.click()
+    tries.wait_for()
+    # The second half of a slow double click must not send the code that the file had hidden.
+    submit.dispatch_event("click", {"detail": 2})
+    expect(spoken).to_have_text("Received: A")
+    assert [page.locator(f"#id_{name}").input_value() for name in ("file", "code", "language")] == ["", PROGRAM, "python3"]
+    judge("Wrong answer")
+    spoken.get_by_text("Wrong answer: A").wait_for()
+    assert Submission.objects.count() == 1
+
+    # The server takes the code, but its answer is lost.
+    page.route("**/submit", lambda route: (route.fetch(), route.abort()), times=1)
+    submit.click()
+    page.get_by_text("Not sent: there is no connection.").or_(page.get_by_text("The connection is back.")).locator(
+        "visible=true"
+    ).wait_for()
+    submit.click()
+    page.locator("form[data-draft]:not([data-sent])").wait_for()
+    assert Submission.objects.count() == 2
+
+    submit.click()
+    page.get_by_text("You sent this program to A").wait_for()
+    submit.click()
+    expect(tries).to_have_count(3, timeout=60_000)
+    expect(page.locator("form .error:visible")).to_have_count(0)
+    assert page.locator("body[data-first]").count() == 1
+    shoot(page, "team-sent-in-place")
+
+
+def test_what_is_sent_to_another_problem_is_shown_on_the_contests_page(visit, contest):
+    contest.at("running")
+    task = contest.activity.rounds.get().assignments.get()
+    assign(task.round, task.problem, slug="B")
+    page = visit()
+    log_in(page)
+    page.wait_for_url("**/contests/cup")
+    page.goto("/contests/cup/problems/A")
+    page.locator("#id_problem").select_option("B")
+    page.locator("#id_file").set_input_files({"name": "B.py", "mimeType": "text/plain", "buffer": PROGRAM.encode()})
+
+    page.get_by_role("button", name="Submit to B").click()
+
+    page.wait_for_url("**/contests/cup")
+    page.get_by_text("Queued").first.wait_for()
+
+
 def test_a_lost_connection_is_said_until_it_is_back(visit, contest):
     contest.at("running")
     page = visit(refused="ERR_INTERNET_DISCONNECTED")
@@ -263,6 +322,7 @@ def test_a_file_that_was_refused_leaves_no_text_behind_and_the_language_is_remem
     page.get_by_role("button", name="Submit to B").click()
     page.get_by_text("Queued").first.wait_for()
     assert Submission.objects.get().files.get().file_name == "solution.cpp"
+    expect(page.locator("#id_problem")).to_have_value("")
 
     for address in ("/contests/cup", "/contests/cup/problems/A"):
         page.goto(address)

@@ -142,6 +142,16 @@ def test_a_team_stays_on_the_page_from_which_it_sent(team, page, shown):
     assert answer.headers["Location"] == shown
 
 
+def test_a_page_that_stays_open_learns_its_submission_and_the_next_key(team):
+    given = {"key": "one", "code": PROGRAM, "problem": "A", "language": "python3", "page": "A"}
+
+    first, repeat = (team.post("/contests/cup/submit", given, headers={"X-Requested-With": "fetch"}).json() for _ in range(2))
+
+    assert first["id"] == repeat["id"] == str(Submission.objects.get().id)
+    assert (first["letter"], first["address"]) == ("A", "/contests/cup/problems/A")
+    assert first["key"] not in ("one", repeat["key"])
+
+
 def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
     before = team.get("/contests/cup")
 

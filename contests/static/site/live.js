@@ -116,8 +116,11 @@
     alive();
     if (told.stage !== page.stage) tell("stage");
     show(clock ? { ...parts, [CLOCK]: clock } : parts);
+    const isOwnNew = told.fingerprints?.own !== ownBefore;
+    // The last fetched page may have been ahead of the stream. That must not delay the verdict.
+    if (isOwnNew) fetchFailures = 0;
     if (!isBoard) fetchIfOutdated();
-    if (told.fingerprints?.own !== ownBefore) tell("own");
+    if (isOwnNew) tell("own");
   }
 
   function receiveRows({ whole, head, ranks, results }) {
@@ -220,6 +223,12 @@
     connect();
   }
 
+  // The stream tells of a new submission by itself, unless it has broken unnoticed.
+  document.addEventListener("assize:sent", ({ detail: { id } }) => {
+    const isListed = () => document.querySelector(`#sent [data-id="${id}"]`);
+    if (told) after(SECOND, () => isListed() || refresh());
+    else after(0, poll);
+  });
   document.addEventListener("visibilitychange", () => {
     if (!document.hidden) comeBack();
     else if (source && told) pause();

@@ -86,14 +86,19 @@
   const SENT = "#sent[data-id],#sent [data-id]";
   const waiting = new Set(JSON.parse(sessionStorage.getItem(WAITING) ?? "[]"));
   const untold = new Map();
+  const announced = new Set();
+  // What was sent from this page, and is not in its list yet.
+  const unlisted = new Set();
   let fresh = [];
   function judged(root = document) {
     for (const node of root.querySelectorAll(SENT)) {
       const { id, verdict } = node.dataset;
+      if (unlisted.delete(id)) node.scrollIntoView({ block: "nearest" });
       if (!verdict) waiting.add(id);
       else if (waiting.delete(id)) {
         fresh.push(verdict);
         untold.set(id, verdict);
+        announced.add(id);
         speak(verdict);
         node.querySelector(".balloon")?.classList.add("grown");
       }
@@ -102,10 +107,21 @@
     document.getElementById("notice")?.toggleAttribute("data-waiting", waiting.size > 0);
   }
   const shownHere = (id) => [...document.querySelectorAll(SENT)].find((node) => node.dataset.id === id);
+  document.addEventListener("assize:sent", ({ detail: { id, words } }) => {
+    // The stream can be faster than the answer to the form.
+    if (!announced.has(id)) {
+      speak(words);
+      waiting.add(id);
+    }
+    unlisted.add(id);
+    judged();
+    news();
+  });
   async function askElsewhere() {
     const notice = document.getElementById("notice");
     if (!notice) return;
-    for (const id of [...waiting].filter((one) => !shownHere(one))) await askAbout(id, notice);
+    const elsewhere = [...waiting].filter((id) => !shownHere(id) && !unlisted.has(id));
+    for (const id of elsewhere) await askAbout(id, notice);
   }
   async function askAbout(id, notice) {
     const answer = await fetch(`${notice.dataset.contest}/submissions/${id}`).catch(() => null);

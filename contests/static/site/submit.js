@@ -4,6 +4,7 @@
 document.addEventListener("DOMContentLoaded", () => {
   const FORM = "form[data-draft]";
   const TALL_ROWS = 16;
+  const SECOND_PRESS_MS = 1000;
   // Changes when somebody logs out, or opens a form, in any tab of this browser.
   const PRESENT = "assize-present";
 
@@ -34,7 +35,7 @@ document.addEventListener("DOMContentLoaded", () => {
   const teamTag = String([...team].reduce((hash, letter) => (hash * 31 + letter.codePointAt(0)) % 1000003, 0));
   // Each page has its own draft, and so has each old program that is edited.
   const pageDraft = form.dataset.draft;
-  const ownDraft = query.has("edit") ? `${pageDraft}:${query.get("edit")}` : pageDraft;
+  let ownDraft = query.has("edit") ? `${pageDraft}:${query.get("edit")}` : pageDraft;
   // Most teams write in one language: the one used last is chosen on all their pages.
   const usualLanguage = `assize-language:${pageDraft.split("/")[0]}:${teamTag}`;
 
@@ -198,16 +199,24 @@ document.addEventListener("DOMContentLoaded", () => {
     else code.addEventListener("focus", openEditor, { once: true });
   }
 
-  // The code stays after sending. Return the query of the page that has it.
-  async function keepSent() {
+  // The code stays after sending.
+  async function keepSent(sentCode) {
     await unlock();
-    isUnkept = false;
+    if (!drafts) return;
     // An edited old program becomes the problem's draft, unless that would replace work that was never sent.
-    const other = ownDraft === pageDraft ? null : drafts?.read(pageDraft);
-    if (other && !other.isSent) return `edit=${query.get("edit")}&sent`;
-    drafts?.remove(ownDraft);
-    drafts?.write(pageDraft, { code: code.value, language: language.value, isSent: true });
-    return "sent";
+    const other = ownDraft === pageDraft ? null : drafts.read(pageDraft);
+    if (other && !other.isSent) return;
+    const isSent = code.value === sentCode;
+    if (!drafts.write(pageDraft, { code: code.value, language: language.value, isSent })) return;
+    if (ownDraft === pageDraft) return;
+    drafts.remove(ownDraft);
+    ownDraft = pageDraft;
+    dropFromAddress("edit");
+  }
+
+  function dropFromAddress(name) {
+    query.delete(name);
+    history.replaceState(null, "", query.size ? `?${query}` : location.pathname);
   }
 
   // The person who comes back to this page may be the next one at this computer. The server says whose login it is.
@@ -227,25 +236,62 @@ document.addEventListener("DOMContentLoaded", () => {
   // a key. What is neither taken nor refused is for the browser to show.
   async function send({ mayRenew }) {
     const body = new FormData(form);
+    const sent = { code: code.value, file: file.files[0], problem: problem.value };
+    clearTimeout(resting);
     form.dataset.sent = "1";
     button.textContent = button.dataset.sending;
     button.disabled = true;
-    const how = { method: "POST", body, redirect: "manual", signal: AbortSignal.timeout(60000) };
+    const headers = { "X-Requested-With": "fetch" };
+    const how = { method: "POST", body, headers, redirect: "manual", signal: AbortSignal.timeout(60000) };
     const answer = await fetch(form.action, how).catch(() => null);
-    if (!answer) tell("connection");
-    else if (answer.type === "opaqueredirect") showSent();
-    else if (answer.status === 422) showRefusal(formIn(await answer.text()));
+    const text = await answer?.text().catch(() => null);
+    if (typeof text !== "string") tell("connection");
+    else if (answer.status === 201) showSent(JSON.parse(text), sent);
+    else if (answer.status === 422) showRefusal(formIn(text));
     else if (answer.status !== 403) form.submit();
     else if (mayRenew && (await renewToken())) send({ mayRenew: false });
     else tell("login");
   }
 
-  async function showSent() {
-    const contest = form.action.replace(/\/submit$/, "");
-    const letter = form.elements.page.value;
-    const isHere = letter && letter === problem.value;
-    const search = file.files.length ? "sent" : await keepSent();
-    location.assign(isHere ? `${contest}/problems/${letter}?${search}` : `${contest}?sent`);
+  // The page stays open if it is the one that lists the submission. live.js then brings the list, and site.js tells of it.
+  async function showSent({ id, letter, address, key }, sent) {
+    const words = `${form.dataset.received}: ${letter}`;
+    document.dispatchEvent(new CustomEvent("assize:sent", { detail: { id, words } }));
+    if (!sent.file) await keepSent(sent.code);
+    if (address !== location.pathname) return location.assign(`${address}?sent`);
+    form.elements.key.value = key;
+    form.elements.asked.value = "";
+    for (const place of form.querySelectorAll("[data-errors]")) place.replaceChildren();
+    // A file or a problem that was chosen meanwhile is for the next submission.
+    if (file.files[0] === sent.file && problem.value === sent.problem) resetChoices();
+    tell("");
+    rest();
+  }
+
+  function resetChoices() {
+    const first = [...problem.options].find((one) => one.defaultSelected);
+    problem.value = first?.value ?? "";
+    delete problem.dataset.guess;
+    offerLanguages();
+    if (file.files.length) returnToCode();
+  }
+
+  function returnToCode() {
+    file.value = "";
+    showDraft();
+    offerStarter();
+    showFiles();
+  }
+
+  // The answer can come between two presses that were meant as one. The second would send what the form holds by then.
+  let resting = null;
+  function rest() {
+    button.disabled = true;
+    resting = setTimeout(() => {
+      button.disabled = false;
+      // A disabled button loses the keyboard's focus.
+      if (document.activeElement === document.body) button.focus({ preventScroll: true });
+    }, SECOND_PRESS_MS);
   }
 
   // After a new login, in another tab, the form of the same team goes on with a new token.
@@ -309,19 +355,21 @@ document.addEventListener("DOMContentLoaded", () => {
     field.addEventListener("change", () => form.querySelector(`[data-errors=${field.name}]`).replaceChildren());
   }
   for (const field of [file, language]) field.addEventListener("change", () => remember(usualLanguage, language.value));
+  // Who changes the form means the next press.
+  for (const name of ["input", "change"]) form.addEventListener(name, () => (button.disabled = Boolean(form.dataset.sent)));
   form.addEventListener("keydown", (event) => {
-    if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.requestSubmit();
+    const isShortcut = event.key === "Enter" && (event.ctrlKey || event.metaKey);
+    if (isShortcut && !event.repeat) form.requestSubmit();
   });
+  // The second half of a double click is no answer to a question.
+  button.addEventListener("click", (event) => event.detail > 1 && event.preventDefault());
   form.addEventListener("submit", (event) => {
     if (event.submitter?.hasAttribute("formaction")) return;
     event.preventDefault();
-    if (!form.dataset.sent) send({ mayRenew: true });
+    if (!button.disabled) send({ mayRenew: true });
   });
   form.querySelector("[data-paste]").addEventListener("click", () => {
-    file.value = "";
-    showDraft();
-    offerStarter();
-    showFiles();
+    returnToCode();
     codeEditor.focus(code);
   });
   for (const name of ["dragover", "drop", "dragleave"]) {
@@ -359,8 +407,7 @@ document.addEventListener("DOMContentLoaded", () => {
   showFiles();
   restore();
   if (query.has("sent")) {
-    query.delete("sent");
-    history.replaceState(null, "", query.size ? `?${query}` : location.pathname);
+    dropFromAddress("sent");
     document.querySelector("#sent .said")?.scrollIntoView({ block: "nearest" });
   } else if (query.has("edit")) {
     // On a phone, the program is below the whole statement.
