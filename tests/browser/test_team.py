@@ -227,11 +227,10 @@ def test_a_page_without_a_stream_stays_open_for_each_submission_and_polls_for_th
     # The server takes the code, but its answer is lost.
     page.route("**/submit", lambda route: (route.fetch(), route.abort()), times=1)
     submit.click()
-    page.get_by_text("Not sent: there is no connection.").or_(page.get_by_text("The connection is back.")).locator(
-        "visible=true"
-    ).wait_for()
+    page.get_by_text("The connection is back.").wait_for()
     submit.click()
-    page.locator("form[data-draft]:not([data-sent])").wait_for()
+    expect(spoken).to_have_text("Received: A", timeout=60_000)
+    expect(tries).to_have_count(2, timeout=60_000)
     assert Submission.objects.count() == 2
 
     submit.click()

@@ -384,7 +384,9 @@ document.addEventListener("DOMContentLoaded", () => {
     });
   }
   document.addEventListener("assize:connected", () => {
-    if (!form.querySelector("[data-missing=connection]").hidden) tell("nothing");
+    const wasLost = !form.querySelector("[data-missing=connection]").hidden;
+    // While the next attempt is under way, the button must stay disabled.
+    if (wasLost && !form.dataset.sent) tell("nothing");
     if (isUnkept) keepDraft();
   });
   window.addEventListener("pageshow", ({ persisted }) => {
