@@ -5,7 +5,7 @@ from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
-from contests.similarity.fingerprints import FRAGMENT_TOKENS, Fingerprint, fingerprint_of, fragments_of
+from contests.similarity.fingerprints import FRAGMENT_TOKENS, WINDOW, Fingerprint, fingerprint_of, fragments_of
 from contests.similarity.scores import Pair
 from contests.similarity.tokens import Token
 
@@ -36,15 +36,21 @@ def matching_lines(program: Outline, other: Outline, weights: Mapping[int, int],
     """Return the program's lines that the other has too: first those that are rare, then those that many programs have."""
     shared = program.fingerprint.fragments & other.fingerprint.fragments
     rare = {fragment for fragment in shared if weights[fragment] >= RARE_SHARE * highest_weight}
-    rare_lines = _lines_with(program, rare)
-    return sorted(rare_lines), sorted(_lines_with(program, shared) - rare_lines)
+    in_other = set(other.fragments)
+    rare_lines = _lines_with(program, rare, in_other)
+    return sorted(rare_lines), sorted(_lines_with(program, shared, in_other) - rare_lines)
 
 
-def _lines_with(program: Outline, fragments: Collection[int]) -> set[int]:
-    """Return the lines of which at least half lies in these fragments."""
-    covered: set[int] = set()
-    for start, fragment in enumerate(program.fragments):
+def _lines_with(program: Outline, fragments: Collection[int], in_other: Collection[int]) -> set[int]:
+    """Return the lines of which at least half lies in these fragments, or in their neighbours that the other program has too."""
+    starts = set()
+    for place, fragment in enumerate(program.fragments):
         if fragment in fragments:
+            # A fingerprint has only one of a few fragments in a row.
+            starts.update(range(max(place - WINDOW + 1, 0), min(place + WINDOW, len(program.fragments))))
+    covered: set[int] = set()
+    for start in starts:
+        if program.fragments[start] in in_other:
             covered.update(range(start, min(start + FRAGMENT_TOKENS, len(program.lines))))
     tokens_in_line = Counter(program.lines)
     covered_in_line = Counter(program.lines[place] for place in covered)

@@ -176,7 +176,6 @@ RESTATEMENTS = {
             "contests/models/rulings.py",
             "contests/models/submissions.py",
             "contests/audited.py",  # compares it with the ledger
-            "contests/site/refresh.py",  # notices that it changed
             "contests/admin/submissions/admin.py",  # offers to take one back
         },
     ),

@@ -71,6 +71,16 @@ def test_neither_a_later_disguise_nor_a_later_failure_hides_a_copy(cup, jury):
     assert pairs_on(compared(jury)) == [f"{REPORT}{original.id}/{copy.id}/"]
 
 
+def test_a_copy_is_marked_from_its_first_line_to_its_last(cup, jury):
+    program = "n = 0\n" + HONEST + "exit()\n"
+    send(cup, cup.ravens, program)
+    send(cup, cup.otters, program.replace("values", "xs"))
+
+    pair = jury.get(pairs_on(compared(jury))[0])
+
+    assert attributes(pair, "li.az-match-rare", "data-line") == list("1234567") * 2
+
+
 def test_the_starter_code_does_not_count(cup, jury):
     cup.new_version({"attachments/template/python/starter.py": ORIGINAL.encode()})
     send(cup, cup.ravens, ORIGINAL + "print(limit * 2)\n")

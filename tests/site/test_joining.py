@@ -48,7 +48,7 @@ def log_in():
         ({}, ("icpc", "everything", False, False)),
         ({"kind": "icpc"}, ("icpc", "verdict", False, False)),
         ({"kind": "olympiad"}, ("subtasks", "subtasks", False, False)),
-        ({"kind": "class"}, ("best", "everything", True, True)),
+        ({"kind": "class"}, ("best", "failed test", True, True)),
     ],
 )
 def test_the_kind_of_a_new_contest_sets_its_defaults(chief, answer, expected):

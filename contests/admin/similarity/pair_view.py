@@ -49,7 +49,7 @@ def page(request: HttpRequest, viewer: Viewer, first: UUID, second: UUID) -> Htt
         raise Http404
     sides = [(earlier, _marked_files(earlier, pair["first"])), (later, _marked_files(later, pair["second"]))]
     facts = {"report": report, "percent": percent_of(pair), "sides": sides, "first_sent_at": earlier.created_at}
-    return shown(request, "operators/similarity/pair.html", viewer, f"{earlier} and {later}", **facts)
+    return shown(request, "operators/similarity/pair.html", viewer, "Two similar programs", **facts)
 
 
 def _pair_in(report: SimilarityReport, first: str, second: str) -> StoredPair | None:
