@@ -1,35 +1,22 @@
 """A real box for the tests that need one, and packages to judge."""
 
 import contextlib
-import os
 
 import pytest
 
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.judgement import Submission
-from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import find_toolchains
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.standard_io.judge import Judge
 from runners.agent.packages.standard_io.package import read_package
-from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
 from tests.support import needs
+from tests.support.box import isolated_box, toolchains
 from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
 from tests.support.patience import until
 
-
-@pytest.fixture(scope="session")
-def toolchains():
-    return find_toolchains(languages())
-
-
-@pytest.fixture(scope="session")
-def isolated_box(tmp_path_factory):
-    """One proven box for the whole run."""
-    needs.sandbox()
-    return open_box(BoxSettings(tmp_path_factory.mktemp("box") / "scratch", f"t{os.getpid()}"))
+__all__ = ["isolated_box", "toolchains"]
 
 
 @pytest.fixture

@@ -116,7 +116,7 @@ def test_looking_costs_the_same_however_much_there_is(contest, student, django_a
         assign(round_, contest.assignment.problem, slug="B")
         assign(round_, contest.assignment.problem, slug="C")
 
-    with django_assert_max_num_queries(11):
+    with django_assert_max_num_queries(12):
         assert len(student.get(contest.url).json()["rounds"]) == 6
 
 

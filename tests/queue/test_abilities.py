@@ -127,7 +127,7 @@ def test_with_facts_a_claim_opens_no_package_and_still_minds_the_configuration(m
 @pytest.mark.parametrize("claim", [queue.claim, claim_on_channel])
 def test_a_job_waits_for_a_runner_that_declares_the_feature_and_says_so(claim):
     files = {"problem.yaml": "name: Sum", "data/secret/1.in": "", "data/secret/1.ans": "", "assize.yaml": "features: [cms-answer-names]"}
-    into = problem(files, problem_type=ICPC)
+    into = problem(files | {".timelimit": "1"}, problem_type=ICPC)
     facts.fill_missing_facts()
     first, second, released = send(into), send(into), runner("0.3.0")
 

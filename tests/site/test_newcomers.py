@@ -1,54 +1,25 @@
 """Teams that have sent nothing share their pages, and each gets the page that it would get by itself."""
 
-import asyncio
 import re
-from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.db import connections
 from django.test import Client, RequestFactory
 
-from config.server.clients import client_of, newcomers
-from config.server.shared_pages import ALONE, SharedPages
+from config.server.clients import client_of
 from config.server.wsgi_request import Answer
-from config.wsgi import application
 from contests import clarifications
 from contests.access import Role
 from contests.accounts import demo_passwords
 from contests.models import Clarification, Disqualification, PersonalTime
 from contests.site.blanks import Blank
+from tests.support.shared_pages import shared, shared_page
 from tests.support.site import PHASES, pdf
 
 pytestmark = pytest.mark.slow
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')
-
-
-def shared(client: Client, door: str) -> Answer | None:
-    """Ask the server's own memory as this browser; None when it leaves the answer to the application."""
-    cookies = "; ".join(f"{name}={cookie.value}" for name, cookie in client.cookies.items())
-    headers = [(b"host", b"testserver"), (b"cookie", cookies.encode()), (b"hx-request", b"true")]
-    door, _, query = door.partition("?")
-    path = door if door in ALONE else f"/contests/cup{door}"
-    named = {"method": "GET", "path": path, "query_string": query.encode(), "headers": headers}
-
-    async def ask() -> Answer | None:
-        with ThreadPoolExecutor(1) as pool:
-            try:
-                return await SharedPages(application, pool, newcomers=newcomers).answer(named)
-            finally:
-                pool.submit(connections.close_all)
-
-    return asyncio.run(ask())
-
-
-def shared_page(client: Client, door: str) -> Answer:
-    """Return the page that this browser shares with others."""
-    page = shared(client, door)
-    assert page is not None, door
-    return page
 
 
 def hidden(page: Answer, field: str) -> str:

@@ -20,7 +20,7 @@ from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox.memfd import Blob
 from tests import factories
-from tests.agent.conftest import isolated_box, toolchains
+from tests.support.box import isolated_box, toolchains
 from tests.support.judging import never
 from tests.support.statements import zipped
 

@@ -6,12 +6,12 @@ from pathlib import Path
 import pytest
 
 from tests.support.chromium import chromium
+from tests.tutorials.reader import PATIENCE_MS
 from tests.tutorials.terminal import new_terminal
 
 __all__ = ["chromium"]
 LAPTOP = {"viewport": {"width": 1280, "height": 1000}}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
-PATIENCE_MS = 90_000
 
 
 @pytest.fixture

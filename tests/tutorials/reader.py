@@ -10,6 +10,7 @@ from collections import deque
 from config.launch import PROJECT
 from tests.tutorials.screenshots import save_picture
 
+PATIENCE_MS = 90_000
 STEP = re.compile(
     r"^```(?P<language>\w*)\n(?P<code>.*?)^```$"
     r"|\*\*(?P<label>[^*]+)\*\*"

@@ -9,8 +9,7 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.browser.asking import told
-from tests.tutorials.conftest import PATIENCE_MS
-from tests.tutorials.reader import Reader
+from tests.tutorials.reader import PATIENCE_MS, Reader
 from tests.tutorials.steps import LAST_UPLOAD_SECONDS, choose_password, start_now, start_site
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]

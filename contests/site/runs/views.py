@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from django.views.decorators.http import require_http_methods, require_safe
 
+from contests.models import ContestSubmission
 from contests.models.runs import Run
 from contests.site.clarifications import unread
 from contests.site.refusals import LoginNeeded, unsent
@@ -21,7 +22,6 @@ from contests.site.viewer import Viewer, viewer_of
 from judging.errors import Refusal
 from judging.files import open_file
 from judging.files.source_text import decode
-from judging.json_documents import read_object
 from judging.models import Job, SubmissionFile
 from judging.notify import Poll
 from judging.rules.states import OPEN
@@ -83,7 +83,7 @@ def result(request: HttpRequest, slug: str, run: UUID) -> HttpResponse:
     if _wants_fragment(request):
         return render(request, "site/run_result.html", context)
     texts = _texts_of(job)
-    language = str(read_object(job.submission.props).get("language"))
+    language = ContestSubmission.objects.values_list("language", flat=True).get(id=job.submission_id)
     form = SubmitForm(viewer, problem=problem.slug, program=(texts["source"], language))
     return _page(request, viewer, context | {"form": form, "run_input": texts.get(INPUT_ROLE, "")})
 

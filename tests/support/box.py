@@ -1,0 +1,22 @@
+"""Fixtures of a real box and this machine's compilers."""
+
+import os
+
+import pytest
+
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import find_toolchains
+from runners.agent.sandbox import BoxSettings, open_box
+from tests.support import needs
+
+
+@pytest.fixture(scope="session")
+def toolchains():
+    return find_toolchains(languages())
+
+
+@pytest.fixture(scope="session")
+def isolated_box(tmp_path_factory):
+    """One proven box for the whole run."""
+    needs.sandbox()
+    return open_box(BoxSettings(tmp_path_factory.mktemp("box") / "scratch", f"t{os.getpid()}"))
