@@ -11,8 +11,8 @@ K = TypeVar("K", bound=Hashable)
 Q = TypeVar("Q")
 A = TypeVar("A")
 
-LONGEST_REST_SECONDS = 0.6
-"""An answer should come within a second. Urgent keys rest half as long: a team's request waits for two of them."""
+LONGEST_REST_SECONDS = 0.3
+"""An answer should come within half a second. Urgent keys rest half as long: a team's request waits for two of them."""
 
 
 class Answers(NamedTuple, Generic[A]):

@@ -139,17 +139,17 @@ class PageStreams:
 
     async def _follow(self, contest: WatchedContest, wanted: Subscription, connection: Connection) -> None:
         ping = None
-        while True:
-            await connection.wait()
-            if connection.is_over:
-                return
+
+        def due() -> list[Event]:
+            nonlocal ping
             versions = contest.versions_for(wanted, connection)
             events = list(filter(None, map(connection.event_for, versions)))
             if versions and ping is not self._ping:
                 ping = self._ping
                 events.append(ping)
-            if events:
-                await connection.send(events)
+            return events
+
+        await connection.follow(due)
 
     async def _recheck(self, scope: Scope, slug: str, reader: Reader, connection: Connection) -> None:
         """End the stream when its request would come from another reader now."""

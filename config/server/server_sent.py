@@ -2,6 +2,7 @@
 
 import asyncio
 import zlib
+from collections.abc import Callable
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Protocol, Self
@@ -75,22 +76,40 @@ class Connection:
         self.is_over = False
         self._send = send
         self._cut_if_behind = scope.get("assize.cut_if_behind")
+        self._is_free = scope.get("assize.is_free", bool)
+        self._write_chunk: Callable[[bytes], None] | None = scope.get("assize.write_chunk")
+        self._due: Callable[[], list[Event]] = list
+        self._is_idle = False
+        """The answer has begun, and no event is on its way."""
         self._decompresses = b"gzip" in dict(scope["headers"]).get(b"accept-encoding", b"")
         self._woken = asyncio.Event()
         self._has: dict[str, object] = {}
 
     def wake(self) -> None:
-        self._woken.set()
+        """Send what is due: at once if the reader has kept up, and otherwise by its task, which can wait."""
+        if not (self._is_idle and self._write_chunk and self._is_free()):
+            self._woken.set()
+        elif events := self._due():
+            self._write_chunk(self._body_of(events))
 
-    async def wait(self) -> None:
-        """Return when `wake` has been called since the last wait."""
-        await self._woken.wait()
-        self._woken.clear()
+    async def follow(self, due: Callable[[], list[Event]]) -> None:
+        """Send the events that `due` returns after each `wake`, until the stream is ended."""
+        self._due = due
+        while not self.is_over:
+            self._is_idle = self.has_begun
+            try:
+                await self._woken.wait()
+            finally:
+                self._is_idle = False
+            self._woken.clear()
+            if not self.is_over and (events := due()):
+                await self._send_events(events)
 
     def end(self) -> None:
         """End the stream. A reader that takes nothing is cut off, since it would hold up the end of the process."""
         self.is_over = True
-        self.wake()
+        self._is_idle = False
+        self._woken.set()
         if self._cut_if_behind:
             self._cut_if_behind()
 
@@ -102,15 +121,18 @@ class Connection:
             return None
         return version.changes if had is not None and had is version.earlier else version.whole
 
-    async def send(self, events: list[Event]) -> None:
+    async def _send_events(self, events: list[Event]) -> None:
         """Return when the reader has taken nearly all that was sent before."""
-        body = b"".join([event.compressed if self._decompresses else event.plain for event in events])
+        body = self._body_of(events)
         if not self.has_begun:
             self.has_begun = True
             encoding = [(b"content-encoding", b"gzip")] if self._decompresses else []
             await self._send(Answer(200, HEADERS, b"").start(*encoding))
             body = GZIP_HEAD + body if self._decompresses else body
         await self._send({"type": "http.response.body", "body": body, "more_body": True})
+
+    def _body_of(self, events: list[Event]) -> bytes:
+        return b"".join([event.compressed if self._decompresses else event.plain for event in events])
 
     async def close(self) -> None:
         """End the answer. gzip's checksum is left out: it would cost a pass over every event for every reader, and browsers need none."""

@@ -63,6 +63,8 @@ class Connection(HttpToolsProtocol):
         super().on_message_begin()
         self.scope["assize.is_gone"] = self.transport.is_closing  # type: ignore[typeddict-unknown-key] # for Batches
         self.scope["assize.cut_if_behind"] = self._cut_if_behind  # type: ignore[typeddict-unknown-key] # for streams
+        self.scope["assize.is_free"] = self._is_free  # type: ignore[typeddict-unknown-key] # for streams
+        self.scope["assize.write_chunk"] = self._write_chunk  # type: ignore[typeddict-unknown-key] # for streams
         self._stop_request_timer()
         self._time_request()
 
@@ -94,6 +96,14 @@ class Connection(HttpToolsProtocol):
         """Cut the connection if the client has not taken what was sent. Closing it would wait for that."""
         if not self.transport.is_closing() and self.transport.get_write_buffer_size():
             self.transport.abort()
+
+    def _is_free(self) -> bool:
+        """Return True if the client is still there, and has taken nearly all that was sent."""
+        return not self.flow.write_paused and not self.transport.is_closing()
+
+    def _write_chunk(self, body: bytes) -> None:
+        """Add to an answer that has begun without a length. Waking its task for ASGI's `send` would cost more than the writing."""
+        self.transport.write(b"%x\r\n%b\r\n" % (len(body), body))
 
     def _time_request(self) -> None:
         self._received = 0

@@ -20,7 +20,7 @@ URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
 BLIND_SECONDS = 5
 """If polls fail for so long, the streams end: the server cannot check access, and the pages must not look current."""
-WOKEN_AT_ONCE = 25
+WOKEN_AT_ONCE = 50
 """Then the loop sees to other callers: writing to thousands of readers must not hold up a claim."""
 
 
@@ -45,6 +45,8 @@ class WatchedContest:
         self._pages: dict[Subscription, Version] = {}
         self._boards: dict[Subscription, BoardPageKey] = {}
         self._rows: dict[BoardPageKey, Version] = {}
+        self._rows_of_page: dict[Subscription, Version] = {}
+        """The same by page. Hashing a board's key for each reader would be slow."""
         self._regular_poll = 0
         self._urgent: set[Subscription] = set()
         self._has_urgent = asyncio.Event()
@@ -78,8 +80,8 @@ class WatchedContest:
         if wanted.kind.is_board and self._regular_poll <= arrived:
             return [page]
         self._arrivals.pop(reader, None)
-        board = self._boards.get(wanted)
-        return [page, self._rows[board]] if board else [page]
+        rows = self._rows_of_page.get(wanted)
+        return [page, rows] if rows else [page]
 
     async def keep_polling(self) -> None:
         """Poll until the task is cancelled."""
@@ -137,6 +139,7 @@ class WatchedContest:
                 if board in changed_rows or board != self._boards.get(wanted):
                     changed.add(wanted)
             self._boards, self._rows, self._regular_poll = polled.poll.boards, polled.rows, self._polls
+            self._rows_of_page = {wanted: self._rows[board] for wanted, board in self._boards.items()}
         woken = [reader for wanted in changed for reader in self.readers.get(wanted, ())]
         if polled.poll.boards is None:
             return woken + [reader for wanted in polled.pages for reader in self.readers.get(wanted, ())]
@@ -149,7 +152,7 @@ class WatchedContest:
 
 
 async def wake(readers: list[Connection]) -> None:
-    """Let these readers' tasks send what they lack, a few at a time."""
+    """Send these readers what they lack, a few at a time."""
     for first in range(0, len(readers), WOKEN_AT_ONCE):
         for reader in readers[first : first + WOKEN_AT_ONCE]:
             reader.wake()

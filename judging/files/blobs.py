@@ -12,13 +12,14 @@ from uuid import UUID
 import structlog
 from django.core.files.storage import FileSystemStorage, default_storage
 from django.db import connection
-from django.db.models import Exists, F, OuterRef, Q
+from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
 from judging.errors import Refusal, StorageUnavailable
 from judging.models import Attachment, Job, StoredFile
 from judging.rules.states import JobState
 from judging.transactions import one_transaction
 from runners.database import Clock
+from runners.prepared import Parameter, prepared
 
 log = structlog.get_logger()
 
@@ -84,6 +85,11 @@ def readable_by(runner: UUID, file: UUID) -> StoredFile | None:
 
     That is the version's package, the submission's files, and what the current delivery has attached itself.
     """
+    return next(iter(_readable(runner, file)), None)
+
+
+@prepared
+def _readable(runner: Parameter, file: Parameter) -> QuerySet[StoredFile]:
     # An earlier release stored deadlines before the end of the granted lease: the later of the two holds.
     live = Q(lease_until__gt=Clock()) | Q(claimed_at__gt=Clock() - F("granted") * timedelta(seconds=1))
     held = Job.objects.filter(live, runner=runner, state=JobState.RUNNING)
@@ -91,4 +97,4 @@ def readable_by(runner: UUID, file: UUID) -> StoredFile | None:
     needed = (
         Exists(held.filter(version__package=OuterRef("pk"))) | Exists(held.filter(submission__files__file=OuterRef("pk"))) | Exists(own)
     )
-    return StoredFile.objects.filter(needed, id=file).first()
+    return StoredFile.objects.filter(needed, id=file)
