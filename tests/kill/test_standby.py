@@ -28,6 +28,7 @@ from contests.demo.seed import ACTIVITY, STUDENTS
 from tests.kill.standby import Server, prepared
 from tests.support.channel import serving
 from tests.support.patience import until
+from tests.support.streams import OpenStream, stream_address
 
 pytestmark = pytest.mark.slow
 
@@ -183,7 +184,29 @@ def test_when_the_primary_vanishes_and_its_standby_is_promoted_calls_go_on_and_n
         _fail_over(site, lambda: until_the_end.enter_context(vanished(site.primary)))
 
 
+class OpenPage:
+    """One of the student's pages. Like its script, it connects again when its stream has ended."""
+
+    def __init__(self, site: Site, door: str) -> None:
+        self._student = site.student
+        self._address = site.student.base_url.join(f"/contests/{ACTIVITY}{door}")
+        self._events = self._address.join(stream_address(self._student.get(self._address)))
+        self._stream = OpenStream(self._events, self._student.cookies)
+        until(lambda: self._stream.events, 60)
+
+    def equals_a_fresh_one(self) -> bool:
+        if self._stream.has_ended:
+            self._stream = OpenStream(self._events, self._student.cookies)
+        try:
+            self._stream.assert_shows(self._student.get(self._address))
+        except (AssertionError, KeyError):
+            time.sleep(0.5)
+            return False
+        return True
+
+
 def _fail_over(site: Site, vanish: Callable[[], object]) -> None:
+    pages = [OpenPage(site, door) for door in ("", "/scoreboard")]
     with calling(site) as callers:
         until(lambda: len(callers.judged) > 5, 60)
         vanish()
@@ -199,6 +222,8 @@ def _fail_over(site: Site, vanish: Callable[[], object]) -> None:
     assert set(callers.submitted) <= set(kept)
     assert set(callers.judged) <= set(scored)
     assert audit(site) == 0
+    for page in pages:
+        until(page.equals_a_fresh_one, 60)
 
 
 def audit(site: Site) -> int:
