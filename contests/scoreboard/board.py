@@ -4,7 +4,7 @@ from collections import Counter
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
-from functools import cached_property
+from functools import cached_property, lru_cache
 from uuid import UUID
 
 from contests.access import Access, clock_start
@@ -60,6 +60,14 @@ class Board:
     def table(self) -> Standings:
         """Return the rows, and who solved each problem first."""
         return Standings(self.rows, self.rows.first)
+
+    @cached_property
+    def first_solves(self) -> Mapping[str, frozenset[str]]:
+        """Return the problems that a team was the first to solve, for each team that has any."""
+        problems: dict[str, frozenset[str]] = {}
+        for problem, team in self.table.first.items():
+            problems[team] = problems.get(team, frozenset()) | {problem}
+        return problems
 
     @property
     def scoring(self) -> Scoring:
@@ -134,7 +142,13 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
     )
     rows = live.ranking(view, earlier=now.replace(second=0, microsecond=0) - RECENTLY - live.start)
     groups = tuple(sorted(+live.groups)) if access.scoreboard else ()
-    return Board(rows, balloons, live.rules, live.start, live.facts, groups, problems)
+    return Board(rows, _interned(balloons), live.rules, live.start, live.facts, groups, problems)
+
+
+@lru_cache(maxsize=256)
+def _interned(balloons: tuple[Balloon, ...]) -> tuple[Balloon, ...]:
+    """Return the same object for equal balloons. Finding a rendered row compares them, for each of a page's rows."""
+    return balloons
 
 
 def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Standings:

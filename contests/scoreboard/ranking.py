@@ -175,10 +175,13 @@ class Ranking(Sequence[Row]):
         entry = self._order[position]
         return bisect_left(self._merits, entry.merit) + 1 if entry.is_ranked else None
 
-    def places_won(self, position: int) -> int:
-        """Return how many places a row won lately; 0 when it lost some."""
+    def rank_and_gain(self, position: int) -> tuple[int | None, int]:
+        """Return a row's rank, and how many places it won lately: 0 when it lost some."""
         rank = self.rank(position)
-        return max(0, bisect_left(self._earlier, self._order[position].earlier) + 1 - rank) if rank else 0
+        if rank is None:
+            return None, 0
+        earlier_rank = bisect_left(self._earlier, self._order[position].earlier) + 1
+        return rank, max(0, earlier_rank - rank)
 
     def position_of(self, team: str) -> int | None:
         return bisect_left(self._order, self.entries[team]) if team in self.entries else None

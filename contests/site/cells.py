@@ -124,13 +124,13 @@ def rows_of(
     for position, row in rows.items():
         is_own = position == own
         line = _line(board, position, known=known if is_own else None, affiliation=affiliations.get(row.team.id), is_own=is_own)
-        rendered.append(_row(line, board.rows.rank(position), board.rows.places_won(position), language))
+        rendered.append(_row(line, *board.rows.rank_and_gain(position), language))
     return rendered
 
 
 def rank_cell(board: Board, position: int, language: str) -> str:
     """Return the first cell of a row of `rows_of`."""
-    return _rank(board.rows.rank(position), board.rows.places_won(position), language, is_blank=not board.has_results)
+    return _rank(*board.rows.rank_and_gain(position), language, is_blank=not board.has_results)
 
 
 def result_cells(board: Board, position: int, *, affiliation: Affiliation | None, known: Row | None = None, is_own: bool = False) -> str:
@@ -177,7 +177,7 @@ def penalty_time(row: Row, scoring: Scoring, *, decimals: int = 0) -> str:
 
 def _line(board: Board, position: int, *, known: Row | None = None, **more: Any) -> Line:
     row = board.rows.unplaced(position)
-    first = frozenset(problem for problem, team in board.table.first.items() if team == row.team.id)
+    first = board.first_solves.get(row.team.id, frozenset())
     return Line(row, known or row, board.balloons, board.scoring, first, not board.has_results, decimals_at(board, position), **more)
 
 

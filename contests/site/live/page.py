@@ -143,7 +143,7 @@ class PageRenderer:
 
     def _add_own(self, own: OwnFacts) -> None:
         board = self._snapshot.board(self._viewer.access)
-        first = [problem for problem, team in board.table.first.items() if team == self._wanted.reader.team]
+        first = board.first_solves.get(self._wanted.reader.team, ())
         self._facts["fingerprints"] = {
             "setup": self._audience.fingerprint,
             "own": own_fingerprint(self._viewer, own.sent),
