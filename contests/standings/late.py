@@ -15,7 +15,7 @@ Moment = TypeVar("Moment", datetime, timedelta)
 
 
 class Lateness(NamedTuple):
-    """How many days after its deadline a submission was sent, counting a begun one, and how many percent of its points that costs."""
+    """A submission's begun days after its deadline, and the percentage of its points that they cost."""
 
     days: int
     percent: int

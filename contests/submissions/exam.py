@@ -1,4 +1,4 @@
-"""What a team learns of its submission while an exam withholds the results. `contests.access.withheld_parts` says how long that is."""
+"""Tell a team the little that it may know while an exam withholds results. `contests.access.withheld_parts` says for how long."""
 
 from collections.abc import Sequence
 from itertools import takewhile

@@ -30,7 +30,7 @@ KEPT = 16
 
 @dataclass(frozen=True, slots=True)
 class OpenedProblem:
-    """What the form shows, and where it is in the package. The defaults are those of a new problem."""
+    """The form's content, and its places in the package. The defaults are those of a new problem."""
 
     content: WrittenProblem = field(default_factory=WrittenProblem)
     text_file: str = NEW_TEXT
@@ -87,7 +87,7 @@ def _with_text(root: Path, language: str) -> OpenedProblem:
 
 
 def _text_of(root: Path, name: str) -> str | None:
-    """Decode a file as the converter does. None if it is no text, or too large for the form because of embedded pictures."""
+    """Decode a file as the converter does. None if it is not a text, or too large for the form because of embedded pictures."""
     path = root / name
     if path.stat().st_size > MAX_TEXT_KB << 10:
         return None

@@ -47,7 +47,7 @@ SELECT count(*) FROM (
     WHERE r.state = 'running' LIMIT {DEPTH_CAP} + 1) b
 """
 
-# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Runs are no verdicts.
+# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Runs do not count either.
 # (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
 _TEMPO = f"""
 SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'completed'),

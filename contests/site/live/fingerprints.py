@@ -123,7 +123,7 @@ def own_fingerprint(viewer: Viewer, sent: Sequence[Sent]) -> str:
     for in_part in sent:
         known.append(in_part.identities)
         if in_part.late_lane in contested:
-            continue  # How long it is judged would tell how many tests it passes.
+            continue  # The duration of its judging would tell how many tests it passes.
         known.append(in_part.states)
         if viewer.access.shows_results(in_part.part):
             known.append(in_part.results)

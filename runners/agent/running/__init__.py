@@ -1,4 +1,4 @@
-"""What server and runner agree on about a run: a team's program, tried on the samples or on the team's own input.
+"""The names and limits of a run, for server and runner. A run is a team's program, tried on the samples or on the team's own input.
 
 The server imports this file, so it must not import the sandbox.
 """
