@@ -72,7 +72,9 @@ class Verify(PoolChoice):
         self.initial["config"] = lane.config if lane else ""
 
     def _used_last(self) -> Lane | None:
-        return Lane.objects.filter(problem=self.row.problem_id, assignment__isnull=False).order_by("-id").first()
+        lanes = Lane.objects.filter(problem=self.row.problem_id, verification=None)
+        # The lanes of runs and of generated tests have other types.
+        return lanes.filter(problem_type=self.row.problem.problem_type).order_by("-id").first()
 
     def worn(self) -> list[str]:
         lane = self._used_last()
