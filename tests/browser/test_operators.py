@@ -54,16 +54,21 @@ def test_a_red_line_leads_to_the_page_that_mends_it(visit, log_in, scene):
     page.wait_for_url("**/admin/runners/runner/**")
 
 
+WALK_TO_LINK = """(text) => {
+  window.walked = [...document.querySelectorAll("[hx-trigger^=every] a")].find((link) => link.textContent.toLowerCase().includes(text));
+  window.walked.focus();
+}"""
+
+
 @pytest.mark.parametrize(("address", "link"), [("/admin/health/", "waiting for approval"), ("/admin/judging/installation/", "job")])
 def test_a_part_that_keeps_itself_fresh_leaves_the_keyboard_where_it_is(visit, log_in, scene, address, link):
     page = visit()
     log_in(page)
-    page.clock.install()
     page.goto(address)
+    page.locator("[hx-trigger^=every] a", has_text=link).first.wait_for()
 
-    page.locator("[hx-trigger^=every] a", has_text=link).first.focus()
-    page.evaluate("window.walked = document.activeElement")
-    page.clock.fast_forward(60_000)
+    # In one step, because the part can be replaced between two.
+    page.evaluate(WALK_TO_LINK, link)
 
     page.wait_for_function("() => !window.walked.isConnected && document.activeElement.href === window.walked.href")
 

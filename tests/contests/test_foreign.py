@@ -87,6 +87,18 @@ DOORS = {
         "GET /contests/{slug}/submissions/{submission}/source",
         "GET /contests/ours-cup/submissions/{submission}/source",
     ],
+    "contests/<slug:slug>/submissions/<uuid:submission>/comments": [
+        "POST /contests/{slug}/submissions/{submission}/comments",
+        "POST /contests/ours-cup/submissions/{submission}/comments",
+    ],
+    "contests/<slug:slug>/submissions/<uuid:submission>/comments/read": [
+        "POST /contests/{slug}/submissions/{submission}/comments/read",
+        "POST /contests/ours-cup/submissions/{submission}/comments/read",
+    ],
+    "contests/<slug:slug>/draft-key": ["GET /contests/{slug}/draft-key"],
+    "contests/<slug:slug>/events": ["GET /contests/{slug}/events"],
+    "contests/<slug:slug>/runs": ["POST /contests/{slug}/runs"],
+    "contests/<slug:slug>/runs/<uuid:run>": ["GET /contests/{slug}/runs/{submission}", "GET /contests/ours-cup/runs/{submission}"],
     "api/v1/submissions/<uuid:submission>/rejudge": ["POST /api/v1/submissions/{submission}/rejudge"],
     "api/v1/submissions/<uuid:submission>/attempts/<uuid:job>/cancel": [
         "POST /api/v1/submissions/{submission}/attempts/{job}/cancel",

@@ -66,9 +66,9 @@
   // A part that keeps itself fresh must not take the focus from whoever walks through its links by keyboard.
   let walked = null;
   const linksTo = (part, address) => [...(part?.querySelectorAll("a[href]") ?? [])].filter((link) => link.getAttribute("href") === address);
-  document.addEventListener("htmx:beforeSwap", ({ detail: { target } }) => {
+  document.addEventListener("htmx:beforeSwap", ({ detail: { target, shouldSwap } }) => {
+    if (!shouldSwap) return;
     const focused = document.activeElement;
-    walked = null;
     if (!target?.getAttribute("hx-trigger")?.startsWith("every") || !target.contains(focused) || !focused.matches("a[href]")) return;
     const address = focused.getAttribute("href");
     walked = { part: target.id, address, place: linksTo(target, address).indexOf(focused) };
