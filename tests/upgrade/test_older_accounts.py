@@ -47,8 +47,10 @@ def store_accounts_of_every_origin():
     first_contests = {"of-x": x, "of-y": y, "removed-by-y": y, "of-a-deleted-contest": deleted, "of-nobody": ActivityFactory()}
     for login, contest in first_contests.items():
         ParticipantFactory(activity=contest, user__username=login)
-    Participant.objects.filter(user__username__in=["removed-by-y", "of-a-deleted-contest"]).delete()
+    removed = Participant.objects.filter(user__username__in=["removed-by-y", "of-a-deleted-contest"]).values_list("id", flat=True)
+    # Django would look for related rows in tables that do not exist yet.
     with connection.cursor() as cursor:
+        cursor.execute("DELETE FROM contests_participant WHERE id = ANY (%s)", [list(removed)])
         cursor.execute("DELETE FROM contests_activity WHERE id = %s", [deleted.id])
 
     earlier = timezone.now() - timedelta(minutes=1)
