@@ -43,7 +43,7 @@ def matching_lines(program: Outline, other: Outline, weights: Mapping[int, int],
 
 def _lines_with(program: Outline, fragments: Collection[int], in_other: Collection[int]) -> set[int]:
     """Return the lines of which at least half lies in these fragments, or in their neighbours that the other program has too."""
-    starts = set()
+    starts: set[int] = set()
     for place, fragment in enumerate(program.fragments):
         if fragment in fragments:
             # A fingerprint has only one of a few fragments in a row.

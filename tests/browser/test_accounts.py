@@ -31,7 +31,8 @@ def test_a_pupil_joins_a_new_class_and_is_offered_each_problem_s_languages(visit
         pupil.fill(f"[name={name}]", value)
     shoot(pupil, "join")
     pupil.get_by_role("button", name="Create an account").click()
-    pupil.wait_for_selector("form[data-ready]")
+    pupil.wait_for_url("**/contests/course")
+    pupil.wait_for_load_state()
 
     for letter, count in (("C", 0), ("A", 1)):
         pupil.select_option("[name=problem]", letter)

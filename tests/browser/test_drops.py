@@ -39,6 +39,7 @@ def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, s
     page.get_by_role("button", name="Import the ticked problems").click()
     finish_import(page)
     told(page, "Left out: gate.")
+    page.locator(".az-drop-report").get_by_text("Waiting for its turn").wait_for(state="detached")
 
     page.get_by_role("button", name="Import contest package").click()
     dialog = page.get_by_role("dialog")

@@ -163,7 +163,7 @@ def _points_of_tests(secret: list[TestRow]) -> list[int]:
     if None in typed and left < typed.count(None):
         raise forms.ValidationError(f"Too few of {USUAL_POINTS} points are left for the tests without points. Give each test its points.")
     shares = iter(whole_shares(left, typed.count(None)))
-    all_points: list[int] = [next(shares) if points is None else points for points in typed]
+    all_points = [int(next(shares)) if points is None else points for points in typed]
     if not any(all_points):
         raise forms.ValidationError("All tests have 0 points. Give at least one of them points.")
     return all_points

@@ -83,7 +83,8 @@ class Stored:
 
 def read_stored(slug: str, accounts: Collection[int]) -> Stored:
     """Call it before reading anything else for a page, which must not be older than its fingerprints."""
-    values = {"slug": slug, "accounts": ",".join(map(str, accounts)), "after_the_end": [kind.value for kind in AFTER_THE_END]}
+    after_the_end = [kind.value for kind in AFTER_THE_END]
+    values: dict[str, Any] = {"slug": slug, "accounts": ",".join(map(str, accounts)), "after_the_end": after_the_end}
     with prepared_cursor() as cursor:
         cursor.execute(_STORED, values)
         rows = cursor.fetchall()
