@@ -224,7 +224,13 @@ def unjudgeable_because(job: Job | None) -> str | None:
 
 def is_open(sent: ContestSubmission) -> bool:
     """Return whether anything of it is still to be judged. A verdict that the jury set by hand ends the wait."""
-    return not sent.by_hand and any(job.state in OPEN and not is_aside(job) for job in sent.submission.jobs.all())
+    if sent.by_hand:
+        return False
+    # The jobs are read after the submission. If a report came between the two, the submission still lacks its verdict.
+    counting = counting_job(sent)
+    if counting and sent.state in OPEN and counting.state not in OPEN:
+        return True
+    return any(job.state in OPEN and not is_aside(job) for job in sent.submission.jobs.all())
 
 
 @dataclass(frozen=True, slots=True)

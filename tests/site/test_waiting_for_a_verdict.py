@@ -1,0 +1,27 @@
+"""A client that waits for a verdict is not answered without it."""
+
+from django.db.models import QuerySet
+
+from contests.access import Role
+from judging.notify import Poll
+
+
+def test_a_report_between_reading_the_submission_and_its_jobs_does_not_end_the_wait(cup, monkeypatch):
+    cup.at("running")
+    sent = cup.sent(cup.ravens)
+    team = cup.browser(Role.TEAM)
+    address = f"/api/v1/activities/cup/submissions/{sent.id}?waitSeconds=20"
+    read_jobs = QuerySet._prefetch_related_objects
+
+    def judge_first(rows):
+        monkeypatch.undo()
+        cup.judge("Accepted")
+        read_jobs(rows)
+
+    monkeypatch.setattr(QuerySet, "_prefetch_related_objects", judge_first)
+    first, second = Poll(), Poll()
+    too_early = team.get(address, **{"asgi.scope": {"assize.poll": first}}).json()
+    again = team.get(address, **{"asgi.scope": {"assize.poll": second}}).json()
+
+    assert (too_early.get("verdict"), first.awaiting) == (None, sent.id)
+    assert (again["verdict"], second.awaiting) == ("Accepted", None)
