@@ -65,7 +65,7 @@ class SubmitForm(forms.Form):
         assert viewer.team is not None
         self.team = viewer.team
         self.contest = viewer.contest
-        # What is submitted follows the models' relations, so it gets models of its own.
+        # Submitting follows the models' relations, so it needs models of its own.
         problems = read_problem_set(viewer.contest) if self.is_bound else viewer.problem_set
         self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows(task.round, at=viewer.now)}
         self.languages = problems.languages

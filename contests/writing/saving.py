@@ -41,7 +41,7 @@ class SavedEdit:
     is_changed: bool
     changes_judging: bool = False
     was_combined: bool = False
-    """True if somebody else had changed other parts meanwhile."""
+    """True if another operator had changed other parts meanwhile."""
 
 
 def save_new(draft: Draft, content: WrittenProblem, *, part: Round | None) -> Assignment:

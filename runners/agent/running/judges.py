@@ -76,7 +76,7 @@ class RunBench(Bench):
 
 @dataclass(frozen=True, kw_only=True)
 class RunTrial(Trial):
-    """What the judges of runs share. `source` is the team's file."""
+    """The common part of the judges of runs. `source` is the team's file."""
 
     inputs: Inputs
     source: Blob

@@ -1,4 +1,4 @@
-"""What happened in a run, written down as it happens: a run that is stopped still shows how far it came."""
+"""Record a run step by step, so that a stopped run still shows how far it came."""
 
 import json
 from dataclasses import dataclass, field
