@@ -1,6 +1,7 @@
 """Teams' affiliations. The ledger does not record countries and logos, so a page reads them for the teams that it shows."""
 
 from collections.abc import Iterable
+from functools import lru_cache
 from typing import NamedTuple
 
 from django.urls import reverse
@@ -9,7 +10,7 @@ from contests.models import Activity
 from runners.database import prepared_cursor
 
 _OF_TEAMS = """
-SELECT t.id::text, nullif(t.affiliation, t.name), p.country, p.logo_id
+SELECT t.id::text, nullif(t.affiliation, t.name), p.country, p.logo_id::text
 FROM contests_participant t LEFT JOIN contests_teamprofile p ON p.team_id = t.id
 WHERE t.id = ANY (string_to_array(%s, ',')::uuid[])
 """
@@ -26,7 +27,10 @@ def affiliations_of(activity: Activity, teams: Iterable[str]) -> dict[str, Affil
     """Return the affiliation of each of these teams."""
     with prepared_cursor() as cursor:
         cursor.execute(_OF_TEAMS, [",".join(teams)])
-        return {
-            team: Affiliation(" · ".join(filter(None, (name, country))), reverse("logo", args=[activity.slug, logo]) if logo else "")
-            for team, name, country, logo in cursor.fetchall()
-        }
+        return {team: _affiliation(activity.slug, name, country, logo) for team, name, country, logo in cursor.fetchall()}
+
+
+@lru_cache(maxsize=10_000)
+def _affiliation(slug: str, name: str | None, country: str | None, logo: str | None) -> Affiliation:
+    text = " · ".join(filter(None, (name, country)))
+    return Affiliation(text, reverse("logo", args=[slug, logo]) if logo else "")

@@ -1,7 +1,7 @@
 """The scoreboard of a contest, as readers with some access see it now."""
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import cached_property, lru_cache
@@ -106,10 +106,12 @@ class Board:
         position = self.rows.position_of(str(team))
         return None if position is None else self.rows[position]
 
-    def penalties(self, positions: Iterable[int]) -> list[tuple[str, int, str]]:
+    def penalties(self, positions: Sequence[int]) -> list[tuple[str, int, str]]:
         """Return the teams at these positions to whose time the jury added minutes: the name, how many, and why."""
-        teams = [] if self.has_points else [self.rows.unplaced(position).team for position in positions]
-        return sorted((one.name, one.penalty // MINUTE, self.rows.entries[one.id].stored.penalty_reason) for one in teams if one.penalty)
+        if self.has_points or not self.rows.totals["penalty", ""]:
+            return []
+        teams = (entry.stored for entry in self.rows.entries_at(positions))
+        return sorted((one.team.name, one.team.penalty // MINUTE, one.penalty_reason) for one in teams if one.team.penalty)
 
 
 def board_of(activity: Activity, access: Access, *, now: datetime, group: str | None = None) -> Board:

@@ -1,14 +1,16 @@
 """A ranking in which one team can be replaced without looking at the others. The rules are those of contests.standings.compute."""
 
-from bisect import bisect_left, insort
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
-from copy import copy
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import cached_property
-from typing import Any, NamedTuple, overload
+from operator import attrgetter
+from typing import NamedTuple, overload
 
+from rpds import HashTrieMap
+
+from contests.scoreboard.sorted_items import SortedItems
 from contests.scoreboard.stored import StoredTeam, folded
 from contests.standings.compute import POINTS, Problem, Row, Rules, Submission, counted, is_pending, merit, solutions, team_row
 
@@ -55,6 +57,10 @@ class Entry(NamedTuple):
     earlier_holds: tuple[timedelta, timedelta]
     """From when until when that was the team's merit."""
 
+    @property
+    def team(self) -> str:
+        return self.alphabetical[-1]
+
 
 def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, earlier: timedelta) -> Entry:
     """Compute one team. `earlier` is the moment that the arrows look back to."""
@@ -73,7 +79,11 @@ def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, e
         if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed in solving) and rules.is_in_time(timed)
     )
     shown_row, holds = _with_solved(row, view) if rules.scoring in POINTS else row, _gap_around(tries, earlier)
-    return Entry(merit(rules, row), stored.alphabetical, stored, shown_row, is_ranked, candidates, merit(rules, old_row), holds)
+    merit_now = merit(rules, row)
+    earlier_merit = merit(rules, old_row)
+    if earlier_merit == merit_now:
+        earlier_merit = merit_now  # The same object is quicker to compare.
+    return Entry(merit_now, stored.alphabetical, stored, shown_row, is_ranked, candidates, earlier_merit, holds)
 
 
 def _gap_around(tries: list[Submission], moment: timedelta) -> tuple[timedelta, timedelta]:
@@ -93,42 +103,47 @@ class Ranking(Sequence[Row]):
     """The rows in their order. It never changes, so threads can share it. Places are not stored: one verdict moves thousands."""
 
     def __init__(self) -> None:
-        self.entries: dict[str, Entry] = {}
-        self._order: list[Entry] = []
-        self._merits: list[Merit] = []
-        self._earlier: list[Merit] = []
-        self._candidates: dict[str, list[Candidate]] = {}
+        self.entries: HashTrieMap[str, Entry] = HashTrieMap()
+        self._order: SortedItems[Entry] = SortedItems()
+        self._guests: SortedItems[Merit] = SortedItems()
+        self._earlier: SortedItems[Merit] = SortedItems()
+        """The earlier merits of the ranked teams."""
+        self._candidates: dict[str, SortedItems[Candidate]] = {}
         self.totals: Counter[tuple[str, str]] = Counter()
-        """By kind and problem: the teams that `tried` and `solved` it, ranked `solvers`, and `tries`. Teams that `scored` at all."""
+        """By kind and problem: the teams that `tried` and `solved` it, ranked `solvers`, and `tries`.
+
+        Without a problem: the teams that `scored` at all, that have a `penalty`, and whose merit has `fallen` lately.
+        """
 
     def updated(self, entries: Mapping[str, Entry | None]) -> "Ranking":
         """Return the ranking with these entries in place of their teams' old ones. None takes a team out."""
+        removed = [self.entries[team] for team in entries if team in self.entries]
+        added = [entry for entry in entries.values() if entry]
         new = Ranking()
-        vars(new).update({name: copy(getattr(self, name)) for name in vars(new)})
-        moves = [(self.entries[team], -1) for team in entries if team in self.entries] + [(one, 1) for one in entries.values() if one]
-        for problem in {candidate.problem for entry, _ in moves for candidate in entry.candidates}:
-            new._candidates[problem] = list(self._candidates.get(problem, ()))
-        for entry, sign in moves:
-            new._place(entry, sign)
-            new._count(entry, sign)
+        new.entries = self.entries
+        for team, entry in entries.items():
+            new.entries = new.entries.insert(team, entry) if entry else new.entries.discard(team)
+        new._order = self._order.changed(removed=removed, added=added)
+        new._guests = self._guests.changed(removed=_guest_merits(removed), added=_guest_merits(added))
+        new._earlier = self._earlier.changed(removed=_earlier_merits(removed), added=_earlier_merits(added))
+        new._candidates = dict(self._candidates)
+        gone, come = _candidates_by_problem(removed), _candidates_by_problem(added)
+        for problem in gone.keys() | come.keys():
+            # Most of a team's candidates stay as they were.
+            same = gone[problem] & come[problem]
+            candidates = self._candidates.get(problem, SortedItems())
+            new._candidates[problem] = candidates.changed(removed=gone[problem] - same, added=come[problem] - same)
+        new.totals = self.totals.copy()
+        for entry in removed:
+            new._count(entry, -1)
+        for entry in added:
+            new._count(entry, 1)
         return new
-
-    def _place(self, entry: Entry, sign: int) -> None:
-        """Put an entry into every sorted list, or with a negative sign take it out."""
-        places: list[tuple[list[Any], Any]] = [(self._order, entry), *((self._candidates[one.problem], one) for one in entry.candidates)]
-        if entry.is_ranked:
-            places += [(self._merits, entry.merit), (self._earlier, entry.earlier)]
-        if sign > 0:
-            self.entries[entry.row.team.id] = entry
-            for items, item in places:
-                insort(items, item)
-        else:
-            del self.entries[entry.row.team.id]
-            for items, item in places:
-                del items[bisect_left(items, item)]
 
     def _count(self, entry: Entry, sign: int) -> None:
         self.totals["scored", ""] += sign * bool(entry.row.solved or entry.row.score)
+        self.totals["penalty", ""] += sign * bool(entry.row.team.penalty)
+        self.totals["fallen", ""] += sign * (entry.merit > entry.earlier)
         for problem, cell in entry.row.cells.items():
             if cell.judged:
                 self.totals["tried", problem] += sign
@@ -159,9 +174,9 @@ class Ranking(Sequence[Row]):
     @property
     def ranked(self) -> int:
         """Return how many teams take a place."""
-        return len(self._merits)
+        return len(self._order) - len(self._guests)
 
-    @property
+    @cached_property
     def first(self) -> dict[str, str]:
         """Return the team that solved each problem first."""
         return {problem: found[0].team for problem, found in self._candidates.items() if found and found[0].team}
@@ -170,23 +185,64 @@ class Ranking(Sequence[Row]):
         """Return a row without its rank."""
         return self._order[position].row
 
+    def entries_at(self, positions: Sequence[int]) -> list[Entry]:
+        return self._order.at(positions)
+
     def rank(self, position: int) -> int | None:
         """Return a row's place; None for a guest."""
         entry = self._order[position]
-        return bisect_left(self._merits, entry.merit) + 1 if entry.is_ranked else None
+        return self._rank(entry.merit, better=self._order.count_below((entry.merit,))) if entry.is_ranked else None
 
-    def rank_and_gain(self, position: int) -> tuple[int | None, int]:
-        """Return a row's rank, and how many places it won lately: 0 when it lost some."""
-        rank = self.rank(position)
-        if rank is None:
-            return None, 0
-        earlier_rank = bisect_left(self._earlier, self._order[position].earlier) + 1
-        return rank, max(0, earlier_rank - rank)
+    def _rank(self, merit: Merit, *, better: int) -> int:
+        """`better` counts the rows with a better merit, those of guests too."""
+        return better - self._guests.count_below(merit) + 1
+
+    def ranks_and_gains(self, positions: Sequence[int]) -> list[tuple[int | None, int]]:
+        """Return each row's rank, and how many places it won lately: 0 when it lost some."""
+        found: list[tuple[int | None, int]] = []
+        has_any_fallen, has_guests = self.totals["fallen", ""] > 0, len(self._guests) > 0
+        tied, rank, following = None, 0, 0
+        # Taking all values at once lets the processor fetch many of them from memory together.
+        entries = self._order.at(positions)
+        values = list(map(attrgetter("merit", "earlier", "is_ranked"), entries))
+        for position, (merit_now, earlier, is_ranked) in zip(positions, values, strict=True):
+            if merit_now != tied:
+                tied = merit_now
+                # A row that differs from the one before it is the first of its tie.
+                better = position if position == following else self._order.count_below((tied,))
+                rank = self._rank(tied, better=better) if has_guests else better + 1
+            following = position + 1
+            if not is_ranked:
+                found.append((None, 0))
+            elif earlier is merit_now and not has_any_fallen:
+                # Every team that was ahead of this one still is.
+                found.append((rank, 0))
+            else:
+                earlier_rank = self._earlier.count_below(earlier) + 1
+                found.append((rank, max(0, earlier_rank - rank)))
+        return found
 
     def position_of(self, team: str) -> int | None:
-        return bisect_left(self._order, self.entries[team]) if team in self.entries else None
+        entry = self.entries.get(team)
+        return None if entry is None else self._order.count_below(entry)
 
     def search(self, text: str) -> list[int]:
         """Return the positions of the teams whose affiliation or name contains a text, whatever its case and accents."""
         wanted = folded(text)
         return [position for position, one in enumerate(self._order) if wanted in one.alphabetical[0] or wanted in one.alphabetical[1]]
+
+
+def _guest_merits(entries: list[Entry]) -> list[Merit]:
+    return [entry.merit for entry in entries if not entry.is_ranked]
+
+
+def _earlier_merits(entries: list[Entry]) -> list[Merit]:
+    return [entry.earlier for entry in entries if entry.is_ranked]
+
+
+def _candidates_by_problem(entries: list[Entry]) -> defaultdict[str, set[Candidate]]:
+    found = defaultdict(set)
+    for entry in entries:
+        for candidate in entry.candidates:
+            found[candidate.problem].add(candidate)
+    return found

@@ -5,6 +5,9 @@ from dataclasses import dataclass
 from datetime import datetime
 from time import monotonic
 
+from django.db.models import CharField
+from django.db.models.functions import Cast
+
 from contests.access import clock_start
 from contests.models import Activity, Assignment, Participant
 from contests.scoreboard.facts import PresentVersion, present_points
@@ -13,7 +16,7 @@ from contests.scoreboard.stored import StoredTeam, assignments_of, read_teams, r
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
 
-TEAMS = 100
+TEAMS = 25
 """One look at the scoreboard reads at most this many teams again, so its cost does not grow with the contest."""
 STEP_SECONDS = 1.0
 """The pause after each piece."""
@@ -45,8 +48,9 @@ class SpotChecks:
         setup = None
         if not self._waiting:
             setup = _fresh_setup(activity)
-            stored = Participant.objects.filter(activity=activity).values_list("id", flat=True)
-            self._waiting = list({*known, *map(str, stored)})
+            # Making a UUID of each id would stop a large contest's pages for a moment.
+            stored = Participant.objects.filter(activity=activity).order_by().values_list(Cast("id", CharField()), flat=True)
+            self._waiting = list({*known, *stored})
         teams, self._waiting = self._waiting[:TEAMS], self._waiting[TEAMS:]
         found = read_teams(activity, teams, reading)
         self._due_at = monotonic() + (STEP_SECONDS if self._waiting else ROUND_SECONDS)

@@ -1,6 +1,8 @@
 """The part of a scoreboard that an address asks for: a group, a page, or the teams that a search finds."""
 
+from collections.abc import Sequence
 from dataclasses import dataclass
+from typing import cast
 from urllib.parse import urlencode
 
 from django.core.paginator import Page, Paginator
@@ -27,25 +29,49 @@ class BoardPage:
     query: QueryDict
 
     @property
-    def positions(self) -> list[int]:
+    def positions(self) -> Sequence[int]:
         """Return the rows to show. The reader's own is on every page."""
-        return sorted({*self.page.object_list, *([] if self.own is None else [self.own])})
+        shown = cast("Sequence[int]", self.page.object_list)
+        return shown if self.own is None or self.own in shown else sorted([*shown, self.own])
 
     @property
     def group_query(self) -> str:
         return query_for(self.query.get("group"))
 
     @property
-    def numbers(self) -> list[int | None]:
-        """Return the pages to link to, with None for each gap."""
-        numbers = self.page.paginator.get_elided_page_range(self.page.number, on_each_side=2, on_ends=1)
-        return [number if isinstance(number, int) else None for number in numbers]
+    def links(self) -> "PageLinks":
+        return PageLinks(self.page.number, self.page.paginator.count, self.own_number, self.search, self.query.urlencode())
 
     @property
     def own_number(self) -> int | None:
         """Return the page on which the reader's team stands among its neighbours, unless it is this one."""
         number = None if self.own is None else self.own // PAGE_SIZE + 1
         return number if self.search or number != self.page.number else None
+
+
+@dataclass(frozen=True, slots=True)
+class PageLinks:
+    """All that the search and the links to other pages depend on. `total` counts the teams that were found."""
+
+    number: int
+    total: int
+    own_number: int | None
+    search: str
+    query_string: str
+
+    @property
+    def page(self) -> "Page[int]":
+        return Paginator(range(self.total), PAGE_SIZE).page(self.number)
+
+    @property
+    def query(self) -> QueryDict:
+        return QueryDict(self.query_string)
+
+    @property
+    def numbers(self) -> list[int | None]:
+        """Return the pages to link to, with None for each gap."""
+        numbers = self.page.paginator.get_elided_page_range(self.number, on_each_side=2, on_ends=1)
+        return [number if isinstance(number, int) else None for number in numbers]
 
 
 @dataclass(frozen=True, slots=True)

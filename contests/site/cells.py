@@ -1,23 +1,22 @@
 """The rows of a scoreboard as people see and hear them."""
 
 import hashlib
-import html
-import re
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import cache, lru_cache
+from itertools import starmap
 from typing import Any
 
-from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language, ngettext, override
 from django.utils.translation import gettext as _
 
 from contests.models import Activity
-from contests.scoreboard.affiliations import Affiliation, affiliations_of
+from contests.scoreboard.affiliations import Affiliation
 from contests.scoreboard.board import POINTS, Balloon, Board
+from contests.site.patterns import compact, filled
 from contests.standings.compute import MINUTE, NO_TIME, Cell, Row, Scoring
 from contests.standings.points import format_points
 
@@ -56,7 +55,7 @@ class Shown:
     @property
     def html(self) -> str:
         parts = {name: getattr(self, name) for name in ("classes", "main", "more", "pending", "first", "spoken")} if self.main else {}
-        return _filled("site/cell.html", None, parts)
+        return filled("site/cell.html", None, parts)
 
 
 @dataclass(frozen=True)
@@ -114,27 +113,14 @@ class Line:
         return SafeString("".join(shown_cell(self, balloon).html for balloon in self.balloons))
 
 
-def rows_of(
-    contest: Activity, board: Board, positions: Sequence[int], *, own: int | None = None, known: Row | None = None
-) -> list[SafeString]:
-    """Return the rendered rows at these positions. `own` is that of the reader's team, and `known` its row as the jury sees it."""
-    rows = {position: board.rows.unplaced(position) for position in positions}
-    affiliations, language = affiliations_of(contest, (row.team.id for row in rows.values())), get_language()
-    rendered = []
-    for position, row in rows.items():
-        is_own = position == own
-        line = _line(board, position, known=known if is_own else None, affiliation=affiliations.get(row.team.id), is_own=is_own)
-        rendered.append(_row(line, *board.rows.rank_and_gain(position), language))
-    return rendered
-
-
-def rank_cell(board: Board, position: int, language: str) -> str:
-    """Return the first cell of a row of `rows_of`."""
-    return _rank(*board.rows.rank_and_gain(position), language, is_blank=not board.has_results)
+def rank_cells(board: Board, positions: Sequence[int]) -> list[str]:
+    """Return the first cell of each of these rows."""
+    render = _rank_renderer(get_language(), is_blank=not board.has_results)
+    return list(starmap(render, board.rows.ranks_and_gains(positions)))
 
 
 def result_cells(board: Board, position: int, *, affiliation: Affiliation | None, known: Row | None = None, is_own: bool = False) -> str:
-    """Return the other cells of a row of `rows_of`."""
+    """Return the other cells of a row. `known` is the reader's own row as the jury sees it."""
     return _results(_line(board, position, known=known, affiliation=affiliation, is_own=is_own), get_language())
 
 
@@ -145,8 +131,19 @@ def row_key(team: str) -> str:
 
 def jury_rows(contest: Activity, board: Board, positions: Iterable[int]) -> list[SafeString]:
     """Return the rendered rows at these positions, with links to the jury's pages."""
+    rows = []
+    render_rank = _rank_renderer("en", is_blank=not board.has_results)
     with override("en"):
-        return [_row(_line(board, position, jury_of=contest.slug), board.rows.rank(position), 0, "en") for position in positions]
+        for position in positions:
+            rank = render_rank(board.rows.rank(position), 0)
+            rows.append(table_row(rank, _results(_line(board, position, jury_of=contest.slug), "en")))
+    return rows
+
+
+def table_row(rank: str, results: str, *, is_own: bool = False) -> SafeString:
+    """Return the row with these rendered cells."""
+    opening = '<tr role="row" class="own">' if is_own else '<tr role="row">'
+    return SafeString(f"{opening}{rank}{results}</tr>")
 
 
 def reached(row: Row, board: Board) -> str:
@@ -181,6 +178,13 @@ def _line(board: Board, position: int, *, known: Row | None = None, **more: Any)
     return Line(row, known or row, board.balloons, board.scoring, first, not board.has_results, decimals_at(board, position), **more)
 
 
+def decimals_in(board: Board, positions: Sequence[int]) -> list[int]:
+    """Return `decimals_at` for each of these rows."""
+    if board.scoring is not Scoring.POINTS_AND_TIME:
+        return [0] * len(positions)
+    return [decimals_at(board, position) for position in positions]
+
+
 def decimals_at(board: Board, position: int) -> int:
     """Return how many decimals of a second explain why a team stands above or below its neighbours."""
     if board.scoring is not Scoring.POINTS_AND_TIME:
@@ -192,35 +196,20 @@ def decimals_at(board: Board, position: int) -> int:
     return next((decimals for decimals, unit in units.items() if all(time // unit != row.time // unit for time in times)), 6)
 
 
-def _row(line: Line, rank: int | None, won: int, language: str | None) -> SafeString:
-    opening = '<tr role="row" class="own">' if line.is_own else '<tr role="row">'
-    return SafeString("".join((opening, _rank(rank, won, language, is_blank=line.is_blank), _results(line, language), "</tr>")))
+@cache
+def _rank_renderer(language: str | None, *, is_blank: bool) -> Callable[[int | None, int], str]:
+    """Return the function that renders a rank with the places won. A poll calls it for thousands of rows, so its key is short."""
 
+    @lru_cache(maxsize=KEPT)
+    def render(rank: int | None, won: int) -> str:
+        return filled("site/rank.html", language, {"rank": rank, "won": won, "is_blank": is_blank})
 
-@lru_cache(maxsize=KEPT)
-def _rank(rank: int | None, won: int, language: str | None, *, is_blank: bool) -> str:
-    return _filled("site/rank.html", language, {"rank": rank, "won": won, "is_blank": is_blank})
+    return render
 
 
 @lru_cache(maxsize=KEPT)
 def _results(line: Line, _language: str | None) -> str:
-    return _compact("site/line.html", {"line": line})
-
-
-def _filled(template: str, language: str | None, values: Mapping[str, object]) -> str:
-    """Render a template that only prints its values or asks whether they are empty. A page has two thousand such cells."""
-    given = {name: html.escape(str(value)) for name, value in values.items() if value}
-    return _pattern(template, language, tuple(given)).format_map(given)
-
-
-@cache
-def _pattern(template: str, _language: str | None, names: tuple[str, ...]) -> str:
-    return _compact(template, {name: f"{{{name}}}" for name in names}).strip()
-
-
-def _compact(template: str, context: Mapping[str, Any]) -> str:
-    """Render without indentation, which would be sent for every team to every reader."""
-    return re.sub(r"\n[ \n]*", "\n", render_to_string(template, context))
+    return compact("site/line.html", {"line": line})
 
 
 def shown_cell(line: Line, balloon: Balloon) -> Shown:

@@ -8,6 +8,7 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
+from django.utils.safestring import SafeString
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
 from contests.clarifications import latest_for
@@ -20,6 +21,7 @@ from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
+from contests.site.patterns import filled
 from contests.site.refusals import unsent
 from contests.site.scoreboard import final_of
 from contests.site.submissions import entries
@@ -172,6 +174,13 @@ def overview(viewer: Viewer) -> dict[str, Any]:
 def tasks(board: Board, own: Row | None) -> list[Task]:
     """Return the problems with the team's own state."""
     return [Task(balloon, solvers, own.cells[balloon.id] if own else Cell()) for balloon, solvers in board.head]
+
+
+def solvers_html(task: Task, board: Board, viewer: Viewer, language: str | None) -> SafeString:
+    """Return how many teams solved a problem, in the active language."""
+    is_frozen = viewer.access.frozen_since is not None
+    values = {"problem": task.balloon.id, "solvers": str(task.solvers), "teams": str(board.teams), "is_frozen": is_frozen}
+    return filled("site/solvers.html", language, values)
 
 
 def by_part(viewer: Viewer, shown: list[Task]) -> list[tuple[PartView | None, list[Task]]]:

@@ -17,7 +17,8 @@ from contests.models import Publication, TeamProfile
 from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
 from contests.site.board_pages import group_of, hall_page, page_of
-from contests.site.cells import reached, rows_of
+from contests.site.board_rows import rows_of
+from contests.site.cells import reached
 from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of

@@ -88,7 +88,7 @@ def _solves(board: Board | None, length: timedelta) -> tuple[Solve, ...]:
     if board is None:
         return ()
     by_id = {balloon.id: balloon for balloon in board.balloons}
-    moments = {problem: row.cells[problem].at for problem, team in board.table.first.items() if (row := board.row_of(team))}
+    moments = {problem: board.rows.entries[team].row.cells[problem].at for problem, team in board.table.first.items()}
     found: list[Solve] = []
     for problem, at in sorted(moments.items(), key=lambda item: item[1] or timedelta()):
         minute = round(((at or timedelta()) / length) * 100, 2)

@@ -66,7 +66,7 @@ class Viewer:
     @cached_property
     def interruptions(self) -> list[Interruption]:
         """Return all stretches that are taken out of the contest's clock."""
-        return _interruptions(self.contest.id)
+        return interruptions_of(self.contest.id)
 
     @cached_property
     def parts(self) -> list[PartView]:
@@ -172,7 +172,8 @@ def _teams(contest: Parameter, account: Parameter) -> QuerySet[Participant]:
 
 
 @prepared
-def _interruptions(contest: Parameter) -> QuerySet[Interruption]:
+def interruptions_of(contest: Parameter) -> QuerySet[Interruption]:
+    """Return the interruptions of a contest in their order."""
     return Interruption.objects.filter(activity=contest).order_by("starts_at")
 
 
@@ -181,7 +182,7 @@ def _viewer(contest: Activity, role: Role, team: Participant | None) -> Viewer:
     times = contest.timetable(own)
     now = database_now()
     access = access_to(contest, role, at=now, team=own, timetable=times)
-    interruptions = _interruptions(contest.id)
+    interruptions = interruptions_of(contest.id)
     stopped = contest.interruption_at(now) if interruptions else None
     return Viewer(contest, role, team, access, now, stopped, times).having(interruptions=interruptions)
 

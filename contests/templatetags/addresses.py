@@ -46,7 +46,12 @@ class AddressNode(template.Node):
         arguments = [argument.resolve(context) for argument in self._usual.args]
         if not all(isinstance(argument, PLAIN) for argument in arguments):
             return None
-        return _reversed(get_urlconf() or settings.ROOT_URLCONF, get_script_prefix(), name, *arguments)
+        return address_of(name, *arguments)
+
+
+def address_of(name: str, *arguments: str | int | UUID) -> str | None:
+    """Return the address of a route; None if the arguments do not fit it."""
+    return _reversed(get_urlconf() or settings.ROOT_URLCONF, get_script_prefix(), name, *arguments)
 
 
 @lru_cache(maxsize=20_000, typed=True)

@@ -67,8 +67,9 @@ def check(activity, whole, *, now, frozen, group):
 
     assert list(board.rows) == [board.row_of(row.team.id) for row in rows] == rows
     assert board.table.first == table.first
-    gains = [board.rows.rank_and_gain(at)[1] for at in range(len(rows))]
-    assert gains == [max(0, (before[one.team.id] or 0) - (one.rank or 0)) for one in rows]
+    places = [(one.rank, max(0, (before[one.team.id] or 0) - (one.rank or 0))) for one in rows]
+    for some in (slice(None), slice(1, None), slice(1, None, 2)):
+        assert board.rows.ranks_and_gains(range(len(rows))[some]) == places[some]
     assert board.head == [(one, sum(row.cells[one.id].solved for row in rows if row.rank)) for one in board.balloons]
     assert board.has_results == any(row.solved or row.score for row in rows)
 

@@ -9,11 +9,6 @@ LIFE_SECONDS = (30, 60)
 CLEANING_SECONDS = 10
 
 
-def end_of_life() -> float:
-    """Return until when, by `time.monotonic`, a part that is rendered now may be used."""
-    return time.monotonic() + random.uniform(*LIFE_SECONDS)
-
-
 class Memo:
     """Texts by key. It forgets them only in `clean`."""
 
@@ -25,7 +20,7 @@ class Memo:
         """Return the text of this key. `render` makes it if there is none."""
         found = self._texts.get(key)
         if found is None:
-            found = self._texts[key] = render(), end_of_life()
+            found = self._texts[key] = render(), time.monotonic() + random.uniform(*LIFE_SECONDS)
         return found[0]
 
     def clean(self) -> None:

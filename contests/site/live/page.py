@@ -4,20 +4,19 @@ from collections.abc import Callable, Hashable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
-from django.http import QueryDict
 from django.template.loader import render_to_string
 
 from contests.models import Clarification, Participant, Publication
-from contests.scoreboard.affiliations import affiliations_of
 from contests.scoreboard.board import Board
 from contests.site import scoreboard
 from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for
-from contests.site.cells import decimals_at, rank_cell, reached, result_cells, row_key
-from contests.site.contest import SHOWN
+from contests.site.board_rows import affiliations_at, own_results
+from contests.site.cells import decimals_at, rank_cells, reached, row_key
+from contests.site.contest import SHOWN, solvers_html, tasks
 from contests.site.live.fingerprints import Sent, own_fingerprint
 from contests.site.live.memo import Memo
 from contests.site.live.snapshot import Audience, Snapshot
-from contests.site.live.subscription import PageKind, Subscription
+from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import Row
@@ -92,7 +91,7 @@ class PageRenderer:
         return PageState(self._parts, self._facts, clock_key, clock)
 
     def _add_standings(self) -> None:
-        query = QueryDict(self._wanted.query)
+        query = parsed(self._wanted.query)
         group = query.get("group") if self._viewer.access.scoreboard else None
         board = self._snapshot.board(self._audience.standings, group)
         team = self._wanted.reader.team
@@ -125,8 +124,7 @@ class PageRenderer:
             return None
 
         def render() -> str:
-            affiliation = affiliations_of(self._snapshot.contest, [team]).get(team)
-            return result_cells(board, position, known=known, affiliation=affiliation, is_own=True)
+            return own_results(board, position, affiliations_at(self._snapshot.contest, board, [position]), known=known)
 
         row = board.rows.unplaced(position)
         key = team, row, known, board.table.first, board.has_results, decimals_at(board, position)
@@ -134,7 +132,8 @@ class PageRenderer:
         place = None
         if self._wanted.kind is PageKind.SCOREBOARD:
             place = shown.index(position)
-        return {"key": row_key(team), "rank": rank_cell(board, position, self._wanted.language), "results": results, "place": place}
+        (rank,) = rank_cells(board, [position])
+        return {"key": row_key(team), "rank": rank, "results": results, "place": place}
 
     def _add_news(self, own: OwnFacts) -> None:
         disqualification = getattr(own.team, "disqualification", None)
@@ -181,18 +180,14 @@ class PageRenderer:
 
     def _add_place(self, own: OwnFacts, board: Board) -> None:
         row = board.row_of(self._wanted.reader.team) if board.has_results else None
-        known = self._own_row()
+        known = row if row and self._viewer.access.ranking else self._own_row()
         words = reached(known, board) if known else ""
         key = row is None, row and row.rank, board.teams, words, bool(own.sent)
         context = {"row": row, "board": board, "reached": words, "sent": bool(own.sent)}
         self._parts["place"] = self._part("site/own_result.html", key, context)
 
     def _solvers(self, board: Board) -> dict[str, str]:
-        parts = {}
-        for balloon, solvers in board.head:
-            context = {"task": {"balloon": balloon, "solvers": solvers}, "board": board}
-            parts[f"solvers-{balloon.id}"] = self._part("site/solvers.html", (balloon.id, solvers, board.teams), context)
-        return parts
+        return {f"solvers-{task.balloon.id}": solvers_html(task, board, self._viewer, self._wanted.language) for task in tasks(board, None)}
 
     def _add_solved_by(self, board: Board) -> None:
         for balloon, solvers in board.head:

@@ -1,19 +1,22 @@
 """The rows of a watched page of the scoreboard, as everybody with the same access sees them."""
 
 import time
-from collections.abc import Sequence
+from collections.abc import Hashable, Sequence
 from dataclasses import dataclass
-from typing import Any, NamedTuple
+from itertools import chain, islice
+from typing import Any
 
 from django.template.loader import render_to_string
 
 from contests.models import Activity
 from contests.models.options import is_class
-from contests.scoreboard.affiliations import affiliations_of
 from contests.scoreboard.board import Board
-from contests.site.cells import decimals_at, rank_cell, result_cells
-from contests.site.live.memo import end_of_life
-from contests.standings.compute import Row
+from contests.scoreboard.ranking import Entry
+from contests.site.board_rows import RenderedResults, affiliations_at, looks_of
+from contests.site.cells import decimals_in, rank_cells
+
+AFFILIATION_SECONDS = 45
+"""An open scoreboard shows a new logo or country after this long: no ranking notices their changes."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,46 +47,44 @@ def _by_position(texts: list[str], earlier: list[str]) -> list[str | int]:
     return [positions.get(text, text) for text in texts]
 
 
-class _Rendered(NamedTuple):
-    """A team's results, and what they were rendered from."""
-
-    row: Row
-    decimals: int
-    usable_until: float
-    html: str
-
-
 class RenderedRows:
-    """The rows of one scoreboard in one language. A row is rendered when it is first watched, and again when it has changed."""
+    """The watched pages of one scoreboard in one language, which must be the active one."""
 
     def __init__(self) -> None:
-        self._looks: object = None
-        self._teams: dict[str, _Rendered] = {}
-        self._solvers: object = None
+        self._rendered = RenderedResults()
+        self._head_key: object = None
         self._head = ""
+        self._looks: object = None
+        self._read_at = 0.0
+        self._results: dict[Hashable, str] = {}
+        """By the `id` of a ranking's entry, with its decimals if it has any. That finds thousands of rows without reading them."""
+        self._entries: list[Entry] = []
+        """Those of `_results`. While they are kept, no other entry gets their `id`."""
 
-    def update(self, contest: Activity, board: Board) -> None:
-        """Go on to a newer state of the scoreboard."""
-        looks = board.balloons, board.scoring, board.has_results, board.table.first, is_class(contest)
-        if looks != self._looks:
-            self._teams.clear()
-        if looks != self._looks or board.solvers != self._solvers:
+    def states(self, contest: Activity, board: Board, pages: Sequence[Sequence[int]]) -> list[RowsState]:
+        """Return each page, given by the positions of its rows."""
+        head_key = board.head, board.scoring, is_class(contest)
+        if head_key != self._head_key:
             self._head = render_to_string("site/board_head.html", {"board": board, "contest": contest})
-        self._looks, self._solvers = looks, board.solvers
+            self._head_key = head_key
+        # One query reads the affiliations for all pages.
+        results = iter(self._results_in(contest, board, pages))
+        return [RowsState(self._head, rank_cells(board, page), list(islice(results, len(page)))) for page in pages]
 
-    def state(self, contest: Activity, board: Board, positions: Sequence[int], *, language: str) -> RowsState:
-        """Return these rows of the board that `update` was given."""
-        now = time.monotonic()
-        rows = [board.rows.unplaced(position) for position in positions]
-        outdated = {}
-        for position, row in zip(positions, rows, strict=True):
-            kept = self._teams.get(row.team.id)
-            # A ranking keeps the same object for a row until its team changes.
-            if not kept or kept.row is not row or kept.usable_until < now or kept.decimals != decimals_at(board, position):
-                outdated[row.team.id] = position
-        affiliations = affiliations_of(contest, outdated) if outdated else {}
-        for team, position in outdated.items():
-            html = result_cells(board, position, affiliation=affiliations.get(team))
-            self._teams[team] = _Rendered(board.rows.unplaced(position), decimals_at(board, position), end_of_life(), html)
-        ranks = [rank_cell(board, position, language) for position in positions]
-        return RowsState(self._head, ranks, [self._teams[row.team.id].html for row in rows])
+    def _results_in(self, contest: Activity, board: Board, pages: Sequence[Sequence[int]]) -> list[str]:
+        looks, now = looks_of(board), time.monotonic()
+        if looks is not self._looks or now - self._read_at > AFFILIATION_SECONDS:
+            self._looks, self._read_at = looks, now
+            self._results, self._entries = {}, []
+        positions = list(chain.from_iterable(pages))
+        entries = list(chain.from_iterable(map(board.rows.entries_at, pages)))
+        keys: list[Hashable] = list(map(id, entries))
+        if any(decimals := decimals_in(board, positions)):
+            keys = [(key, count) if count else key for key, count in zip(keys, decimals, strict=True)]
+        new = [place for place, key in enumerate(keys) if key not in self._results]
+        if new:
+            new_positions = [positions[place] for place in new]
+            rendered = self._rendered.at(board, new_positions, affiliations_at(contest, board, new_positions))
+            self._results.update(zip((keys[place] for place in new), rendered, strict=True))
+            self._entries += [entries[place] for place in new]
+        return list(map(self._results.__getitem__, keys))

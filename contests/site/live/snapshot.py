@@ -9,7 +9,7 @@ from contests.models import Activity, Participant
 from contests.scoreboard.board import Board, board_of
 from contests.site.live.fingerprints import setup_fingerprint
 from contests.site.live.subscription import Reader
-from contests.site.viewer import Viewer
+from contests.site.viewer import Viewer, interruptions_of
 from runners.database import database_now
 
 
@@ -38,7 +38,7 @@ class Snapshot:
         self._setup = setup
         self._timetable = contest.timetable(of_all=True)
         self._now = database_now()
-        self._stopped = contest.interruption_at(self._now)
+        self._stopped = contest.interruption_at(self._now) if interruptions_of(contest.id) else None
         self._with_own_time = {team for team, _ in (*self._timetable.starts, *self._timetable.extras)}
         self._audiences: dict[tuple[Role, str, str], Audience] = {}
         self._boards: dict[tuple[Access, str | None], Board] = {}

@@ -1,6 +1,7 @@
 """The reader of a stream, and the page that this reader has open."""
 
 from enum import StrEnum
+from functools import lru_cache
 from typing import NamedTuple, Self
 from urllib.parse import urlencode
 
@@ -65,6 +66,12 @@ class Subscription(NamedTuple):
         if kind.is_board:
             return cls(reader, kind, language, query=urlencode(board_parameters(parameters)))
         return cls(reader, kind, language, part=parameters.get("part", ""), letter=parameters.get("letter", ""))
+
+
+@lru_cache(maxsize=1000)
+def parsed(query: str) -> QueryDict:
+    """Return a subscription's query, which every poll needs again."""
+    return QueryDict(query)
 
 
 def board_parameters(parameters: QueryDict) -> dict[str, str]:

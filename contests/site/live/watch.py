@@ -2,11 +2,15 @@
 
 import random
 import time
-from collections.abc import Collection, Hashable, Iterable
+from collections import defaultdict
+from collections.abc import Collection, Hashable, Iterable, Sequence
+from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
+from uuid import UUID
 
-from django.http import Http404, QueryDict
+from django.db.models import F, QuerySet
+from django.http import Http404
 from django.utils.translation import override
 
 from contests.access import Access
@@ -18,12 +22,13 @@ from contests.site.live.news import News, news_versions
 from contests.site.live.page import OwnFacts, PageRenderer, PageState
 from contests.site.live.rows import RenderedRows, RowsState
 from contests.site.live.snapshot import Snapshot
-from contests.site.live.subscription import PageKind, Subscription
+from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.scoreboard import has_table
+from runners.prepared import InArray, Parameter, prepared
 
-TEAMS_A_SECOND = 50
+TEAMS_A_SECOND = 20
 """So many teams' pages are checked in turn, for changes without an announcement: a place, or a ruling of the jury."""
-CHECK_SECONDS = (2, 30)
+CHECK_SECONDS = (2, 28)
 """The shortest and the longest time between two such checks of one page."""
 WAITING_SPEEDUP = 5
 """A team that waits for a verdict is checked this many times as often, for its progress, but at most once a second."""
@@ -74,7 +79,7 @@ class ContestWatch:
         Only the clock may cause a regular poll. If a verdict did, readers of a frozen scoreboard could tell when it came.
         """
         setup = read_stored(self._slug, ()).setup
-        contest = Activity.objects.select_related("options").filter(slug=self._slug).first()
+        contest = next(iter(_contests(self._slug)), None)
         if contest is None:
             return Poll(refused=set(subscriptions))
         snapshot = Snapshot(contest, setup)
@@ -83,19 +88,22 @@ class ContestWatch:
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
         shared = [wanted for wanted in looked_at if not wanted.reader.team]
         found.refused.update(shared[MOST_BOARD_PAGES:])
-        allowed = [wanted for wanted in looked_at if wanted not in found.refused]
-        if any(wanted.reader.team for wanted in allowed):
+        allowed = [wanted for wanted in looked_at if wanted not in found.refused] if found.refused else looked_at
+        if len(shared) < len(looked_at):
             self._news = news_versions(contest)
+        if is_regular and len(self._checked) > len(looked_at) - len(shared):
+            self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
+        due = self._due(allowed, urgent, snapshot)
+        teams = self._own_facts([wanted for wanted in due if wanted.reader.team], snapshot)
+        # The scoreboard is read last, so that it is as new as can be when it is sent.
         if is_regular:
             self._add_rows(found, allowed, snapshot)
-            self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
-        admitted = [wanted for wanted in allowed if wanted not in found.refused]
-        self._add_pages(found, self._due(admitted, urgent, snapshot), snapshot)
+        self._add_pages(found, [wanted for wanted in due if wanted not in found.refused], teams, snapshot)
         return found
 
     def _add_rows(self, found: Poll, subscriptions: Iterable[Subscription], snapshot: Snapshot) -> None:
-        found.boards, found.rows = {}, {}
-        earlier, self._rendered = self._rendered, {}
+        found.boards = {}
+        positions: dict[BoardPageKey, Sequence[int]] = {}
         for wanted in subscriptions:
             if not wanted.kind.is_board:
                 continue
@@ -103,27 +111,28 @@ class ContestWatch:
             if not has_table(audience.viewer, is_hall=wanted.kind is PageKind.HALL):
                 continue
             key = BoardPageKey(audience.standings, wanted.kind, wanted.language, wanted.query)
-            try:
-                if key not in found.rows and len(found.rows) < MOST_BOARD_PAGES:
-                    found.rows[key] = self._rows(key, snapshot, earlier)
-            except Http404:
-                pass
-            if key in found.rows:
+            if key not in positions and len(positions) < MOST_BOARD_PAGES:
+                with suppress(Http404):
+                    positions[key] = _positions(key, snapshot)
+            if key in positions:
                 found.boards[wanted] = key
             else:
                 found.refused.add(wanted)
+        found.rows = self._rows(positions, snapshot)
 
-    def _rows(self, key: BoardPageKey, snapshot: Snapshot, earlier: dict[Any, RenderedRows]) -> RowsState:
-        query = QueryDict(key.query)
-        group = query.get("group")
-        board = snapshot.board(key.access, group)
-        paging = hall_page(query, board) if key.kind is PageKind.HALL else page_for(query, board)
-        board_key = key.access, group, key.language
-        with override(key.language):
-            if board_key not in self._rendered:
-                self._rendered[board_key] = earlier.get(board_key) or RenderedRows()
-                self._rendered[board_key].update(snapshot.contest, board)
-            return self._rendered[board_key].state(snapshot.contest, board, paging.positions, language=key.language)
+    def _rows(self, positions: dict[BoardPageKey, Sequence[int]], snapshot: Snapshot) -> dict[BoardPageKey, RowsState]:
+        """Render the pages of each scoreboard together. What is no longer watched is forgotten."""
+        by_board = defaultdict(list)
+        for key in positions:
+            by_board[key.access, parsed(key.query).get("group"), key.language].append(key)
+        self._rendered = {board: self._rendered.get(board) or RenderedRows() for board in by_board}
+        rows: dict[BoardPageKey, RowsState] = {}
+        for (access, group, language), keys in by_board.items():
+            rendered = self._rendered[access, group, language]
+            with override(language):
+                states = rendered.states(snapshot.contest, snapshot.board(access, group), [positions[key] for key in keys])
+            rows.update(zip(keys, states, strict=True))
+        return rows
 
     def _due(self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot) -> list[Subscription]:
         """Return the pages to render now: all that are shared, and of the teams' pages those that have waited longest."""
@@ -133,7 +142,7 @@ class ContestWatch:
             checked = self._checked.get(wanted)
             if not wanted.reader.team:
                 shared.append(wanted)
-            elif checked is None or wanted in urgent:
+            elif checked is None or (urgent and wanted in urgent):
                 # If it does not get its turn now, the next regular poll finds it so.
                 self._checked.pop(wanted, None)
                 due_at[wanted] = -2.0
@@ -146,8 +155,7 @@ class ContestWatch:
     def _version(self, wanted: Subscription, snapshot: Snapshot) -> Hashable:
         return snapshot.audience(wanted.reader, wanted.part).fingerprint, self._news[""], self._news.get(wanted.reader.team)
 
-    def _add_pages(self, found: Poll, due: list[Subscription], snapshot: Snapshot) -> None:
-        teams = self._own_facts([wanted for wanted in due if wanted.reader.team], snapshot)
+    def _add_pages(self, found: Poll, due: list[Subscription], teams: dict[Subscription, OwnFacts], snapshot: Snapshot) -> None:
         once: dict[Hashable, Any] = {}
         for wanted in due:
             own = teams.get(wanted)
@@ -169,7 +177,7 @@ class ContestWatch:
         if any(in_part.is_waiting for in_part in own.sent):
             return max(1, seconds / WAITING_SPEEDUP)
         # Pages that were opened together must not be due together for ever.
-        return seconds * random.uniform(0.8, 1.2)
+        return seconds * random.uniform(0.8, 1)
 
     def _own_facts(self, subscriptions: list[Subscription], snapshot: Snapshot) -> dict[Subscription, OwnFacts]:
         """Read these pages' teams. One that was removed is left out."""
@@ -177,8 +185,7 @@ class ContestWatch:
             return {}
         readers = {wanted.reader.team: wanted.reader.account for wanted in subscriptions}
         stored = read_stored(self._slug, readers.values())
-        rows = Participant.objects.filter(activity=snapshot.contest, id__in=readers).select_related("disqualification")
-        teams = {str(team.id): team for team in rows}
+        teams = {str(team.id): team for team in _teams(snapshot.contest.id, [UUID(team) for team in readers])}
         news = News(snapshot.contest, teams, with_own=teams.keys() & self._news.keys())
         found = {}
         for wanted in subscriptions:
@@ -188,6 +195,24 @@ class ContestWatch:
                 version = self._news[""], self._news.get(team)
                 found[wanted] = OwnFacts(teams[team], stored.sent.get(account, []), seen, news.unread(team, seen), version)
         return found
+
+
+@prepared
+def _contests(slug: Parameter) -> QuerySet[Activity]:
+    return Activity.objects.filter(slug=slug).select_related("options").order_by()
+
+
+@prepared
+def _teams(contest: Parameter, ids: Parameter) -> QuerySet[Participant]:
+    return Participant.objects.filter(InArray(F("id"), ids), activity=contest).select_related("disqualification").order_by()
+
+
+def _positions(key: BoardPageKey, snapshot: Snapshot) -> Sequence[int]:
+    """Return the positions of a page's rows. Raises Http404 if its own address would."""
+    query = parsed(key.query)
+    board = snapshot.board(key.access, query.get("group"))
+    paging = hall_page(query, board) if key.kind is PageKind.HALL else page_for(query, board)
+    return paging.positions
 
 
 def _is_allowed(wanted: Subscription, snapshot: Snapshot) -> bool:
@@ -200,4 +225,4 @@ def _is_allowed(wanted: Subscription, snapshot: Snapshot) -> bool:
     if "group=" not in wanted.query or not audience.standings.scoreboard:
         return True
     # Each group's ranking takes memory, so strangers must not make up groups.
-    return QueryDict(wanted.query).get("group") in (None, *snapshot.board(audience.standings).groups)
+    return parsed(wanted.query).get("group") in (None, *snapshot.board(audience.standings).groups)
