@@ -1,21 +1,18 @@
 """Find the account or runner of a request before Django sees it: for the limits of long transfers, and for the page of newcomers."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 
 from django.conf import settings
-from django.contrib.auth import BACKEND_SESSION_KEY, HASH_SESSION_KEY, SESSION_KEY, get_user
+from django.contrib.auth import get_user
 from django.contrib.auth.models import User
 from django.contrib.sessions.middleware import SessionMiddleware
-from django.contrib.sessions.models import Session
-from django.db.models import Exists, OuterRef
+from django.db.models import Exists, F, OuterRef, QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.utils import timezone
-from django.utils.crypto import constant_time_compare
 
+from config.server.logins import logged_in
 from config.server.transfers import Client
 from config.server.wsgi_request import Environ
 from config.wsgi import Request
-from contests.accounts.demo_passwords import has_published_password
 from contests.api.icpc.authentication import login_of
 from contests.api.icpc.base import MAX_BODY_BYTES, PREFIXES
 from contests.api.icpc.writing.submissions import max_body_bytes
@@ -30,6 +27,7 @@ from judging.models import Submission
 from judging.transactions import one_read
 from runners.agent.packages.sizes import max_package_bytes
 from runners.models import RunnerState
+from runners.prepared import InArray, Parameter, prepared
 
 sessions = SessionMiddleware(lambda _: HttpResponse())
 
@@ -101,28 +99,16 @@ def newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
 
 def _newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
     accounts = dict(logged_in(sessions))
-    teams = Participant.objects.filter(activity__slug=contest, user__in=accounts.values(), disqualification=None).exclude(
+    names = dict(_names_of_newcomers(contest, list(accounts.values())))
+    return [names.get(accounts.get(session, 0)) for session in sessions]
+
+
+@prepared
+def _names_of_newcomers(contest: Parameter, accounts: Parameter) -> QuerySet[Participant, tuple[int, str]]:
+    teams = Participant.objects.filter(InArray(F("user"), accounts), activity__slug=contest, disqualification=None).exclude(
         Exists(Submission.objects.filter(author=OuterRef("id")))
         | Exists(PersonalTime.objects.filter(team=OuterRef("id")))
         | Exists(Clarification.objects.filter(team=OuterRef("id")))
         | Exists(Clarification.read_by.through.objects.filter(participant=OuterRef("id")))
     )
-    names = dict(teams.values_list("user", "name"))
-    return [names.get(accounts.get(session, 0)) for session in sessions]
-
-
-def logged_in(sessions: Sequence[str]) -> Iterator[tuple[str, int]]:
-    """Yield the sessions that are logged in, as Django's `get_user` decides it, with their accounts.
-
-    Operators are left out, and so are accounts with the demo's password: only the application knows where their request came from.
-    """
-    rows = Session.objects.filter(session_key__in=sessions, expire_date__gt=timezone.now())
-    kept = {row.session_key: row.get_decoded() for row in rows}
-    ids = [said[SESSION_KEY] for said in kept.values() if SESSION_KEY in said]
-    users = {str(user.pk): user for user in User.objects.filter(is_active=True, is_staff=False, id__in=ids)}
-    for session, said in kept.items():
-        user = users.get(str(said.get(SESSION_KEY)))
-        if user is None or said.get(BACKEND_SESSION_KEY) not in settings.AUTHENTICATION_BACKENDS:
-            continue
-        if constant_time_compare(said.get(HASH_SESSION_KEY, ""), user.get_session_auth_hash()) and not has_published_password(user):
-            yield session, user.pk
+    return teams.order_by().values_list("user", "name")

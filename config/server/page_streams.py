@@ -9,16 +9,18 @@ from contextlib import contextmanager, suppress
 from contextvars import Context
 from functools import partial
 from http import HTTPStatus
-from typing import Any, TypeVar
+from typing import Any, NamedTuple, TypeVar
 from uuid import UUID
 
 from django.conf import settings
+from django.db.models import F, QuerySet
 from django.http import QueryDict
 
+from config.server.mass_writing import WritingRound
 from config.server.server_sent import Connection, Event
 from config.server.stream_readers import StreamReaders
 from config.server.threads import Pools, in_thread
-from config.server.watched_contest import WatchedContest, wake
+from config.server.watched_contest import WatchedContest
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi
 from config.server.wsgi_stream import send_whole, watched
 from contests.access import Role
@@ -28,19 +30,22 @@ from judging import notify
 from judging.errors import Refusal
 from judging.models import Submission
 from judging.transactions import one_read
+from runners.prepared import InArray, Parameter, prepared
 
 T = TypeVar("T")
 
 MOST_STREAMS = 20_000
 """In one process, and at most half of the files that it may open. Readers without a team can take three quarters of them."""
 MOST_OF_A_TEAM = 20
-POLL_SECONDS = 0.5
+CROWD = 500
+"""From so many streams on, a process does its work for them in larger steps."""
 POLL_SECONDS_A_CONTEST = 0.1
 """With many watched contests, each is polled less often."""
 PING_SECONDS = 15
+PING_WAIT_SECONDS = 1.5
+"""A ping waits so long for another event to go with."""
 RECHECK_SECONDS = 10
 """A stream ends at most this long after its reader's login has."""
-LOOKUP_PAUSE_SECONDS = 0.05
 TEAMS_A_SECOND, OTHERS_A_SECOND = 100, 1000
 """How fast the readers are told to come back after they have all lost their streams."""
 
@@ -50,11 +55,24 @@ NO_STREAM = Answer(HTTPStatus.NO_CONTENT, [NO_STORE], b"")
 LATER = Answer(HTTPStatus.SERVICE_UNAVAILABLE, [NO_STORE, (b"retry-after", b"30"), (b"content-length", b"0")], b"")
 
 
+class Pace(NamedTuple):
+    """The seconds from one poll to the next, and between two queries for the teams that have new verdicts."""
+
+    poll: float
+    lookup_pause: float
+
+
+USUAL_PACE = Pace(poll=0.5, lookup_pause=0.05)
+CROWDED_PACE = Pace(poll=0.65, lookup_pause=0.25)
+"""Each poll can cost a write to every stream. With the poll itself and 5,000 writes, a verdict is still shown within a second."""
+
+
 class PageStreams:
     """The streams of one server process. Their polls use one thread at a time."""
 
     def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub) -> None:
         self._pool = pools.shared
+        self._is_runner_served = pools.calls.is_busy
         self._hub = hub
         self._readers = StreamReaders(app, pools)
         self._turn = asyncio.Lock()
@@ -77,13 +95,13 @@ class PageStreams:
             await send_whole(LATER, send)
             return
         wanted = Subscription.of(reader, QueryDict(scope["query_string"][:1000]))
-        connection = Connection(scope, send)
+        connection = Connection(scope, send, ping=self._ping)
         with watched(receive) as line, self._joined(slug, wanted, connection) as contest:
             line.add_done_callback(lambda _: connection.end())
             # Logging out takes no right from the public.
             rechecking = None if reader.role is Role.PUBLIC else asyncio.create_task(self._recheck(scope, slug, reader, connection))
             try:
-                await self._follow(contest, wanted, connection)
+                await connection.follow()
             finally:
                 if rechecking:
                     rechecking.cancel()
@@ -108,6 +126,14 @@ class PageStreams:
         for connection in self._open:
             connection.end()
 
+    @property
+    def is_crowded(self) -> bool:
+        return len(self._open) >= CROWD
+
+    @property
+    def _pace(self) -> Pace:
+        return CROWDED_PACE if self.is_crowded else USUAL_PACE
+
     def _is_full(self, reader: Reader) -> bool:
         if not reader.team:
             return len(self._open) >= self._most * 3 // 4
@@ -116,7 +142,7 @@ class PageStreams:
     @contextmanager
     def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
         if slug not in self._contests:
-            self._contests[slug] = WatchedContest(slug, self._call, self._period)
+            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_runner_served)
             self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
         self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
         contest, team = self._contests[slug], wanted.reader.team
@@ -137,20 +163,6 @@ class PageStreams:
                 del self._contests[slug]
                 self._polling.pop(slug).cancel()
 
-    async def _follow(self, contest: WatchedContest, wanted: Subscription, connection: Connection) -> None:
-        ping = None
-
-        def due() -> list[Event]:
-            nonlocal ping
-            versions = contest.versions_for(wanted, connection)
-            events = list(filter(None, map(connection.event_for, versions)))
-            if versions and ping is not self._ping:
-                ping = self._ping
-                events.append(ping)
-            return events
-
-        await connection.follow(due)
-
     async def _recheck(self, scope: Scope, slug: str, reader: Reader, connection: Connection) -> None:
         """End the stream when its request would come from another reader now."""
         try:
@@ -164,9 +176,13 @@ class PageStreams:
 
     async def _keep_pinging(self) -> None:
         while True:
-            await asyncio.sleep(PING_SECONDS)
+            await asyncio.sleep(PING_SECONDS - PING_WAIT_SECONDS)
             self._ping = self._new_ping()
-            await wake(list(self._open))
+            for reader in self._open:
+                reader.ping = self._ping
+            await asyncio.sleep(PING_WAIT_SECONDS)
+            waiting = (reader for reader in self._open if reader.ping)
+            await WritingRound(self._is_runner_served).write(waiting, Connection.send_ping)
 
     def _new_ping(self) -> Event:
         """A ping shows that the stream is alive. It says over how many seconds the pages should spread what they all do at once."""
@@ -178,16 +194,16 @@ class PageStreams:
         while self._judged:
             submissions, self._judged = self._judged, set()
             with suppress(Refusal):
-                for team in await self._call(partial(_authors, submissions)):
-                    self._hurry(team)
-            await asyncio.sleep(LOOKUP_PAUSE_SECONDS)
+                for (author,) in await self._call(partial(_authors, list(submissions))):
+                    self._hurry(str(author))
+            await asyncio.sleep(self._pace.lookup_pause)
 
     def _hurry(self, team: str) -> None:
         for hurry in self._of_teams.get(team, {}).values():
             hurry()
 
     def _period(self) -> float:
-        return max(POLL_SECONDS, POLL_SECONDS_A_CONTEST * len(self._contests))
+        return max(self._pace.poll, POLL_SECONDS_A_CONTEST * len(self._contests))
 
     async def _call(self, act: Callable[[], T]) -> T:
         async with self._turn:
@@ -199,5 +215,6 @@ def _reading(act: Callable[[], Any]) -> Any:
         return act()
 
 
-def _authors(submissions: set[UUID]) -> list[str]:
-    return [str(author) for author in Submission.objects.filter(id__in=submissions).values_list("author", flat=True)]
+@prepared
+def _authors(submissions: Parameter) -> QuerySet[Submission, tuple[UUID | None]]:
+    return Submission.objects.filter(InArray(F("id"), submissions)).order_by().values_list("author")

@@ -26,7 +26,7 @@ from config.server.wsgi_request import Wsgi
 from contests.tasks import supervisor
 from judging.notify import Event, Hub, Listener, attach
 
-COLLECTING = (3_000, 10, 100)
+COLLECTING = (5_000, 2, 200)
 """When the collector runs: more seldom than it would. A full run walks through all waiting requests and all teams of the scoreboards,
 which stops the process for a third of a second at 10,000 teams."""
 
@@ -71,7 +71,7 @@ class ServerProcess:
         self._sweep = sweep
         self.pools = Pools.start()
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
-        self.shared_pages = SharedPages(app, self.pools.shared, newcomers=import_string(newcomers))
+        self.shared_pages = SharedPages(app, self.pools.shared, newcomers=import_string(newcomers), is_crowded=self._is_crowded)
         self.hub = OverheardHub(asyncio.get_running_loop())
         self.listener = Listener(self.hub, listen_parameters)
         self.long_poll = LongPoll(
@@ -93,6 +93,9 @@ class ServerProcess:
         """The streams of open pages. Their module needs models too."""
         self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub)
         return self.hub.streams
+
+    def _is_crowded(self) -> bool:
+        return self.hub.streams is not None and self.hub.streams.is_crowded
 
     def begin(self) -> None:
         """Listen to the other processes and to the signals that end this one."""

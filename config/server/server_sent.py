@@ -2,7 +2,7 @@
 
 import asyncio
 import zlib
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any, Protocol, Self
@@ -20,6 +20,9 @@ HEADERS = [
     (b"x-content-type-options", b"nosniff"),
 ]
 
+Identities = tuple[tuple[str, object], ...]
+"""The name and the identity of each version that a reader has."""
+
 # Templates return a subclass of str, which msgspec does not take for one.
 _encoder = msgspec.json.Encoder(enc_hook=str.__str__)
 
@@ -36,6 +39,9 @@ class Event:
         """Return deflate blocks that refer to nothing before them, so they can follow any other event in any reader's stream."""
         compressor = zlib.compressobj(level=4, wbits=-zlib.MAX_WBITS)
         return compressor.compress(self.plain) + compressor.flush(zlib.Z_SYNC_FLUSH)
+
+    def written(self, *, compressed: bool) -> bytes:
+        return self.compressed if compressed else self.plain
 
 
 class State(Protocol):
@@ -67,72 +73,112 @@ class Version:
             return type(self)(self.name, state, poll, self.identity, self.earlier, self.changes)
         return type(self)(self.name, state, poll, earlier=self.identity, changes=Event(self.name, changes))
 
+    def event_after(self, had: object) -> Event | None:
+        """Return what brings a reader here from the version with this identity. None if they look alike."""
+        if had is self.identity:
+            return None
+        return self.changes if had is not None and had is self.earlier else self.whole
+
+
+class Update:
+    """The versions that the readers of one page should have now. It writes the way there once for all who come from the same update."""
+
+    def __init__(self, versions: Sequence[Version]) -> None:
+        self.identities: Identities = tuple((version.name, version.identity) for version in versions)
+        self._versions = versions
+        self._bodies: dict[tuple[Identities, bool], bytes] = {}
+
+    def body_after(self, had: Identities, *, compressed: bool) -> bytes:
+        """Return the events for a reader that has the update with these identities."""
+        body = self._bodies.get((had, compressed))
+        if body is None:
+            by_name = dict(had)
+            events = (version.event_after(by_name.get(version.name)) for version in self._versions)
+            body = self._bodies[had, compressed] = b"".join(event.written(compressed=compressed) for event in events if event)
+        return body
+
 
 class Connection:
     """One reader's stream. Nothing is queued for it: a reader that has missed versions gets the newest one whole."""
 
-    def __init__(self, scope: Scope, send: Send) -> None:
+    def __init__(self, scope: Scope, send: Send, *, ping: Event | None = None) -> None:
         self.has_begun = False
         self.is_over = False
+        self.ping = ping
+        """It follows the next events, which saves a write."""
         self._send = send
         self._cut_if_behind = scope.get("assize.cut_if_behind")
-        self._is_free = scope.get("assize.is_free", bool)
-        self._write_chunk: Callable[[bytes], None] | None = scope.get("assize.write_chunk")
-        self._due: Callable[[], list[Event]] = list
+        self._write_if_free: Callable[[bytes], bool] = scope.get("assize.write_if_free", lambda _: False)
         self._is_idle = False
-        """The answer has begun, and no event is on its way."""
+        """The answer has begun, and its task has nothing to send."""
         self._decompresses = b"gzip" in dict(scope["headers"]).get(b"accept-encoding", b"")
         self._woken = asyncio.Event()
-        self._has: dict[str, object] = {}
+        self._has: Identities = ()
+        self._due: Update | None = None
 
-    def wake(self) -> None:
-        """Send what is due: at once if the reader has kept up, and otherwise by its task, which can wait."""
-        if not (self._is_idle and self._write_chunk and self._is_free()):
-            self._woken.set()
-        elif events := self._due():
-            self._write_chunk(self._body_of(events))
+    def offer(self, update: Update) -> None:
+        """Bring the reader up to date: at once if it has kept up, and otherwise by its task, which can wait."""
+        if self._is_idle:
+            body = update.body_after(self._has, compressed=self._decompresses)
+            if self.ping:
+                body += self.ping.written(compressed=self._decompresses)
+            if not body or self._write_if_free(body):
+                self._has, self.ping = update.identities, None
+                return
+        self._due = update
+        self._wake()
 
-    async def follow(self, due: Callable[[], list[Event]]) -> None:
-        """Send the events that `due` returns after each `wake`, until the stream is ended."""
-        self._due = due
+    def send_ping(self) -> None:
+        """Send the ping if no other event has taken it along."""
+        if not self.ping:
+            return
+        if self._is_idle and self._write_if_free(self.ping.written(compressed=self._decompresses)):
+            self.ping = None
+        else:
+            self._wake()
+
+    def _wake(self) -> None:
+        self._is_idle = False
+        self._woken.set()
+
+    async def follow(self) -> None:
+        """Send what could not be written at once, until the stream is ended."""
         while not self.is_over:
-            self._is_idle = self.has_begun
+            self._is_idle = self.has_begun and not self._woken.is_set()
             try:
                 await self._woken.wait()
             finally:
                 self._is_idle = False
             self._woken.clear()
-            if not self.is_over and (events := due()):
-                await self._send_events(events)
+            if not self.is_over and (body := self._take_due()):
+                await self._send_body(body)
 
     def end(self) -> None:
         """End the stream. A reader that takes nothing is cut off, since it would hold up the end of the process."""
         self.is_over = True
-        self._is_idle = False
-        self._woken.set()
+        self._wake()
         if self._cut_if_behind:
             self._cut_if_behind()
 
-    def event_for(self, version: Version) -> Event | None:
-        """Return what brings this reader to a version, and count it as sent. None if the reader has it."""
-        had = self._has.get(version.name)
-        self._has[version.name] = version.identity
-        if had is version.identity:
-            return None
-        return version.changes if had is not None and had is version.earlier else version.whole
+    def _take_due(self) -> bytes:
+        """Return what the task must send, and count it as sent."""
+        body = b""
+        if self._due:
+            body = self._due.body_after(self._has, compressed=self._decompresses)
+            self._has, self._due = self._due.identities, None
+        if self.ping and self._has:
+            body += self.ping.written(compressed=self._decompresses)
+            self.ping = None
+        return body
 
-    async def _send_events(self, events: list[Event]) -> None:
+    async def _send_body(self, body: bytes) -> None:
         """Return when the reader has taken nearly all that was sent before."""
-        body = self._body_of(events)
         if not self.has_begun:
             self.has_begun = True
             encoding = [(b"content-encoding", b"gzip")] if self._decompresses else []
             await self._send(Answer(200, HEADERS, b"").start(*encoding))
             body = GZIP_HEAD + body if self._decompresses else body
         await self._send({"type": "http.response.body", "body": body, "more_body": True})
-
-    def _body_of(self, events: list[Event]) -> bytes:
-        return b"".join([event.compressed if self._decompresses else event.plain for event in events])
 
     async def close(self) -> None:
         """End the answer. gzip's checksum is left out: it would cost a pass over every event for every reader, and browsers need none."""

@@ -1,7 +1,8 @@
 """Pages that many readers see alike: rendered once for everybody who waits, and sent from memory.
 
 The application is told nothing of a request but its `Variant`, so a shared page cannot contain anything of one reader. Nor is it
-older than the request: what an operator hides is hidden from the next request on (config/server/batches.py).
+older than the request: what an operator hides is hidden from the next request on (config/server/batches.py). Only a process with
+a crowd of open pages does what it allows any proxy to do, and gives a public page out again for two seconds.
 
 Readers who have not logged in share every page. When a contest opens, all teams want the first problem in the same second. So
 newcomers, the teams that have sent, asked and read nothing yet, share some pages too (contests/site/blanks.py).
@@ -17,7 +18,7 @@ from concurrent.futures import Executor
 from dataclasses import dataclass
 from functools import partial
 from http import HTTPStatus
-from typing import Self, TypeVar
+from typing import NamedTuple, Self, TypeVar
 
 from django.conf import settings
 from django.http import HttpRequest, HttpResponse, parse_cookie
@@ -40,6 +41,9 @@ OF_NEWCOMERS = re.compile(r"/contests/(?P<contest>[^/]+)(/problems(/[^/]+(/state
 
 RESTS = 9
 """Rendering shared pages takes at most a tenth of a processor, and so does finding out which sessions are of newcomers."""
+
+KEPT_SECONDS = 2
+"""From the beginning of a public page's rendering, as long as contests/site/caching.py allows a proxy."""
 
 COMPRESSED_FROM = 1024
 """The shortest page worth compressing, in bytes."""
@@ -119,6 +123,12 @@ class Page:
             told[b"etag"] = b"W/" + told[b"etag"]  # the same page in other bytes
         return cls(plain, Answer(answer.status, list(told.items()), body))
 
+    @property
+    def is_public(self) -> bool:
+        """Return True for a whole page that a proxy may keep."""
+        policy = dict(self.plain.headers).get(b"cache-control", b"")
+        return self.plain.status == HTTPStatus.OK and self.pieces is None and policy.startswith(b"public")
+
     def filled(self, request: HttpRequest, *, name: str = "") -> Answer:
         """Return the page with a team's name, and with the token and its cookie for the browser that sent this request."""
         if self.pieces is None:
@@ -138,14 +148,30 @@ class Page:
         return answer
 
 
+class KeptPage(NamedTuple):
+    """A public page, and until when it is given out, by `time.monotonic`."""
+
+    page: Page
+    until: float
+
+
 class SharedPages:
     """The shared pages of one server process."""
 
-    def __init__(self, app: Wsgi, pool: Executor, *, newcomers: Callable[[str, list[str]], list[str | None]]) -> None:
+    def __init__(
+        self,
+        app: Wsgi,
+        pool: Executor,
+        *,
+        newcomers: Callable[[str, list[str]], list[str | None]],
+        is_crowded: Callable[[], bool] = bool,
+    ) -> None:
         """`app` renders the pages, in threads of this pool. `newcomers` returns their names for a contest and some sessions."""
         self._app = app
         self._pool = pool
         self._names = newcomers
+        self._is_crowded = is_crowded
+        self._kept: dict[Variant, KeptPage] = {}
         # One call at a time: a runner's request waits for each thread that is busy with Python.
         turns = Turns()
         self._pages: Batches[Variant, Reader, Page | None] = Batches(
@@ -167,7 +193,8 @@ class SharedPages:
         reader = Reader(
             request.META.get("HTTP_IF_NONE_MATCH", "").removeprefix("W/"), "gzip" in request.META.get("HTTP_ACCEPT_ENCODING", "")
         )
-        page = await self._pages.ask(Variant.of(scope, request, for_newcomers=False), reader, is_gone=_gone(scope))
+        variant = Variant.of(scope, request, for_newcomers=False)
+        page = self._kept_page(variant) or await self._pages.ask(variant, reader, is_gone=_gone(scope))
         if page and page.pieces:
             return page.filled(request)
         return page.for_reader(reader) if page else None
@@ -184,10 +211,21 @@ class SharedPages:
         return Answers(*await self._in_thread(partial(self._names, contest, sessions)))
 
     async def _rendered(self, variant: Variant, readers: list[Reader]) -> Answers[Page | None]:
+        if page := self._kept_page(variant):
+            return Answers([page] * len(readers), 0)
+        began, is_crowded = time.monotonic(), self._is_crowded()
         # When all have the same page, the application need not render it again to say that it has not changed.
         tags = {reader.tag for reader in readers}
-        page, seconds = await self._in_thread(partial(_render, self._app, variant.scope(tags.pop() if len(tags) == 1 else "")))
+        tag = tags.pop() if len(tags) == 1 and not is_crowded else ""
+        page, seconds = await self._in_thread(partial(_render, self._app, variant.scope(tag)))
+        self._kept = {other: kept for other, kept in self._kept.items() if kept.until > began}
+        if is_crowded and page and page.is_public:
+            self._kept[variant] = KeptPage(page, began + KEPT_SECONDS)
         return Answers([page] * len(readers), seconds)
+
+    def _kept_page(self, variant: Variant) -> Page | None:
+        kept = self._kept.get(variant)
+        return kept.page if kept and time.monotonic() < kept.until else None
 
     async def _in_thread(self, act: Callable[[], T]) -> tuple[T, float]:
         return await in_thread(self._pool, partial(contextvars.copy_context().run, _timed, act))

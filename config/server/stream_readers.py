@@ -6,10 +6,12 @@ from concurrent.futures import Executor
 from functools import partial
 
 from django.conf import settings
+from django.db.models import CharField, F, QuerySet
+from django.db.models.functions import Cast
 from django.http import parse_cookie
 
 from config.server.batches import Answers, Batches, Turns
-from config.server.clients import logged_in
+from config.server.logins import logged_in
 from config.server.threads import Pools, in_thread
 from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
@@ -19,9 +21,11 @@ from contests.site.live.subscription import READER, Reader
 from db_backend.call import limited
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
+from runners.prepared import InArray, Parameter, prepared
 
 ARRIVAL_RESTS = 9
-RECHECK_RESTS = 99
+RECHECK_RESTS = 999
+LONGEST_RECHECK_REST_SECONDS = 1
 """No person waits for a recheck."""
 
 
@@ -33,7 +37,9 @@ class StreamReaders:
         self._pages = pools.pages
         call, turns = partial(_in_thread, pools.shared), Turns()
         self._arriving: Batches[str, str, Reader | None] = Batches(call, rests=ARRIVAL_RESTS, turns=turns, is_urgent=lambda _: True)
-        self._staying: Batches[str, str, Reader | None] = Batches(call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False)
+        self._staying: Batches[str, str, Reader | None] = Batches(
+            call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False, longest_rest=LONGEST_RECHECK_REST_SECONDS
+        )
 
     async def reader_of(self, scope: Scope, slug: str, *, is_recheck: bool = False) -> Reader:
         """Return who sent this request. That grants nothing: each poll asks what the role may see. Raises Refusal, CallerGone."""
@@ -61,8 +67,14 @@ def _readers(slug: str, sessions: list[str]) -> Answers[Reader | None]:
     began = time.thread_time()
     with limited(settings.DATABASE_CALL_SECONDS), one_read():
         accounts = dict(logged_in(sessions))
-        teams = dict(Participant.objects.filter(activity__slug=slug, user__in=accounts.values()).values_list("user", "id"))
+        teams = dict(_teams(slug, list(accounts.values())))
     readers = {}
     for session, account in accounts.items():
-        readers[session] = Reader(Role.TEAM, str(teams[account]), account) if account in teams else Reader()
+        readers[session] = Reader(Role.TEAM, teams[account], account) if account in teams else Reader()
     return Answers([readers.get(session) for session in sessions], time.thread_time() - began)
+
+
+@prepared
+def _teams(slug: Parameter, accounts: Parameter) -> QuerySet[Participant, tuple[int, str]]:
+    teams = Participant.objects.filter(InArray(F("user"), accounts), activity__slug=slug)
+    return teams.order_by().values_list("user", Cast("id", CharField()))

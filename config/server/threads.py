@@ -3,7 +3,7 @@
 import asyncio
 import logging
 from collections.abc import Callable
-from concurrent.futures import Executor, ThreadPoolExecutor
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from dataclasses import dataclass
 from typing import Any, Self, TypeVar
 
@@ -29,6 +29,23 @@ LOGIN_PREFIXES = ("/api/v1/identity/login", "/admin/login", "/login", "/join", "
 THREADS = ("calls", "again", "files", "pages", "logins", "ticks")
 
 
+class Pool(ThreadPoolExecutor):
+    """A pool that can say whether it has work."""
+
+    def __init__(self, size: int, name: str) -> None:
+        super().__init__(size, thread_name_prefix=name)
+        self._unfinished: set[Future[Any]] = set()
+
+    def submit(self, fn: Callable[..., T], /, *args: Any, **kwargs: Any) -> Future[T]:
+        job = super().submit(fn, *args, **kwargs)
+        self._unfinished.add(job)
+        job.add_done_callback(self._unfinished.discard)
+        return job
+
+    def is_busy(self) -> bool:
+        return bool(self._unfinished)
+
+
 @dataclass(frozen=True, slots=True)
 class Pools:
     """`calls` claims, renews and reports; `again` makes the server's own attempts; `files` streams; `pages` all else.
@@ -38,7 +55,7 @@ class Pools:
     `shared` works for many readers at once. They must not wait in line with a thousand teams' own pages.
     """
 
-    calls: ThreadPoolExecutor
+    calls: Pool
     again: ThreadPoolExecutor
     files: ThreadPoolExecutor
     pages: ThreadPoolExecutor
@@ -51,7 +68,7 @@ class Pools:
     def start(cls) -> Self:
         """The pools in the sizes of settings.SERVER_THREADS."""
         sizes = {name: settings.SERVER_THREADS[name] for name in THREADS} | {"health": HEALTH_THREADS, "shared": SHARED_THREADS}
-        return cls(**{name: ThreadPoolExecutor(size, thread_name_prefix=name) for name, size in sizes.items()})
+        return cls(**{name: Pool(size, name) for name, size in sizes.items()})
 
     def of(self, method: str, path: str) -> ThreadPoolExecutor:
         """Return where a request runs."""

@@ -63,8 +63,7 @@ class Connection(HttpToolsProtocol):
         super().on_message_begin()
         self.scope["assize.is_gone"] = self.transport.is_closing  # type: ignore[typeddict-unknown-key] # for Batches
         self.scope["assize.cut_if_behind"] = self._cut_if_behind  # type: ignore[typeddict-unknown-key] # for streams
-        self.scope["assize.is_free"] = self._is_free  # type: ignore[typeddict-unknown-key] # for streams
-        self.scope["assize.write_chunk"] = self._write_chunk  # type: ignore[typeddict-unknown-key] # for streams
+        self.scope["assize.write_if_free"] = self._write_if_free  # type: ignore[typeddict-unknown-key] # for streams
         self._stop_request_timer()
         self._time_request()
 
@@ -97,13 +96,15 @@ class Connection(HttpToolsProtocol):
         if not self.transport.is_closing() and self.transport.get_write_buffer_size():
             self.transport.abort()
 
-    def _is_free(self) -> bool:
-        """Return True if the client is still there, and has taken nearly all that was sent."""
-        return not self.flow.write_paused and not self.transport.is_closing()
+    def _write_if_free(self, body: bytes) -> bool:
+        """Add to an answer that has begun without a length. Waking its task for ASGI's `send` would cost more than the writing.
 
-    def _write_chunk(self, body: bytes) -> None:
-        """Add to an answer that has begun without a length. Waking its task for ASGI's `send` would cost more than the writing."""
+        Return False, and write nothing, if the client has gone or has not taken nearly all that was sent.
+        """
+        if self.flow.write_paused or self.transport.is_closing():
+            return False
         self.transport.write(b"%x\r\n%b\r\n" % (len(body), body))
+        return True
 
     def _time_request(self) -> None:
         self._received = 0

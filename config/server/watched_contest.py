@@ -1,14 +1,17 @@
-"""A contest with open streams in this process. One task polls for all of them, and wakes those whose page has changed."""
+"""A contest with open streams in this process. One task polls for all of them, and tells those whose page has changed."""
 
 import asyncio
 import logging
 import time
-from collections.abc import Awaitable, Callable, Iterable, Mapping
+from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
+from itertools import filterfalse
+from operator import methodcaller
 from typing import Any, NamedTuple, TypeVar
 
-from config.server.server_sent import Connection, State, Version
+from config.server.mass_writing import WritingRound
+from config.server.server_sent import Connection, State, Update, Version
 from contests.site.live.subscription import Subscription
 from contests.site.live.watch import BoardPageKey, ContestWatch, Poll
 from judging.errors import Refusal
@@ -20,8 +23,6 @@ URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
 BLIND_SECONDS = 5
 """If polls fail for so long, the streams end: the server cannot check access, and the pages must not look current."""
-WOKEN_AT_ONCE = 50
-"""Then the loop sees to other callers: writing to thousands of readers must not hold up a claim."""
 
 
 class Polled(NamedTuple):
@@ -35,33 +36,39 @@ class Polled(NamedTuple):
 class WatchedContest:
     """`call` runs a function in a thread. `period` returns the seconds from one regular poll to the next."""
 
-    def __init__(self, slug: str, call: Callable[[Callable[[], Any]], Awaitable[Any]], period: Callable[[], float]) -> None:
-        self.readers: dict[Subscription, set[Connection]] = {}
+    def __init__(
+        self,
+        slug: str,
+        call: Callable[[Callable[[], Any]], Awaitable[Any]],
+        period: Callable[[], float],
+        is_runner_served: Callable[[], bool] = bool,
+    ) -> None:
+        self.readers: dict[Subscription, dict[Connection, None]] = {}
+        """In the order of their coming, which is also that of their places in memory."""
         self.is_blind = False
         self._call = call
         self._period = period
+        self._is_runner_served = is_runner_served
         self._watch = ContestWatch(slug)
         self._polls = 0
         self._pages: dict[Subscription, Version] = {}
         self._boards: dict[Subscription, BoardPageKey] = {}
         self._rows: dict[BoardPageKey, Version] = {}
-        self._rows_of_page: dict[Subscription, Version] = {}
-        """The same by page. Hashing a board's key for each reader would be slow."""
         self._regular_poll = 0
         self._urgent: set[Subscription] = set()
         self._has_urgent = asyncio.Event()
-        self._arrivals: dict[Connection, int] = {}
-        """The readers that have not had all their first events, each with the number of the last poll that began before it came."""
+        self._arrivals: dict[Connection, tuple[Subscription, int]] = {}
+        """The readers that have not had all their first events, each with its page and the last poll that began before it came."""
 
     def join(self, wanted: Subscription, reader: Connection) -> None:
-        self.readers.setdefault(wanted, set()).add(reader)
-        self._arrivals[reader] = self._polls
+        self.readers.setdefault(wanted, {})[reader] = None
+        self._arrivals[reader] = wanted, self._polls
         if wanted.reader.team:
             self.hurry(wanted)
 
     def leave(self, wanted: Subscription, reader: Connection) -> None:
         self._arrivals.pop(reader, None)
-        self.readers[wanted].remove(reader)
+        del self.readers[wanted][reader]
         if not self.readers[wanted]:
             del self.readers[wanted]
             self._pages.pop(wanted, None)
@@ -70,18 +77,6 @@ class WatchedContest:
         """Look at a team's page now. No other reader gets an event from that poll."""
         self._urgent.add(wanted)
         self._has_urgent.set()
-
-    def versions_for(self, wanted: Subscription, reader: Connection) -> list[Version]:
-        """Return what a reader should have now. A new reader gets nothing that is older than its request."""
-        arrived = self._arrivals.get(reader, 0)
-        page = self._pages.get(wanted)
-        if page is None or page.poll <= arrived:
-            return []
-        if wanted.kind.is_board and self._regular_poll <= arrived:
-            return [page]
-        self._arrivals.pop(reader, None)
-        rows = self._rows_of_page.get(wanted)
-        return [page, rows] if rows else [page]
 
     async def keep_polling(self) -> None:
         """Poll until the task is cancelled."""
@@ -120,7 +115,7 @@ class WatchedContest:
             self._urgent |= urgent
             return False
         self._end(polled.poll.refused)
-        await wake(self._take(polled))
+        await self._tell(self._take(polled))
         return True
 
     def _look(self, subscriptions: list[Subscription], urgent: set[Subscription], *, is_regular: bool) -> Polled:
@@ -129,8 +124,8 @@ class WatchedContest:
         pages = _versions("page", poll.pages, self._pages, self._polls)
         return Polled(poll, pages, _versions("rows", poll.rows or {}, self._rows, self._polls))
 
-    def _take(self, polled: Polled) -> list[Connection]:
-        """Make a poll's versions the present ones. Return the readers for whom something has changed."""
+    def _take(self, polled: Polled) -> set[Subscription]:
+        """Make a poll's versions the present ones. Return the pages for which something has changed."""
         changed = _changed(polled.pages, self._pages)
         self._pages |= {wanted: version for wanted, version in polled.pages.items() if wanted in self.readers}
         if polled.poll.boards is not None:
@@ -139,24 +134,39 @@ class WatchedContest:
                 if board in changed_rows or board != self._boards.get(wanted):
                     changed.add(wanted)
             self._boards, self._rows, self._regular_poll = polled.poll.boards, polled.rows, self._polls
-            self._rows_of_page = {wanted: self._rows[board] for wanted, board in self._boards.items()}
-        woken = [reader for wanted in changed for reader in self.readers.get(wanted, ())]
-        if polled.poll.boards is None:
-            return woken + [reader for wanted in polled.pages for reader in self.readers.get(wanted, ())]
-        return woken + list(self._arrivals)
+        return changed
+
+    async def _tell(self, changed: set[Subscription]) -> None:
+        """Send the changes, and then their first events to new readers."""
+        writing = WritingRound(self._is_runner_served)
+        for wanted in changed:
+            # Readers come and go during the round.
+            if wanted in self._pages:
+                settled = filterfalse(self._arrivals.__contains__, self.readers[wanted])
+                await writing.write(settled, methodcaller("offer", self._update_of(wanted)))
+        for reader, update in list(self._offers_to_arrivals()):
+            await writing.write([reader], methodcaller("offer", update))
+
+    def _offers_to_arrivals(self) -> Iterator[tuple[Connection, Update]]:
+        """A new reader gets nothing that is older than its request."""
+        for reader, (wanted, arrived) in list(self._arrivals.items()):
+            page = self._pages.get(wanted)
+            if page is None or page.poll <= arrived:
+                continue
+            if wanted.kind.is_board and self._regular_poll <= arrived:
+                yield reader, Update([page])
+            else:
+                del self._arrivals[reader]
+                yield reader, self._update_of(wanted)
+
+    def _update_of(self, wanted: Subscription) -> Update:
+        page, board = self._pages[wanted], self._boards.get(wanted)
+        return Update([page, self._rows[board]] if board else [page])
 
     def _end(self, subscriptions: Iterable[Subscription]) -> None:
         for wanted in subscriptions:
             for reader in self.readers.get(wanted, ()):
                 reader.end()
-
-
-async def wake(readers: list[Connection]) -> None:
-    """Send these readers what they lack, a few at a time."""
-    for first in range(0, len(readers), WOKEN_AT_ONCE):
-        for reader in readers[first : first + WOKEN_AT_ONCE]:
-            reader.wake()
-        await asyncio.sleep(0)
 
 
 def _versions(name: str, states: Mapping[Any, State], present: Mapping[Any, Version], poll: int) -> dict[Any, Version]:

@@ -38,6 +38,8 @@ VISIT_SECONDS = 300
 FIRST_TRIES = 10
 """On a slow machine, a new process needs more than one request to read the contest."""
 SETTLING_SECONDS = 2
+NAP_SECONDS = 0.003
+"""The readers look at their sockets only so often. If they waited on them, each of the server's writes would pay for waking them."""
 
 
 class Judged(NamedTuple):
@@ -167,12 +169,20 @@ async def _play(
     visitors = random.sample(cookies, int(desks * share) + 1)
     visits += [partial(crowd.load, "pages of teams", random.choice(_pages_of_a_team()), cookie) for cookie in visitors]
     judging = asyncio.wrap_future(runner.submit(_judge, server.port, contest, work))
+    napping = asyncio.create_task(_keep_napping())
     judged, busy, _ = await asyncio.gather(judging, asyncio.to_thread(server.busy, seconds), _spread(visits, seconds))
+    napping.cancel()
     await asyncio.sleep(SETTLING_SECONDS)
     for stream in (*crowd.boards, *crowd.desks):
         crowd.wrong += stream.is_lost
         stream.close()
     return connecting, judged, busy
+
+
+async def _keep_napping() -> None:
+    while True:
+        time.sleep(NAP_SECONDS)
+        await asyncio.sleep(0)
 
 
 def _board_query(teams: int) -> str:

@@ -12,7 +12,7 @@ from django.conf import settings
 
 from config.server import watched_contest
 from config.server.page_streams import MOST_OF_A_TEAM
-from config.server.server_sent import Connection, Version
+from config.server.server_sent import Connection, Update, Version
 from contests import clarifications
 from contests.access import Role
 from contests.models import Clarification, Participant
@@ -105,19 +105,17 @@ def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the
 
 
 def test_a_reader_that_missed_versions_gets_only_the_newest_one_whole():
-    async def sent_to_two_readers():
-        quick, slow = (Connection({"headers": []}, send=None) for _ in range(2))
-        version = Version("rows", RowsState("", ["1"], ["first"]), poll=1)
-        slow.event_for(version)
-        for poll in range(2, 5):
-            quick.event_for(version)
-            version = version.followed_by(RowsState("", ["1", "2"], ["first", uuid4().hex]), poll)
-        return quick.event_for(version), slow.event_for(version), slow.event_for(version), version
+    version = Version("rows", RowsState("", ["1"], ["first"]), poll=1)
+    slow = quick = Update([version]).identities
+    for poll in range(2, 5):
+        quick = Update([version]).identities
+        version = version.followed_by(RowsState("", ["1", "2"], ["first", uuid4().hex]), poll)
+    update = Update([version])
 
-    to_quick, to_slow, again, version = asyncio.run(sent_to_two_readers())
+    to_quick, to_slow, again = (update.body_after(had, compressed=False) for had in (quick, slow, update.identities))
 
-    assert (to_quick, to_slow, again) == (version.changes, version.whole, None)
-    assert b"first" not in to_quick.plain
+    assert (to_quick, to_slow, again) == (version.changes.plain, version.whole.plain, b"")
+    assert b"first" not in to_quick
 
 
 def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeypatch):

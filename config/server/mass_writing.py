@@ -1,0 +1,37 @@
+"""Write to thousands of streams without holding up a runner."""
+
+import asyncio
+import time
+from collections.abc import Callable, Iterable
+
+from config.server.server_sent import Connection
+
+WRITES_A_TURN = 64
+"""The loop keeps Python's interpreter while it writes. So many writes take about a millisecond."""
+GIVING_WAY_SECONDS = 0.03
+"""All pauses of one round together. Runners that never rest must not hold up the readers either."""
+PAUSE_SECONDS = 0.001
+
+
+class WritingRound:
+    """One pass over many readers. Between its turns the loop sees to other callers, and waits while a runner's call is under way."""
+
+    def __init__(self, is_runner_served: Callable[[], bool]) -> None:
+        self._is_runner_served = is_runner_served
+        self._writes = 0
+        self._paused = 0.0
+
+    async def write(self, readers: Iterable[Connection], act: Callable[[Connection], None]) -> None:
+        """Call `act` for each of the readers that there are now."""
+        for reader in list(readers):
+            act(reader)
+            self._writes += 1
+            if self._writes % WRITES_A_TURN == 0:
+                await self._give_way()
+
+    async def _give_way(self) -> None:
+        await asyncio.sleep(0)
+        while self._paused < GIVING_WAY_SECONDS and self._is_runner_served():
+            began = time.monotonic()
+            await asyncio.sleep(PAUSE_SECONDS)
+            self._paused += time.monotonic() - began
