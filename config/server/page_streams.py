@@ -168,7 +168,7 @@ class PageStreams:
         try:
             with suppress(Refusal, CallerGone):
                 while True:
-                    await asyncio.sleep(random.uniform(0.7, 0.9) * RECHECK_SECONDS)
+                    await asyncio.sleep(random.uniform(0.7, 0.85) * RECHECK_SECONDS)
                     if await self._readers.reader_of(scope, slug, is_recheck=True) != reader:
                         return
         finally:

@@ -150,8 +150,8 @@ class Connection:
             finally:
                 self._is_idle = False
             self._woken.clear()
-            if not self.is_over and (body := self._take_due()):
-                await self._send_body(body)
+            if not self.is_over:
+                await self._send_due()
 
     def end(self) -> None:
         """End the stream. A reader that takes nothing is cut off, since it would hold up the end of the process."""
@@ -171,8 +171,11 @@ class Connection:
             self.ping = None
         return body
 
-    async def _send_body(self, body: bytes) -> None:
-        """Return when the reader has taken nearly all that was sent before."""
+    async def _send_due(self) -> None:
+        """Return when the reader has taken nearly all that was sent before. Nothing may keep the body then: it can be a whole page."""
+        body = self._take_due()
+        if not body:
+            return
         if not self.has_begun:
             self.has_begun = True
             encoding = [(b"content-encoding", b"gzip")] if self._decompresses else []

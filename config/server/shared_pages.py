@@ -164,7 +164,7 @@ class SharedPages:
         pool: Executor,
         *,
         newcomers: Callable[[str, list[str]], list[str | None]],
-        is_crowded: Callable[[], bool] = bool,
+        is_crowded: Callable[[], bool] = lambda: False,
     ) -> None:
         """`app` renders the pages, in threads of this pool. `newcomers` returns their names for a contest and some sessions."""
         self._app = app
@@ -213,13 +213,13 @@ class SharedPages:
     async def _rendered(self, variant: Variant, readers: list[Reader]) -> Answers[Page | None]:
         if page := self._kept_page(variant):
             return Answers([page] * len(readers), 0)
-        began, is_crowded = time.monotonic(), self._is_crowded()
+        began, may_keep = time.monotonic(), self._is_crowded() and not variant.for_newcomers
         # When all have the same page, the application need not render it again to say that it has not changed.
         tags = {reader.tag for reader in readers}
-        tag = tags.pop() if len(tags) == 1 and not is_crowded else ""
+        tag = tags.pop() if len(tags) == 1 and not may_keep else ""
         page, seconds = await self._in_thread(partial(_render, self._app, variant.scope(tag)))
         self._kept = {other: kept for other, kept in self._kept.items() if kept.until > began}
-        if is_crowded and page and page.is_public:
+        if may_keep and page and page.is_public:
             self._kept[variant] = KeptPage(page, began + KEPT_SECONDS)
         return Answers([page] * len(readers), seconds)
 

@@ -3,7 +3,8 @@
 import asyncio
 import logging
 import time
-from collections.abc import Awaitable, Callable, Iterable, Iterator, Mapping
+from collections import defaultdict
+from collections.abc import Awaitable, Callable, Iterable, Mapping
 from contextlib import suppress
 from functools import partial
 from itertools import filterfalse
@@ -41,7 +42,7 @@ class WatchedContest:
         slug: str,
         call: Callable[[Callable[[], Any]], Awaitable[Any]],
         period: Callable[[], float],
-        is_runner_served: Callable[[], bool] = bool,
+        is_runner_served: Callable[[], bool] = lambda: False,
     ) -> None:
         self.readers: dict[Subscription, dict[Connection, None]] = {}
         """In the order of their coming, which is also that of their places in memory."""
@@ -144,20 +145,26 @@ class WatchedContest:
             if wanted in self._pages:
                 settled = filterfalse(self._arrivals.__contains__, self.readers[wanted])
                 await writing.write(settled, methodcaller("offer", self._update_of(wanted)))
-        for reader, update in list(self._offers_to_arrivals()):
-            await writing.write([reader], methodcaller("offer", update))
+        for (wanted, is_whole), readers in self._take_arrivals().items():
+            if wanted in self._pages:
+                update = self._update_of(wanted) if is_whole else Update([self._pages[wanted]])
+                await writing.write(readers, methodcaller("offer", update))
 
-    def _offers_to_arrivals(self) -> Iterator[tuple[Connection, Update]]:
-        """A new reader gets nothing that is older than its request."""
+    def _take_arrivals(self) -> dict[tuple[Subscription, bool], list[Connection]]:
+        """Return the new readers that can be served, by their page and by whether its rows are ready too.
+
+        A reader gets nothing that is older than its request.
+        """
+        ready = defaultdict(list)
         for reader, (wanted, arrived) in list(self._arrivals.items()):
             page = self._pages.get(wanted)
             if page is None or page.poll <= arrived:
                 continue
-            if wanted.kind.is_board and self._regular_poll <= arrived:
-                yield reader, Update([page])
-            else:
+            is_whole = not wanted.kind.is_board or self._regular_poll > arrived
+            if is_whole:
                 del self._arrivals[reader]
-                yield reader, self._update_of(wanted)
+            ready[wanted, is_whole].append(reader)
+        return ready
 
     def _update_of(self, wanted: Subscription) -> Update:
         page, board = self._pages[wanted], self._boards.get(wanted)

@@ -4,7 +4,7 @@ from collections.abc import Iterable
 from functools import lru_cache
 from typing import NamedTuple
 
-from django.urls import reverse
+from django.urls import get_script_prefix, reverse
 
 from contests.models import Activity
 from runners.database import prepared_cursor
@@ -25,12 +25,13 @@ class Affiliation(NamedTuple):
 
 def affiliations_of(activity: Activity, teams: Iterable[str]) -> dict[str, Affiliation]:
     """Return the affiliation of each of these teams."""
+    prefix = get_script_prefix()
     with prepared_cursor() as cursor:
         cursor.execute(_OF_TEAMS, [",".join(teams)])
-        return {team: _affiliation(activity.slug, name, country, logo) for team, name, country, logo in cursor.fetchall()}
+        return {team: _affiliation(prefix, activity.slug, name, country, logo) for team, name, country, logo in cursor.fetchall()}
 
 
 @lru_cache(maxsize=10_000)
-def _affiliation(slug: str, name: str | None, country: str | None, logo: str | None) -> Affiliation:
+def _affiliation(_prefix: str, slug: str, name: str | None, country: str | None, logo: str | None) -> Affiliation:
     text = " · ".join(filter(None, (name, country)))
     return Affiliation(text, reverse("logo", args=[slug, logo]) if logo else "")

@@ -40,7 +40,9 @@ class BoardPage:
 
     @property
     def links(self) -> "PageLinks":
-        return PageLinks(self.page.number, self.page.paginator.count, self.own_number, self.search, self.query.urlencode())
+        # A template remembers these by value. Without links, that must not keep a query which is as long as a reader likes.
+        query_string = self.query.urlencode() if self.search or self.page.has_other_pages() else ""
+        return PageLinks(self.page.number, self.page.paginator.count, self.own_number, self.search, query_string)
 
     @property
     def own_number(self) -> int | None:

@@ -9,6 +9,10 @@ from typing import Any
 from django.template.loader import render_to_string
 from django.utils.safestring import SafeData, SafeString
 
+OPENING, CLOSING = "\N{START OF TEXT}", "\N{END OF TEXT}"
+"""They stand around a blank. Braces would not do: a translation can have its own."""
+TO_FORMAT = str.maketrans({"{": "{{", "}": "}}", OPENING: "{", CLOSING: "}"})
+
 
 def filled(template: str, language: str | None, values: Mapping[str, object]) -> SafeString:
     """Render a template that only prints its values or asks whether they are empty. A number that can be 0 must be given as text.
@@ -21,7 +25,8 @@ def filled(template: str, language: str | None, values: Mapping[str, object]) ->
 
 @cache
 def _pattern(template: str, _language: str | None, names: tuple[str, ...]) -> str:
-    return compact(template, {name: f"{{{name}}}" for name in names}).strip()
+    rendered = compact(template, {name: f"{OPENING}{name}{CLOSING}" for name in names}).strip()
+    return rendered.translate(TO_FORMAT)
 
 
 def compact(template: str, context: Mapping[str, Any]) -> str:

@@ -46,11 +46,15 @@ class AddressNode(template.Node):
         arguments = [argument.resolve(context) for argument in self._usual.args]
         if not all(isinstance(argument, PLAIN) for argument in arguments):
             return None
-        return address_of(name, *arguments)
+        return _kept_address(name, *arguments)
 
 
-def address_of(name: str, *arguments: str | int | UUID) -> str | None:
-    """Return the address of a route; None if the arguments do not fit it."""
+def address_of(name: str, *arguments: str | int | UUID) -> str:
+    """Return the address of a route. Raises NoReverseMatch."""
+    return _kept_address(name, *arguments) or reverse(name, args=arguments)
+
+
+def _kept_address(name: str, *arguments: str | int | UUID) -> str | None:
     return _reversed(get_urlconf() or settings.ROOT_URLCONF, get_script_prefix(), name, *arguments)
 
 

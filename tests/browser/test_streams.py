@@ -123,3 +123,23 @@ def test_a_submission_and_its_verdict_come_over_the_stream_that_was_open(cup, br
     page.locator("#spoken").get_by_text("Accepted: A").wait_for()
     assert not kinds & {"document", "eventsource"}
     assert_equal_to_fresh(page)
+
+
+def test_a_hidden_tab_gives_up_its_stream_and_catches_up_when_it_is_shown(cup, browser_of):
+    """A browser under test hides no tab, so the page is only told that it is hidden."""
+    set_hidden = """(hidden) => {
+        Object.defineProperty(document, "hidden", { value: hidden, configurable: true });
+        document.dispatchEvent(new Event("visibilitychange"));
+    }"""
+    page = opened(browser_of(Role.PUBLIC, LAPTOP), "/scoreboard")
+    cup.judged(cup.otters, "Accepted")
+    page.locator("tbody .cell.solved").wait_for()
+
+    with page.expect_event("requestfailed", lambda request: "/events?" in request.url):
+        page.evaluate(set_hidden, arg=True)
+    cup.judged(cup.ravens, "Accepted")
+    with page.expect_response(lambda response: "/events?" in response.url):
+        page.evaluate(set_hidden, arg=False)
+
+    expect(page.locator("tbody .cell.solved")).to_have_count(2)
+    assert_equal_to_fresh(page)

@@ -4,6 +4,7 @@ import asyncio
 import signal
 import socket
 import time
+from contextlib import ExitStack
 from uuid import uuid4
 
 import httpx
@@ -11,7 +12,7 @@ import pytest
 from django.conf import settings
 
 from config.server import watched_contest
-from config.server.page_streams import MOST_OF_A_TEAM
+from config.server.page_streams import CROWD, MOST_OF_A_TEAM
 from config.server.server_sent import Connection, Update, Version
 from contests import clarifications
 from contests.access import Role
@@ -74,6 +75,27 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
     assert not other.has_ended
     for slug in ("cup", "unknown"):
         assert httpx.get(f"http://127.0.0.1:{server.port}/contests/{slug}/events?kind=scoreboard").status_code == 204
+
+
+def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server):
+    site = f"http://127.0.0.1:{server.port}"
+    with ExitStack() as closing:
+        crowd = [closing.enter_context(socket.create_connection(("127.0.0.1", server.port))) for _ in range(CROWD)]
+        for line in crowd:
+            line.sendall(b"GET /contests/cup/events?kind=scoreboard HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept-Encoding: gzip\r\n\r\n")
+        assert {line.recv(12) for line in crowd} == {b"HTTP/1.1 200"}
+        visitor = cup.browser(Role.PUBLIC)
+        board = follow(server, visitor, "/scoreboard")
+        assert "A, solved at minute" not in httpx.get(f"{site}/contests/cup/scoreboard").text
+
+        cup.judged(cup.ravens, "Accepted")
+        until(lambda: "first to solve" in board.text, SOON)
+        until(lambda: "A, solved at minute" in httpx.get(f"{site}/contests/cup/scoreboard").text, SOON)
+        board.assert_shows(visitor.get("/contests/cup/scoreboard"))
+
+        cup.activity.public = False
+        cup.activity.save()
+        until(lambda: board.has_ended and httpx.get(f"{site}/contests/cup/scoreboard").status_code != 200, SOON)
 
 
 def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the_end(cup, server):

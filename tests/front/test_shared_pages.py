@@ -104,7 +104,7 @@ def test_pages_leave_the_processor_to_others(site):
     while time.monotonic() < began + 1.5:
         anonymous(site, f"{PAGE}?seconds=0.05")
 
-    assert site.count("pages") <= 5  # each of them took a twentieth of a second, and rested for nine
+    assert site.count("pages") <= 6  # each of them took 0.05 s, and rested for 0.3 s
 
 
 @pytest.mark.slow

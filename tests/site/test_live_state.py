@@ -1,5 +1,7 @@
 """What a stream tells an open page is what a fresh page shows, and tells nothing that the page would hide."""
 
+import re
+from datetime import timedelta
 from urllib.parse import urlsplit
 
 import pytest
@@ -10,18 +12,21 @@ from django.test.utils import CaptureQueriesContext
 
 from contests import clarifications
 from contests.access import Feedback, Role
-from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant
+from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant, TeamProfile
 from contests.models.comments import LineComment
 from contests.schedule.parts import give_extra_time
 from contests.site import board_pages
-from contests.site.live import watch
+from contests.site.live import rows, watch
 from contests.site.live.subscription import PageKind, Reader, Subscription
+from contests.standings.compute import Scoring
 from judging import queue
 from judging.models import Delivery
 from judging.queue import Report
 from judging.queue.tests_done import note_tests
+from runners.database import database_now
 from tests import factories
 from tests.factories import ParticipantFactory, logged_in
+from tests.support.ledger import damage
 from tests.support.reading import elements
 from tests.support.streams import Told, stream_address
 
@@ -118,6 +123,32 @@ def test_open_pages_stay_equal_to_fresh_ones_through_a_contest(cup, pages, monke
     cup.activity.save()
     pages.assert_fresh()
     assert not any("Otters" in page.text for page in pages.open)
+
+
+def test_a_new_country_is_on_a_fresh_page_at_once_and_on_an_open_one_later(cup, pages, monkeypatch):
+    board = pages.add("/scoreboard")
+    pages.assert_fresh()
+
+    TeamProfile.objects.create(team=cup.otters, country="Iceland")
+    assert "Iceland" in board.fresh().text
+    monkeypatch.setattr(rows, "AFFILIATION_SECONDS", 0)
+
+    pages.assert_fresh()
+    assert "Iceland" in board.text
+
+
+def test_a_row_gets_decimals_when_a_neighbour_comes_within_its_second(cup, pages):
+    cup.activity.scoring = Scoring.POINTS_AND_TIME
+    cup.activity.save()
+    board = pages.add("/scoreboard")
+    at = database_now().replace(microsecond=cup.activity.opens_at.microsecond) - timedelta(minutes=1)
+
+    for team, milliseconds in ((cup.otters, 100), (cup.ravens, 200)):
+        damage("UPDATE judging_submission SET created_at = %s WHERE id = %s", at + timedelta(milliseconds=milliseconds), cup.sent(team).id)
+        cup.judge("Accepted")
+        pages.assert_fresh()
+
+    assert re.findall(r":\d\d(\.\d+)<", board.text) == [".100", ".200"]
 
 
 def test_a_disqualified_team_reads_why_and_leaves_the_scoreboard(cup, pages):

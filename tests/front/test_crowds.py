@@ -1,0 +1,109 @@
+"""How a process spares itself and its runners while thousands of pages are open."""
+
+import asyncio
+from concurrent.futures import ThreadPoolExecutor
+from itertools import count
+
+import pytest
+
+from config.server import mass_writing, shared_pages
+from config.server.mass_writing import WRITES_A_TURN, WritingRound
+from config.server.server_sent import Connection, Event, Update, Version
+from config.server.shared_pages import SharedPages
+from contests.site.live.rows import RowsState
+
+
+def two_answers(policy, *, is_crowded, status="200 OK", cookie=b""):
+    """Ask twice for a page that shows the number of its rendering."""
+    renderings = count(1)
+
+    def app(_environ, start_response):
+        start_response(status, [("Content-Type", "text/html"), ("Cache-Control", policy), ("Content-Length", "1")])
+        return [b"%d" % next(renderings)]
+
+    async def ask():
+        scope = {"method": "GET", "path": "/contests/cup/problems", "query_string": b"", "headers": [(b"cookie", cookie)]}
+        with ThreadPoolExecutor(1) as pool:
+            pages = SharedPages(app, pool, newcomers=lambda _, sessions: ["Otters"] * len(sessions), is_crowded=lambda: is_crowded)
+            return [(await pages.answer(scope)).body for _ in range(2)]
+
+    return asyncio.run(ask())
+
+
+@pytest.mark.parametrize(
+    ("policy", "how", "second"),
+    [
+        ("public", {"is_crowded": True}, b"1"),
+        ("public", {"is_crowded": False}, b"2"),
+        ("private", {"is_crowded": True}, b"2"),
+        ("public", {"is_crowded": True, "status": "404 Not Found"}, b"2"),
+        ("public", {"is_crowded": True, "cookie": b"sessionid=newcomer"}, b"2"),
+    ],
+)
+def test_only_a_public_page_is_given_out_again_and_only_to_a_crowd(monkeypatch, policy, how, second):
+    monkeypatch.setattr(shared_pages, "KEPT_SECONDS", 600)
+
+    assert two_answers(policy, **how) == [b"1", second]
+
+
+def test_a_kept_page_expires(monkeypatch):
+    monkeypatch.setattr(shared_pages, "KEPT_SECONDS", 0)
+
+    assert two_answers("public", is_crowded=True) == [b"1", b"2"]
+
+
+def test_writing_waits_for_a_runners_call(monkeypatch):
+    monkeypatch.setattr(mass_writing, "GIVING_WAY_SECONDS", 600)
+    written, seen_by_the_call = [], []
+
+    def is_runner_served():
+        seen_by_the_call.append(len(written))
+        return len(seen_by_the_call) < 3
+
+    asyncio.run(WritingRound(is_runner_served).write(range(WRITES_A_TURN + 1), written.append))
+
+    assert seen_by_the_call == [WRITES_A_TURN] * 3
+    assert len(written) == WRITES_A_TURN + 1
+
+
+def test_runners_that_never_rest_do_not_stop_the_writing():
+    written = []
+
+    asyncio.run(WritingRound(lambda: True).write(range(10 * WRITES_A_TURN), written.append))
+
+    assert len(written) == 10 * WRITES_A_TURN
+
+
+def test_a_reader_that_falls_behind_skips_versions_and_a_ping_goes_with_the_next_event():
+    versions = [Version("rows", RowsState("", ["1"], ["first"]), poll=1)]
+    for poll in range(2, 5):
+        versions.append(versions[-1].followed_by(RowsState("", ["1"], [f"of poll {poll}"]), poll))
+    ping, bodies, is_free = Event("ping", {}), [], True
+
+    def write_if_free(body):
+        if is_free:
+            bodies.append(body)
+        return is_free
+
+    async def send(message):
+        bodies.extend(filter(None, [message.get("body")]))
+
+    async def follow():
+        nonlocal is_free
+        reader = Connection({"headers": [], "assize.write_if_free": write_if_free}, send)
+        following = asyncio.create_task(reader.follow())
+        reader.offer(Update(versions[:1]))
+        await asyncio.sleep(0)
+        reader.ping = ping
+        reader.offer(Update(versions[1:2]))
+        reader.send_ping()
+        is_free = False
+        reader.offer(Update(versions[2:3]))
+        reader.offer(Update(versions[3:4]))
+        await asyncio.sleep(0)
+        reader.end()
+        await following
+
+    asyncio.run(follow())
+
+    assert bodies == [versions[0].whole.plain, versions[1].changes.plain + ping.plain, versions[3].whole.plain]
