@@ -136,7 +136,10 @@ def _latest(
 
 @prepared
 def _attempts_of(submissions: Parameter, team: Parameter, *, withheld: tuple[UUID, ...]) -> QuerySet[Job]:
-    return _attempts_shown_to(team, withheld).filter(InArray(F("submission"), submissions))
+    of_job = ["submission", "lane", "attempt", "priority", "place", "state", "token"]
+    of_result = ["job", "verdict", "props", "infrastructure_failure", "failure_reason"]
+    found = _attempts_shown_to(team, withheld).filter(InArray(F("submission"), submissions))
+    return found.only(*of_job, *(f"result__{name}" for name in of_result))
 
 
 @prepared

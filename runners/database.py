@@ -9,7 +9,7 @@ from datetime import datetime
 from typing import Any, Self
 
 import psycopg
-from django.db import connection
+from django.db import DEFAULT_DB_ALIAS, connections
 from django.db.backends.utils import CursorWrapper
 from django.db.models import DateTimeField, Func
 from psycopg import errors
@@ -64,6 +64,8 @@ def prepared_cursor() -> CursorWrapper:
 
     Django's list of them wants the values in the text. Raises what connection.cursor() raises.
     """
+    # `django.db.connection` would look the thread's connection up anew at each use.
+    connection = connections[DEFAULT_DB_ALIAS]
     if connection.queries_logged:
         return connection.cursor()
     connection.validate_thread_sharing()
@@ -75,7 +77,7 @@ def prepared_cursor() -> CursorWrapper:
 
 def database_now() -> datetime:
     """The database's clock: a web node's own may be wrong by hours."""
-    with connection.cursor() as cursor:
+    with connections[DEFAULT_DB_ALIAS].cursor() as cursor:
         cursor.execute("SELECT judge_now()")
         now: datetime = cursor.fetchone()[0]
     return now

@@ -55,4 +55,6 @@ def options_of(activity: Activity) -> ContestOptions:
 
 def is_class(activity: Activity | None) -> bool:
     """Return True for a class: it has pupils and a teacher, and no balloons, medals or ceremony."""
-    return activity is not None and options_of(activity).kind == ContestKind.CLASS
+    # A page asks dozens of times, and a contest without options is no class.
+    options = getattr(activity, "options", None)
+    return options is not None and options.kind == ContestKind.CLASS

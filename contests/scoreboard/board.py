@@ -126,8 +126,11 @@ def board_of(activity: Activity, access: Access, *, now: datetime, group: str | 
 
 
 def _board(live: LiveContest, access: Access, now: datetime, group: str | None) -> Board:
-    tasks = [task for task in live.tasks if access.shows(task.round, at=now)]
-    withheld = frozenset(str(task.lane_id) for task in tasks if not access.shows_results(task.round_id))
+    rounds = {task.round_id: task.round for task in live.tasks}
+    shown_rounds = {round_.id for round_ in rounds.values() if access.shows(round_, at=now)}
+    exams = {round_id for round_id in shown_rounds if not access.shows_results(round_id)}
+    tasks = [task for task in live.tasks if task.round_id in shown_rounds]
+    withheld = frozenset(str(task.lane_id) for task in tasks if task.round_id in exams)
     balloons = tuple(balloon(task, place) for place, task in enumerate(tasks))
     if withheld:
         balloons = tuple(replace(one, is_withheld=one.id in withheld) for one in balloons)

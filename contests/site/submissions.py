@@ -98,7 +98,8 @@ def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
 
     Only that one tells its place in line: each place costs a query, and a team can have a hundred submissions that wait.
     """
-    jobs = [job for sent in shown if shows_verdict(sent) and (job := counting_job(sent))]
+    unfinished = (sent for sent in shown if sent.state in (JobState.QUEUED, JobState.RUNNING))
+    jobs = [job for sent in unfinished if shows_verdict(sent) and (job := counting_job(sent))]
     prefetch_related_objects([job for job in jobs if job.state == JobState.RUNNING], "delivery_set")
     return min((job for job in jobs if job.state == JobState.QUEUED), key=lambda job: (job.priority, job.place), default=None)
 
@@ -218,6 +219,8 @@ def _before(contest: Activity, sent: ContestSubmission) -> str:
     """Return the verdict that a rejudge has changed; nothing when there was no other."""
     assert sent.attempt is not None
     assert sent.verdict is not None
+    if sent.attempt == 1:
+        return ""
     results = [job.result for job in sent.submission.jobs.all() if job.attempt < sent.attempt and hasattr(job, "result")]
     before = _verdict(contest, next((result.verdict for result in results if result.verdict), sent.verdict))
     return "" if before == _verdict(contest, sent.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
@@ -265,10 +268,10 @@ def _counts(sent: ContestSubmission, board: Board, whole: Board) -> tuple[str, .
     """Return the minute, if this submission counts and time decides, and whether the team was the first."""
     problem = str(sent.lane_id)
     at = board.rules.played_by(Sent(str(sent.team_id), problem, sent.created_at - board.start))
-    row = whole.row_of(sent.team_id) if sent.team_id else None
-    if row is None or row.cells[problem].at != at:
+    entry = whole.rows.entries.get(str(sent.team_id))
+    if entry is None or entry.row.cells[problem].at != at:
         return ()
-    first = board.table.first.get(problem) == row.team.id
+    first = board.table.first.get(problem) == entry.team
     return "" if board.has_points else _("counts, minute %d") % (at // MINUTE), _("first to solve") if first else ""
 
 

@@ -1,8 +1,8 @@
 """The line of a contest's time: played, left, frozen, with a balloon at each first solve."""
 
-from collections.abc import Callable
 from dataclasses import dataclass
 from datetime import datetime, timedelta
+from functools import lru_cache, partial
 
 from contests.scoreboard.board import Balloon, Board
 from contests.site.parts import most_urgent
@@ -58,21 +58,22 @@ def timeline_of(viewer: Viewer, board: Board | None = None) -> Timeline | None:
         freeze = None if freeze is None or window.has_ended(freeze) else freeze
     if viewer.is_postponed or window.start is None or window.end is None or window.end <= window.start:
         return None
-    start, length = window.start, window.end - window.start
-
-    def place(at: datetime) -> float:
-        return round(min(max((at - start) / length, 0), 1) * 100, 2)
-
-    frozen = None if freeze is None else place(freeze)
-    return Timeline(
-        place(viewer.now), frozen, _marks(start, window.end, freeze if freeze and freeze >= start else None, place), _solves(board, length)
-    )
+    start, end = window.start, window.end
+    frozen = None if freeze is None else _place(start, end, freeze)
+    marks = _marks(start, end, freeze if freeze and freeze >= start else None)
+    return Timeline(_place(start, end, viewer.now), frozen, marks, _solves(board, end - start))
 
 
-def _marks(start: datetime, end: datetime, freeze: datetime | None, place: Callable[[datetime], float]) -> tuple[Mark, ...]:
+def _place(start: datetime, end: datetime, at: datetime) -> float:
+    return round(min(max((at - start) / (end - start), 0), 1) * 100, 2)
+
+
+@lru_cache(maxsize=256)
+def _marks(start: datetime, end: datetime, freeze: datetime | None) -> tuple[Mark, ...]:
     """Return the start, the end, the freeze, and the full hours that stand clear of them. Dates leave room for two marks."""
     if end - start >= timedelta(days=1):
         return Mark(0, start, is_dated=True), Mark(100, end, is_dated=True)
+    place = partial(_place, start, end)
     fixed = [Mark(0, start), Mark(100, end), *([Mark(min(place(freeze), LAST_FREEZE), freeze, is_freeze=True)] if freeze else [])]
     hour = start.replace(minute=0, second=0, microsecond=0) + timedelta(hours=1)
     step = timedelta(hours=max(1, round((end - start) / timedelta(hours=6))))
