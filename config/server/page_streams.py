@@ -165,10 +165,13 @@ class PageStreams:
 
     async def _recheck(self, scope: Scope, slug: str, reader: Reader, connection: Connection) -> None:
         """End the stream when its request would come from another reader now."""
+        loop = asyncio.get_running_loop()
         try:
             with suppress(Refusal, CallerGone):
                 while True:
-                    await asyncio.sleep(random.uniform(0.7, 0.85) * RECHECK_SECONDS)
+                    # Streams that wake at the same whole second cost much less than each by itself.
+                    due_at = math.floor(loop.time() + random.uniform(0.75, 0.95) * RECHECK_SECONDS)
+                    await asyncio.sleep(due_at - loop.time())
                     if await self._readers.reader_of(scope, slug, is_recheck=True) != reader:
                         return
         finally:

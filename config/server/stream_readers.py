@@ -24,8 +24,7 @@ from judging.transactions import one_read
 from runners.prepared import InArray, Parameter, prepared
 
 ARRIVAL_RESTS = 9
-RECHECK_RESTS = 999
-LONGEST_RECHECK_REST_SECONDS = 1
+RECHECK_RESTS = 99
 """No person waits for a recheck."""
 
 
@@ -37,9 +36,7 @@ class StreamReaders:
         self._pages = pools.pages
         call, turns = partial(_in_thread, pools.shared), Turns()
         self._arriving: Batches[str, str, Reader | None] = Batches(call, rests=ARRIVAL_RESTS, turns=turns, is_urgent=lambda _: True)
-        self._staying: Batches[str, str, Reader | None] = Batches(
-            call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False, longest_rest=LONGEST_RECHECK_REST_SECONDS
-        )
+        self._staying: Batches[str, str, Reader | None] = Batches(call, rests=RECHECK_RESTS, turns=turns, is_urgent=lambda _: False)
 
     async def reader_of(self, scope: Scope, slug: str, *, is_recheck: bool = False) -> Reader:
         """Return who sent this request. That grants nothing: each poll asks what the role may see. Raises Refusal, CallerGone."""

@@ -177,7 +177,7 @@ class LiveContest:
         kept = self._views.pop(view) if view in self._views else _Kept(set(self._teams), earlier)
         self._views[view] = kept
         if kept.earlier != earlier:
-            kept.stale |= {team for team, one in kept.ranking.entries.items() if not one.earlier_holds[0] <= earlier < one.earlier_holds[1]}
+            kept.stale |= kept.ranking.with_another_past(earlier)
             kept.earlier = earlier
         if kept.stale:
             shown = (stored for team in kept.stale if (stored := self._teams.get(team)) and view.shows(stored))

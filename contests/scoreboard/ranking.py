@@ -108,6 +108,8 @@ class Ranking(Sequence[Row]):
         self._guests: SortedItems[Merit] = SortedItems()
         self._earlier: SortedItems[Merit] = SortedItems()
         """The earlier merits of the ranked teams."""
+        self._earlier_ranks: dict[Merit, int] = {}
+        """Those that were looked up in `_earlier`."""
         self._candidates: dict[str, SortedItems[Candidate]] = {}
         self.totals: Counter[tuple[str, str]] = Counter()
         """By kind and problem: the teams that `tried` and `solved` it, ranked `solvers`, and `tries`.
@@ -125,7 +127,10 @@ class Ranking(Sequence[Row]):
             new.entries = new.entries.insert(team, entry) if entry else new.entries.discard(team)
         new._order = self._order.changed(removed=removed, added=added)
         new._guests = self._guests.changed(removed=_guest_merits(removed), added=_guest_merits(added))
-        new._earlier = self._earlier.changed(removed=_earlier_merits(removed), added=_earlier_merits(added))
+        new._earlier, new._earlier_ranks = self._earlier, self._earlier_ranks
+        # A new verdict leaves the earlier merits as they were.
+        if (gone_merits := _earlier_merits(removed)) != (come_merits := _earlier_merits(added)):
+            new._earlier, new._earlier_ranks = self._earlier.changed(removed=gone_merits, added=come_merits), {}
         new._candidates = dict(self._candidates)
         gone, come = _candidates_by_problem(removed), _candidates_by_problem(added)
         for problem in gone.keys() | come.keys():
@@ -218,9 +223,15 @@ class Ranking(Sequence[Row]):
                 # Every team that was ahead of this one still is.
                 found.append((rank, 0))
             else:
-                earlier_rank = self._earlier.count_below(earlier) + 1
+                earlier_rank = self._earlier_ranks.get(earlier)
+                if earlier_rank is None:
+                    earlier_rank = self._earlier_ranks[earlier] = self._earlier.count_below(earlier) + 1
                 found.append((rank, max(0, earlier_rank - rank)))
         return found
+
+    def with_another_past(self, earlier: timedelta) -> set[str]:
+        """Return the teams whose earlier merit is another at this moment."""
+        return {entry.team for entry in self._order if not entry.earlier_holds[0] <= earlier < entry.earlier_holds[1]}
 
     def position_of(self, team: str) -> int | None:
         entry = self.entries.get(team)
