@@ -92,6 +92,8 @@ class Application:
             await send_whole(shared, send)
             return
         pool, transfers = self._process.pools.of(scope["method"], scope["path"]), self._process.transfers
+        if scope["method"] == "GET" and pool is self._process.pools.pages:
+            await self._process.updates.let_pass()
         async with transfers.body_of(scope, receive, pool) as body:
             if not body.whole:
                 answer = await self._answer_without(body, scope, receive, pool)

@@ -1,8 +1,9 @@
-"""Write to thousands of streams without holding up a runner."""
+"""Write to thousands of streams. Python runs one thread at a time, so there is an order: runners, then streams, then pages."""
 
 import asyncio
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
+from contextlib import contextmanager, suppress
 
 from config.server.server_sent import Connection
 
@@ -11,6 +12,33 @@ WRITES_A_TURN = 64
 GIVING_WAY_SECONDS = 0.03
 """All pauses of one round together. Runners that never rest must not hold up the readers either."""
 PAUSE_SECONDS = 0.001
+LONGEST_WAIT_SECONDS = 0.2
+"""A page waits no longer for the streams."""
+
+
+class Updates:
+    """The updates of streams that are under way in a process. Pages that are rendered beside one would make it take twice as long."""
+
+    def __init__(self) -> None:
+        self._count = 0
+        self._none = asyncio.Event()
+
+    @contextmanager
+    def under_way(self) -> Iterator[None]:
+        self._count += 1
+        self._none.clear()
+        try:
+            yield
+        finally:
+            self._count -= 1
+            if not self._count:
+                self._none.set()
+
+    async def let_pass(self) -> None:
+        """Wait until no update is under way, but not for long."""
+        if self._count:
+            with suppress(TimeoutError):
+                await asyncio.wait_for(self._none.wait(), LONGEST_WAIT_SECONDS)
 
 
 class WritingRound:

@@ -5,7 +5,7 @@ import math
 import random
 import resource
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import Context
 from functools import partial
 from http import HTTPStatus
@@ -16,7 +16,7 @@ from django.conf import settings
 from django.db.models import F, QuerySet
 from django.http import QueryDict
 
-from config.server.mass_writing import WritingRound
+from config.server.mass_writing import Updates, WritingRound
 from config.server.server_sent import Connection, Event
 from config.server.stream_readers import StreamReaders
 from config.server.threads import Pools, in_thread
@@ -63,17 +63,18 @@ class Pace(NamedTuple):
 
 
 USUAL_PACE = Pace(poll=0.5, lookup_pause=0.05)
-CROWDED_PACE = Pace(poll=0.65, lookup_pause=0.25)
+CROWDED_PACE = Pace(poll=0.72, lookup_pause=0.25)
 """Each poll can cost a write to every stream. With the poll itself and 5,000 writes, a verdict is still shown within a second."""
 
 
 class PageStreams:
     """The streams of one server process. Their polls use one thread at a time."""
 
-    def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub) -> None:
+    def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates) -> None:
         self._pool = pools.shared
         self._is_runner_served = pools.calls.is_busy
         self._hub = hub
+        self._updates = updates
         self._readers = StreamReaders(app, pools)
         self._turn = asyncio.Lock()
         self._contests: dict[str, WatchedContest] = {}
@@ -134,6 +135,9 @@ class PageStreams:
     def _pace(self) -> Pace:
         return CROWDED_PACE if self.is_crowded else USUAL_PACE
 
+    def _with_priority(self) -> AbstractContextManager[None]:
+        return self._updates.under_way() if self.is_crowded else nullcontext()
+
     def _is_full(self, reader: Reader) -> bool:
         if not reader.team:
             return len(self._open) >= self._most * 3 // 4
@@ -142,7 +146,7 @@ class PageStreams:
     @contextmanager
     def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
         if slug not in self._contests:
-            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_runner_served)
+            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_runner_served, self._with_priority)
             self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
         self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
         contest, team = self._contests[slug], wanted.reader.team

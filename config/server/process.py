@@ -19,6 +19,7 @@ from django.urls import get_resolver
 from django.utils.module_loading import import_string
 
 from config.server.long_poll import LongPoll
+from config.server.mass_writing import Updates
 from config.server.shared_pages import SharedPages
 from config.server.threads import Pools, run_verb
 from config.server.transfers import Transfers
@@ -71,7 +72,10 @@ class ServerProcess:
         self._sweep = sweep
         self.pools = Pools.start()
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
-        self.shared_pages = SharedPages(app, self.pools.shared, newcomers=import_string(newcomers), is_crowded=self._is_crowded)
+        self.updates = Updates()
+        self.shared_pages = SharedPages(
+            app, self.pools.shared, newcomers=import_string(newcomers), is_crowded=self._is_crowded, updates=self.updates
+        )
         self.hub = OverheardHub(asyncio.get_running_loop())
         self.listener = Listener(self.hub, listen_parameters)
         self.long_poll = LongPoll(
@@ -91,7 +95,7 @@ class ServerProcess:
     @cached_property
     def page_streams(self) -> Any:
         """The streams of open pages. Their module needs models too."""
-        self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub)
+        self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub, self.updates)
         return self.hub.streams
 
     def _is_crowded(self) -> bool:
@@ -122,6 +126,7 @@ class ServerProcess:
         while period > 0:
             # The processes of a machine start together and need not sweep together.
             await asyncio.sleep(random.uniform(0.75, 1.25) * period)
+            await self.updates.let_pass()
             await self.hub.loop.run_in_executor(self.pools.ticks, run_verb, self._sweep, timedelta(seconds=period))
 
     async def _keep_up(self) -> None:

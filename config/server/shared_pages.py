@@ -26,6 +26,7 @@ from django.middleware.csrf import CsrfViewMiddleware, get_token
 from django.utils.translation import get_language_from_request
 
 from config.server.batches import Answers, Batches, Turns
+from config.server.mass_writing import Updates
 from config.server.threads import in_thread
 from config.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
 from config.server.wsgi_stream import Stream, begin
@@ -165,12 +166,14 @@ class SharedPages:
         *,
         newcomers: Callable[[str, list[str]], list[str | None]],
         is_crowded: Callable[[], bool] = lambda: False,
+        updates: Updates | None = None,
     ) -> None:
         """`app` renders the pages, in threads of this pool. `newcomers` returns their names for a contest and some sessions."""
         self._app = app
         self._pool = pool
         self._names = newcomers
         self._is_crowded = is_crowded
+        self._updates = updates or Updates()
         self._kept: dict[Variant, KeptPage] = {}
         # One call at a time: a runner's request waits for each thread that is busy with Python.
         turns = Turns()
@@ -213,6 +216,7 @@ class SharedPages:
     async def _rendered(self, variant: Variant, readers: list[Reader]) -> Answers[Page | None]:
         if page := self._kept_page(variant):
             return Answers([page] * len(readers), 0)
+        await self._updates.let_pass()
         began, may_keep = time.monotonic(), self._is_crowded() and not variant.for_newcomers
         # When all have the same page, the application need not render it again to say that it has not changed.
         tags = {reader.tag for reader in readers}

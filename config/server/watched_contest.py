@@ -5,7 +5,7 @@ import logging
 import time
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterable, Mapping
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from functools import partial
 from itertools import filterfalse
 from operator import methodcaller
@@ -43,6 +43,7 @@ class WatchedContest:
         call: Callable[[Callable[[], Any]], Awaitable[Any]],
         period: Callable[[], float],
         is_runner_served: Callable[[], bool] = lambda: False,
+        with_priority: Callable[[], AbstractContextManager[None]] = nullcontext,
     ) -> None:
         self.readers: dict[Subscription, dict[Connection, None]] = {}
         """In the order of their coming, which is also that of their places in memory."""
@@ -50,6 +51,7 @@ class WatchedContest:
         self._call = call
         self._period = period
         self._is_runner_served = is_runner_served
+        self._with_priority = with_priority
         self._watch = ContestWatch(slug)
         self._polls = 0
         self._pages: dict[Subscription, Version] = {}
@@ -85,7 +87,8 @@ class WatchedContest:
         while True:
             began = time.monotonic()
             is_regular = began >= due_at
-            is_answered = await self._poll(is_regular=is_regular)
+            with self._with_priority() if is_regular else nullcontext():
+                is_answered = await self._poll(is_regular=is_regular)
             # Only a regular poll checks everybody's access. Another one may not even ask the database.
             if is_regular:
                 if is_answered:

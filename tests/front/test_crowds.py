@@ -7,7 +7,7 @@ from itertools import count
 import pytest
 
 from config.server import mass_writing, shared_pages
-from config.server.mass_writing import WRITES_A_TURN, WritingRound
+from config.server.mass_writing import WRITES_A_TURN, Updates, WritingRound
 from config.server.server_sent import Connection, Event, Update, Version
 from config.server.shared_pages import SharedPages
 from contests.site.live.rows import RowsState
@@ -72,6 +72,30 @@ def test_runners_that_never_rest_do_not_stop_the_writing():
     asyncio.run(WritingRound(lambda: True).write(range(10 * WRITES_A_TURN), written.append))
 
     assert len(written) == 10 * WRITES_A_TURN
+
+
+def test_a_page_waits_until_all_updates_are_over_but_not_for_ever(monkeypatch):
+    async def has_passed():
+        updates = Updates()
+        with updates.under_way():
+            with updates.under_way():
+                page = asyncio.create_task(updates.let_pass())
+            await asyncio.sleep(0.01)
+            during = page.done()
+        await page
+        return during
+
+    monkeypatch.setattr(mass_writing, "LONGEST_WAIT_SECONDS", 600)
+    assert not asyncio.run(has_passed())
+
+    async def waits_in_vain():
+        updates = Updates()
+        with updates.under_way():
+            await updates.let_pass()
+            return True
+
+    monkeypatch.setattr(mass_writing, "LONGEST_WAIT_SECONDS", 0.01)
+    assert asyncio.run(waits_in_vain())
 
 
 def test_a_reader_that_falls_behind_skips_versions_and_a_ping_goes_with_the_next_event():
