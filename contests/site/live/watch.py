@@ -26,10 +26,12 @@ from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.scoreboard import has_table
 from runners.prepared import InArray, Parameter, prepared
 
-TEAMS_A_SECOND = 20
+TEAMS_A_SECOND = 50
 """So many teams' pages are checked in turn, for changes without an announcement: a place, or a ruling of the jury."""
 CHECK_SECONDS = (2, 28)
 """The shortest and the longest time between two such checks of one page."""
+MANY_TEAMS = 400
+"""From so many open pages of teams on, the time is always the longest."""
 WAITING_SPEEDUP = 5
 """A team that waits for a verdict is checked this many times as often, for its progress, but at most once a second."""
 MOST_TEAMS_A_POLL = 250
@@ -176,6 +178,8 @@ class ContestWatch:
         seconds = min(max(shortest, len(self._checked) / TEAMS_A_SECOND), longest)
         if any(in_part.is_waiting for in_part in own.sent):
             return max(1, seconds / WAITING_SPEEDUP)
+        if len(self._checked) >= MANY_TEAMS:
+            seconds = longest
         # Pages that were opened together must not be due together for ever.
         return seconds * random.uniform(0.8, 1)
 
