@@ -12,8 +12,8 @@ WRITES_A_TURN = 64
 GIVING_WAY_SECONDS = 0.03
 """All pauses of one round together. Runners that never rest must not hold up the readers either."""
 PAUSE_SECONDS = 0.001
-LONGEST_WAIT_SECONDS = 0.2
-"""A page waits no longer for the streams."""
+LONGEST_WAIT_SECONDS = 0.25
+"""From the beginning of an update. One that takes longer may be waiting for the database, and pages must not queue up behind it."""
 
 
 class Updates:
@@ -21,10 +21,13 @@ class Updates:
 
     def __init__(self) -> None:
         self._count = 0
+        self._began = 0.0
         self._none = asyncio.Event()
 
     @contextmanager
     def under_way(self) -> Iterator[None]:
+        if not self._count:
+            self._began = time.monotonic()
         self._count += 1
         self._none.clear()
         try:
@@ -36,9 +39,10 @@ class Updates:
 
     async def let_pass(self) -> None:
         """Wait until no update is under way, but not for long."""
-        if self._count:
+        left = self._began + LONGEST_WAIT_SECONDS - time.monotonic()
+        if self._count and left > 0:
             with suppress(TimeoutError):
-                await asyncio.wait_for(self._none.wait(), LONGEST_WAIT_SECONDS)
+                await asyncio.wait_for(self._none.wait(), left)
 
 
 class WritingRound:

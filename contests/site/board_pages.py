@@ -40,8 +40,13 @@ class BoardPage:
 
     @property
     def links(self) -> "PageLinks":
-        # A template remembers these by value. Without links, that must not keep a query which is as long as a reader likes.
-        query_string = self.query.urlencode() if self.search or self.page.has_other_pages() else ""
+        # A template remembers these if its output is short. So they must hold nothing of a long query that the output lacks.
+        query = self.query.copy()
+        for name in ("q", "page"):
+            query.pop(name, None)
+        if self.search:
+            query["q"] = self.search
+        query_string = query.urlencode() if self.search or self.page.has_other_pages() else ""
         return PageLinks(self.page.number, self.page.paginator.count, self.own_number, self.search, query_string)
 
     @property

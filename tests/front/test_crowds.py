@@ -88,14 +88,17 @@ def test_a_page_waits_until_all_updates_are_over_but_not_for_ever(monkeypatch):
     monkeypatch.setattr(mass_writing, "LONGEST_WAIT_SECONDS", 600)
     assert not asyncio.run(has_passed())
 
-    async def waits_in_vain():
+    async def waits_of_two_pages():
         updates = Updates()
         with updates.under_way():
             await updates.let_pass()
-            return True
+            await asyncio.sleep(0.01)
+            second = asyncio.create_task(updates.let_pass())
+            await asyncio.sleep(0)
+            return second.done()
 
-    monkeypatch.setattr(mass_writing, "LONGEST_WAIT_SECONDS", 0.01)
-    assert asyncio.run(waits_in_vain())
+    monkeypatch.setattr(mass_writing, "LONGEST_WAIT_SECONDS", 0.05)
+    assert asyncio.run(waits_of_two_pages()), "the waits behind a stuck update add up"
 
 
 def test_a_reader_that_falls_behind_skips_versions_and_a_ping_goes_with_the_next_event():

@@ -80,7 +80,7 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
 def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server):
     site = f"http://127.0.0.1:{server.port}"
     with ExitStack() as closing:
-        crowd = [closing.enter_context(socket.create_connection(("127.0.0.1", server.port))) for _ in range(CROWD)]
+        crowd = [closing.enter_context(socket.create_connection(("127.0.0.1", server.port), 60)) for _ in range(CROWD)]
         for line in crowd:
             line.sendall(b"GET /contests/cup/events?kind=scoreboard HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept-Encoding: gzip\r\n\r\n")
         assert {line.recv(12) for line in crowd} == {b"HTTP/1.1 200"}
