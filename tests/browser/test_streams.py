@@ -143,3 +143,13 @@ def test_a_hidden_tab_gives_up_its_stream_and_catches_up_when_it_is_shown(cup, b
 
     expect(page.locator("tbody .cell.solved")).to_have_count(2)
     assert_equal_to_fresh(page)
+
+
+def test_the_scoreboard_of_a_contest_that_was_hidden_says_that_it_is_old(cup, browser_of):
+    page = opened(browser_of(Role.PUBLIC, LAPTOP), "/scoreboard")
+    expect(page.locator("#offline")).to_be_hidden()
+
+    cup.activity.public = False
+    cup.activity.save()
+
+    page.get_by_text("You see the state of that moment.").wait_for()

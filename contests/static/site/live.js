@@ -183,12 +183,18 @@
       tell("disconnected", heardAt);
       return false;
     }
-    heard();
-    if (answer.status === 304) return true;
+    if (answer.status === 304) {
+      heard();
+      return true;
+    }
     const fresh = new DOMParser().parseFromString(text, "text/html");
     const now = fresh.getElementById("stream")?.dataset;
     // The login has ended, or the contest is hidden: the page keeps what it shows and what was typed.
-    if (!answer.ok || now?.kind !== page.kind) return false;
+    const isRefused = !answer.ok || now?.kind !== page.kind;
+    // But a scoreboard must not look current.
+    if (isRefused && isBoard) tell("disconnected", heardAt);
+    else heard();
+    if (isRefused) return false;
     if (now.stage !== page.stage) tell("stage");
     const isWhole = updateFrom(fresh);
     etag = isWhole ? (answer.headers.get("ETag") ?? "") : "";
