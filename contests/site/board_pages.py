@@ -47,7 +47,7 @@ class BoardPage:
         if self.search:
             query["q"] = self.search
         query_string = query.urlencode() if self.search or self.page.has_other_pages() else ""
-        return PageLinks(self.page.number, self.page.paginator.count, self.own_number, self.search, query_string)
+        return PageLinks(self.page.number, PAGE_SIZE, self.page.paginator.count, self.own_number, self.search, query_string)
 
     @property
     def own_number(self) -> int | None:
@@ -61,6 +61,7 @@ class PageLinks:
     """All that the search and the links to other pages depend on. `total` counts the teams that were found."""
 
     number: int
+    page_size: int
     total: int
     own_number: int | None
     search: str
@@ -68,7 +69,7 @@ class PageLinks:
 
     @property
     def page(self) -> "Page[int]":
-        return Paginator(range(self.total), PAGE_SIZE).page(self.number)
+        return Paginator(range(self.total), self.page_size).page(self.number)
 
     @property
     def query(self) -> QueryDict:
