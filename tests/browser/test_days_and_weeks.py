@@ -92,6 +92,8 @@ def add_problem(page, title, part, *, package=problem):
 
 def solve(page, letter, *points):
     """Send a program, let a machine give it these points for subtasks of 40 and 60, and return what the pupil reads."""
+    # After the clock was moved, the page could reload by itself in the middle of this.
+    page.reload()
     page.locator("#id_file").set_input_files({"name": f"{letter}.py", "mimeType": "text/plain", "buffer": f"# {new_id()}".encode()})
     with page.expect_response("**/submit"):
         page.get_by_role("button", name=f"Submit to {letter}").click()
