@@ -40,7 +40,10 @@ def logged_in(sessions: Sequence[str]) -> Iterator[tuple[str, int]]:
 
     Operators are left out, and so are accounts with the demo's password: only the application knows where their request came from.
     """
-    logins = {session: login for session, data in _sessions(list(sessions), timezone.now()) if (login := _login_in(data))}
+    logins = {}
+    for session, data in _sessions(list(sessions), timezone.now()):
+        if login := _login_in(data):
+            logins[session] = login
     accounts = {row[0]: Account(*row) for row in _accounts([login.account for login in logins.values()])}
     for session, login in logins.items():
         if login.account in accounts and _holds(login, accounts[login.account]):

@@ -55,6 +55,6 @@ def options_of(activity: Activity) -> ContestOptions:
 
 def is_class(activity: Activity | None) -> bool:
     """Return True for a class: it has pupils and a teacher, and no balloons, medals or ceremony."""
-    # A page asks dozens of times, and a contest without options is no class.
+    # A page asks dozens of times, and a contest without options is not a class.
     options = getattr(activity, "options", None)
     return options is not None and options.kind == ContestKind.CLASS

@@ -129,8 +129,11 @@ class Ranking(Sequence[Row]):
         new._guests = self._guests.changed(removed=_guest_merits(removed), added=_guest_merits(added))
         new._earlier, new._earlier_ranks = self._earlier, self._earlier_ranks
         # A new verdict leaves the earlier merits as they were.
-        if (gone_merits := _earlier_merits(removed)) != (come_merits := _earlier_merits(added)):
-            new._earlier, new._earlier_ranks = self._earlier.changed(removed=gone_merits, added=come_merits), {}
+        removed_merits = _earlier_merits(removed)
+        added_merits = _earlier_merits(added)
+        if removed_merits != added_merits:
+            new._earlier = self._earlier.changed(removed=removed_merits, added=added_merits)
+            new._earlier_ranks = {}
         new._candidates = dict(self._candidates)
         gone, come = _candidates_by_problem(removed), _candidates_by_problem(added)
         for problem in gone.keys() | come.keys():

@@ -19,8 +19,12 @@ def filled(template: str, language: str | None, values: Mapping[str, object]) ->
 
     `language` is the active one, or None for a template without words. Values are escaped unless they are marked as safe.
     """
-    given = {name: value if isinstance(value, SafeData) else html.escape(str(value)) for name, value in values.items() if value}
+    given = {name: _escaped(value) for name, value in values.items() if value}
     return SafeString(_pattern(template, language, tuple(given)).format_map(given))
+
+
+def _escaped(value: object) -> object:
+    return value if isinstance(value, SafeData) else html.escape(str(value))
 
 
 @cache

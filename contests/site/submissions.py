@@ -99,7 +99,8 @@ def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
     Only that one tells its place in line: each place costs a query, and a team can have a hundred submissions that wait.
     """
     unfinished = (sent for sent in shown if sent.state in (JobState.QUEUED, JobState.RUNNING))
-    jobs = [job for sent in unfinished if shows_verdict(sent) and (job := counting_job(sent))]
+    visible = filter(shows_verdict, unfinished)
+    jobs = [job for job in map(counting_job, visible) if job]
     prefetch_related_objects([job for job in jobs if job.state == JobState.RUNNING], "delivery_set")
     return min((job for job in jobs if job.state == JobState.QUEUED), key=lambda job: (job.priority, job.place), default=None)
 

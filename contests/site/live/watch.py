@@ -90,7 +90,9 @@ class ContestWatch:
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
         shared = [wanted for wanted in looked_at if not wanted.reader.team]
         found.refused.update(shared[MOST_BOARD_PAGES:])
-        allowed = [wanted for wanted in looked_at if wanted not in found.refused] if found.refused else looked_at
+        allowed = looked_at
+        if found.refused:
+            allowed = [wanted for wanted in looked_at if wanted not in found.refused]
         if len(shared) < len(looked_at):
             self._news = news_versions(contest)
         if is_regular and len(self._checked) > len(looked_at) - len(shared):
@@ -123,7 +125,7 @@ class ContestWatch:
         found.rows = self._rows(positions, snapshot)
 
     def _rows(self, positions: dict[BoardPageKey, Sequence[int]], snapshot: Snapshot) -> dict[BoardPageKey, RowsState]:
-        """Render the pages of each scoreboard together. What is no longer watched is forgotten."""
+        """Render the pages of each scoreboard together. Forget the scoreboards that nobody watches."""
         by_board = defaultdict(list)
         for key in positions:
             by_board[key.access, parsed(key.query).get("group"), key.language].append(key)
