@@ -13,9 +13,12 @@ from django.db import connection
 
 FOLDER = Path(__file__).parent.parent / "upgrade" / "releases"
 FIRST = "03d1a3d"
+SECOND = "db2938c"
 THIRD = "7b254ac5"
-RELEASES = [FIRST, "db2938c", THIRD]
-FROM_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
+FOURTH = "d5d9b8d5"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH]
+THIRD_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
+FOURTH_BACKUP = pytest.param(f"{FOURTH}-backup", marks=pytest.mark.slow)
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

@@ -9,11 +9,11 @@ from django.conf import settings
 from django.core.management import call_command
 from django.test import override_settings
 
-from tests.support.releases import FOLDER, FROM_BACKUP, RELEASES, new_database, restored, schema, using
+from tests.support.releases import FOLDER, FOURTH_BACKUP, RELEASES, THIRD_BACKUP, new_database, restored, schema, using
 from tests.support.template_database import template
 
 
-@pytest.fixture(scope="module", params=[*RELEASES, FROM_BACKUP])
+@pytest.fixture(scope="module", params=[*RELEASES, THIRD_BACKUP, FOURTH_BACKUP])
 def release(request, tmp_path_factory):
     name, _, from_backup = request.param.partition("-")
     folder = tmp_path_factory.mktemp(name)

@@ -12,9 +12,10 @@ from contests.standings import __main__ as standings
 from contests.submissions.erase import erase_participant
 from tests.support.checker import publish, seal_again
 from tests.support.contests import logged_in
-from tests.support.releases import FIRST
+from tests.support.releases import FIRST, FOURTH
 
 pytestmark = pytest.mark.slow
+PARTLY_EQUAL = 3
 
 
 @pytest.mark.django_db(transaction=True)
@@ -31,7 +32,9 @@ def test_each_publication_is_equal_to_its_download_and_to_an_export_after_a_team
         assert standings.main([str(results), str(download)]) == 0
         said = capsys.readouterr()
         assert (said.out.startswith("equal: "), said.err) == (True, "")
-        assert standings.main([str(results), str(export)]) == 0
+        # Only the download has the reports that prove the points of subtasks. Results from 0.3.1 on demand them.
+        needs_reports = (release.name, publication.activity.slug) == (FOURTH, "olympiad")
+        assert standings.main([str(results), str(export)]) == (PARTLY_EQUAL if needs_reports else 0)
 
 
 @pytest.mark.django_db(transaction=True)

@@ -14,7 +14,7 @@ from django.utils import timezone
 from contests.accounts import logins
 from contests.models import AccountOwner, Participant, Registration
 from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, UserFactory
-from tests.support.releases import RELEASES, restored, using
+from tests.support.releases import FIRST, SECOND, THIRD, restored, using
 
 pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
 
@@ -25,6 +25,7 @@ def owners():
     return dict(AccountOwner.objects.values_list("user__username", "organization__slug"))
 
 
+@pytest.mark.parametrize("release", [FIRST, SECOND, THIRD], indirect=True)
 def test_the_teams_of_a_release_belong_to_their_first_contest_s_organizer(release):
     with restored(release.name) as name, using(name):
         with connection.cursor() as cursor:
@@ -69,7 +70,7 @@ def store_accounts_of_every_origin():
 
 
 def test_having_added_an_account_later_does_not_make_an_organizer_its_owner():
-    with restored(RELEASES[-1]) as name, using(name):
+    with restored(THIRD) as name, using(name):
         call_command("migrate", verbosity=0)
         of_the_release = set(User.objects.values_list("username", flat=True))
         call_command("migrate", "contests", BEFORE_OWNERS, verbosity=0)

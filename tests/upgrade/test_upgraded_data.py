@@ -21,6 +21,7 @@ from judging.ledger.replay import Divergence, replay
 from judging.ledger.replay.export_file import read_anchors
 from judging.models import AuditResult, Job, Submission
 from runners import channel_keys
+from runners.agent.running import RUN_TYPE
 from runners.models import Pool
 from tests.support.contests import API, logged_in, program
 from tests.support.ledger import damage, diverged, records
@@ -128,7 +129,7 @@ def test_the_pages_show_old_data(release):
     assert [page for page in of_teams if team.get(page, follow=True).status_code != 200] == []
     assert [page for page in of_jury if director.get(page, follow=True).status_code != 200] == []
     assert ("without a ranking" in words(director.get(of_jury[1], follow=True))) is (release.name == FIRST)
-    history = " ".join(history_of(Submission.objects.filter(author=None).first().thread_id))
+    history = " ".join(history_of(Submission.objects.filter(thread__key="one").first().thread_id))
     assert "The lease was undone" in history
     assert "Its leases are used up" in history
 
@@ -144,7 +145,7 @@ def test_a_second_upgrade_record_cannot_move_a_job(release):
 
 
 def test_a_job_that_the_release_pruned_can_be_restored():
-    pruned = Submission.objects.get(jobs=None)
+    pruned = Submission.objects.exclude(lane__problem_type=RUN_TYPE).get(jobs=None)
 
     assert queue.restore(lanes=[pruned.lane_id]) == 1
     assert pruned.jobs.get().finished_at is not None

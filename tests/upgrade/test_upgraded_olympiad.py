@@ -18,12 +18,12 @@ from runners.database import database_now
 from tests.support.contest_api import Tool
 from tests.support.contests import API, logged_in
 from tests.support.reading import words
-from tests.support.releases import FROM_BACKUP, THIRD
+from tests.support.releases import THIRD, THIRD_BACKUP
 
 pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
-    pytest.mark.parametrize("release", [THIRD, FROM_BACKUP], indirect=True),
+    pytest.mark.parametrize("release", [THIRD, THIRD_BACKUP], indirect=True),
 ]
 
 

@@ -16,7 +16,7 @@ django.setup()
 
 # ruff: noqa: E402 - the models need Django set up
 from django.conf import settings
-from django.contrib.auth.models import Group
+from django.contrib.auth.models import Group, User
 from django.core.management import call_command
 from django.db import connection
 
@@ -24,23 +24,33 @@ from contests import clarifications, publishing
 from contests.access import Window
 from contests.accounts import openid
 from contests.api.icpc.keys import create_key
+from contests.comments import changes as comments
+from contests.comments.threads import Place
 from contests.importing import participant_import
 from contests.importing.problems import drop
-from contests.models import Activity, Round
+from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Feedback, Round
 from contests.pools.routing import assign
+from contests.runs.upkeep import prune_runs
 from contests.schedule import parts
 from contests.schedule.kinds import KINDS
+from contests.schedule.part_changes import SavePart
+from contests.schedule.store import change_times
 from contests.standings.awards import Medals
+from contests.standings.late import LatePenalty
 from contests.submissions import rulings
+from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.models import Lane, Problem, ProblemVersion
 from judging.queue.exclude import exclude
+from runners.agent.judging.details import EVIDENCE_ROLE
+from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Pool
 from tests import factories
 from tests.support import contests as people
-from tests.support import dropping, foreign_problems
+from tests.support import dropping, foreign_problems, other_systems, runs
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
+from tests.support.writing import Form
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 DECADES = settings.SESSION_COOKIE_AGE = int(settings.LIMITS.token.total_seconds())
@@ -103,6 +113,53 @@ def scored(team, where, *points):
     return sent
 
 
+def new_class(slug, **fields):
+    kind = KINDS["class"]
+    activity = factories.ActivityFactory(organization=school, slug=slug, scoring=kind.scoring, **fields)
+    kind.create_options(activity)
+    return activity
+
+
+def pupil(activity, login, name):
+    return factories.ParticipantFactory(activity=activity, user=people.account(login), name=name)
+
+
+def finish(runner, attachments, **report):
+    """Take the next job through the runners' API, attach these documents, and report."""
+    job = runner.claim()
+    for role, document in attachments.items():
+        content = document if isinstance(document, str) else json.dumps(document)
+        file = runner.upload(content.encode()).json()["id"]
+        assert runner.about(job, "files", fileId=file, name=role).status_code < 300
+    assert runner.about(job, "report", **report).status_code == 200
+
+
+def handed_in(team, where, source, *, name="main.py", language="python3", output="3\n"):
+    """Send a program, and report that it printed this for the sample 1 2. Only 3 is right."""
+    props = json.dumps({"type": "icpc@1", "language": language})
+    sent = people.send(factories.logged_in(team.user), where, source=source, name=name, props=props)
+    verdict, score = ("Accepted", 100) if output == "3\n" else ("Wrong answer", 0)
+    attachments = {"details": {"tests": [{"no": 1, "group": "sample", "status": verdict, "timeMs": 10}]}}
+    if not score:
+        texts = {"input": "1 2\n", "expected": "3\n", "output": output, "error": ""}
+        shown = {key: {"text": text, "size": len(text)} for key, text in texts.items()}
+        attachments[EVIDENCE_ROLE] = {"tests": [{"no": 1, "name": "sample/1", **shown}]}
+    finish(runs.connected(), attachments, verdict=verdict, score=score, maxScore=100)
+    return UUID(sent["id"])
+
+
+def ran(team, where, source, *, output, own=None, language="python3"):
+    """Start a run, report its transcript, and return its address."""
+    runner, letter = runs.connected(), where.assignment.slug
+    button = {"run": "samples"} if own is None else {"run": "input", "input": own}
+    form = {"code": source, "problem": letter, "page": letter, "language": language, **button}
+    answer = factories.logged_in(team.user).post(f"/contests/{where.activity.slug}/runs", form, headers=runs.FETCH)
+    assert answer.status_code == 303, answer.content
+    test = {"sample": 1 if own is None else None, "status": "Accepted", "output": {"text": output, "size": len(output)}}
+    finish(runner, {OUTPUT_ROLE: {"compilation": {"status": "ok"}, "tests": [test]}}, verdict=RAN)
+    return answer["Location"].partition("?")[0]
+
+
 call_command("migrate", verbosity=0)
 cursor.execute("SELECT pg_get_functiondef('judge_now'::regproc)")
 [CLOCK] = cursor.fetchone()
@@ -156,13 +213,14 @@ parts.save_part(day_2, title="Day 2", period=Window(march(6), march(7)), minutes
 day_1, day_2 = olympiad.rounds.all()
 ferry = dropped(day_1, "ferry.zip", with_subtasks(40, 60))
 total = dropped(day_2, "total.zip", foreign_problems.cms())
-# Two of the logins differ only in case.
 table = "login,name,password,group\n"
-for login, name in {"otters": "Otters", "Anna7": "Voles", "anna7": "Herons", "crows": "Crows"}.items():
+for login, name in {"otters": "Otters", "Anna7": "Voles", "herons": "Herons", "crows": "Crows"}.items():
     table += f"{login},{name},{people.PASSWORD}-{name},Year 9\n"
 lines = participant_import.read(table)
 participant_import.check(olympiad.id, lines, only=school.id)
 participant_import.take_in(olympiad.id, lines, only=school.id)
+# Up to 0.3.0, two logins could differ only in case.
+User.objects.filter(username="herons").update(username="anna7")
 otters, voles, herons, crows = olympiad.participants.order_by("number")
 openid.account_of({"iss": "https://login.example", "sub": "7", "preferred_username": "wren"})
 scorer = factories.box(problem_types=["icpc@1"])
@@ -188,6 +246,64 @@ api_key = create_key(olympiad, name="resolver", role="analyst")
 resolver = Tool(olympiad, "resolver", api_key)
 resolver.follow()
 
+# A class with a written problem. Its week ends on the 10th, and late work counts for three more days.
+course = new_class("course", public=True, opens_at=march(9), closes_at=march(13))
+week = Round(activity=course)
+late = LatePenalty(percent_per_day=10, days=3)
+change_times(course.id, SavePart(week.id, "Week 1", Window(march(9), march(10)), late=late))
+teachers_browser = factories.logged_in(teacher)
+written = Form(teachers_browser, "/admin/contest/course/problems/write").fill(title="Sum", text="Add $a$ and $b$.")
+written.row(1, input="1 2", output="3").row(2, input="2 2", output="4").fill(**{"starter-python": "# Read a and b."}).save()
+homework = people.Contest(course, course.rounds.get(), Assignment.objects.get(round__activity=course))
+names = {"ada": "Ada", "bob": "Bob", "cleo": "Cleo Miller", "dan": "Dan", "eve": "Eve Erased"}
+ada, bob, cleo, dan, eve = (pupil(course, login, name) for login, name in names.items())
+set_clock(9, hours=1)
+expired_run = ran(bob, homework, "print('an expired run')\n", own="an expired input\n", output="an expired output\n")
+commented = handed_in(ada, homework, runs.ADD)
+handed_in(cleo, homework, "print(4)  # by Cleo\n", name="cleo_miller_7b.py", output="4\n")
+handed_in(dan, homework, runs.ADD)
+set_clock(11, hours=1)
+assert prune_runs() == 1
+handed_in(bob, homework, runs.ADD)
+sample_run = ran(ada, homework, runs.ADD, output="3\n")
+own_run = ran(ada, homework, runs.ADD, own="20 22\n", output="42\n")
+ran(eve, homework, "print('an erased run')\n", own="an erased input\n", output="an erased output\n")
+handed_in(eve, homework, "print('an erased program')\n", name="eve_erased_7b.py", output="an erased answer\n")
+comments.comment(ContestSubmission.objects.get(id=commented), Place(1, 1), "Give the numbers names.", by=f"user:{teacher.id}")
+comments.answer(ContestSubmission.objects.get(id=commented), Place(1, 1), "I will call them a and b.")
+renaming = {"name": "Pupil 3", "number": cleo.number or "", "reason": "asked for it"}
+assert teachers_browser.post(f"/admin/contests/participant/{cleo.id}/adjust/", renaming).status_code == 302
+rulings.disqualify(dan.id, by="user:1", reason="Cheating")
+erased = eve.id
+erase_participant(erased, by="user:1", reason="asked for it")
+set_clock(14)
+call_command("audit")
+marked = publishing.publish(course.id, **BY)
+
+# An exam that has not ended. Its second problem comes from UOJ, and has a grader that prints a token.
+exam = new_class("exam", opens_at=march(15), closes_at=march(15) + timedelta(seconds=DECADES))
+ContestOptions.objects.filter(activity=exam).update(feedback=Feedback.EXAM)
+paper = Round.objects.create(activity=exam, title="Paper")
+question = dropped(paper, "question.zip", runs.SUM)
+with_token = other_systems.uoj("with_implementer on\ntoken abc123\nn_ex_tests 1\nn_sample_tests 1\n") | {
+    "ex_t1.in": "1 2\n",
+    "ex_t1.out": "3\n",
+    "chk.cpp": '#include "testlib.h"\nint main(int n, char **v) { registerTestlibCmd(n, v); quitf(_ok, "ok"); }\n',
+    "require/implementer.cpp": '#include <cstdio>\nint add(int, int);\nint main() { printf("abc123\\n%d\\n", add(1, 2)); }\n',
+}
+graded = dropped(paper, "graded.zip", with_token)
+candidate = factories.ParticipantFactory(activity=exam, user=ada.user, name="Ada")
+set_clock(15, hours=1)
+withheld = handed_in(candidate, question, runs.ADD)
+wrong = "int add(int a, int b) { return a - b; }\n"
+token_submission = handed_in(candidate, graded, wrong, name="add.cpp", language="cpp", output="abc123\n-1\n")
+token_run = ran(candidate, graded, wrong, language="cpp", output="abc123\n-1\n")
+
+# A drop that waits for the worker.
+spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
+dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
+assert not Assignment.objects.filter(round__activity=spring).exists()
+
 # A running contest: a rejudging on hold, a held job, and one that waits behind it.
 running = contest("running", grain="contestant")
 green = people.participant(running, "green")
@@ -207,6 +323,7 @@ dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000
 (folder / "database.sql").write_text(re.sub(r"(?m)^\\(un)?restrict .*\n", "", dump))
 (folder / "results.json").write_text(published.document)
 (folder / "olympiad.json").write_text(awarded.document)
+(folder / "course.json").write_text(marked.document)
 call_command("backup", folder / "backup.zip")
 facts = {
     "password": people.PASSWORD,
@@ -224,6 +341,14 @@ facts = {
     "waiting": waiting,
     "api_key": api_key,
     "feed_token": resolver.token,
+    "commented": commented,
+    "sample_run": sample_run,
+    "own_run": own_run,
+    "expired_run": expired_run,
+    "erased": erased,
+    "withheld": withheld,
+    "token_submission": token_submission,
+    "token_run": token_run,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)
