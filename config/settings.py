@@ -116,6 +116,7 @@ MIDDLEWARE = [
     "django_otp.middleware.OTPMiddleware",
     "contests.login.LoginPolicy",
     "django.contrib.messages.middleware.MessageMiddleware",
+    "contests.site.not_done.NotDone",
     "config.admin_site.site.MessagesForPages",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     "config.admin_site.site.ContentSecurity",

@@ -14,7 +14,8 @@ from django.contrib.auth.hashers import UNUSABLE_PASSWORD_PREFIX
 from django.contrib.auth.models import User
 from django.db import transaction
 from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect, render
+from django.shortcuts import redirect
+from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from unfold.widgets import BASE_INPUT_CLASSES
@@ -74,7 +75,7 @@ def create(request: HttpRequest) -> HttpResponse:
 
 def _page(request: HttpRequest, form: AdministratorForm | None) -> HttpResponse:
     context = admin.site.each_context(request) | {"form": form, "title": "Create the administrator"}
-    return render(request, "admin/first_administrator.html", context, status=HTTPStatus.OK if form else HTTPStatus.NOT_FOUND)
+    return TemplateResponse(request, "admin/first_administrator.html", context, status=HTTPStatus.OK if form else HTTPStatus.NOT_FOUND)
 
 
 def _is_valid(token: str) -> bool:

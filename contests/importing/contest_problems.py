@@ -37,6 +37,7 @@ class PreparedProblem:
     format: str
     doubt: str
     passed_over: tuple[str, ...]
+    is_read_as_ever: bool = False
 
     @property
     def seconds(self) -> float | None:
@@ -117,6 +118,7 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             format=str(format_of(found.folder) or ""),
             doubt=found.doubt,
             passed_over=found.passed_over,
+            is_read_as_ever=found.is_read_as_ever,
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:

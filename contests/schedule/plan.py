@@ -18,7 +18,7 @@ from judging.text import many
 class Consent:
     """What the sender of a change has confirmed.
 
-    `seen` is the mark of the plan that a dialog showed. A program has seen none, and agrees to what its request names.
+    `seen` is the mark of the plan that a dialog showed. A program has seen none, and agrees to whatever its request does.
     `accepted_loss` is such a program's way to agree that so many submissions stop counting.
     """
 
@@ -136,8 +136,8 @@ class Plan:
             return True
         if consent.seen:
             return not self.warnings or consent.seen == self.mark
-        is_loss_accepted = not self.stop_counting or consent.accepted_loss == len(self.stop_counting)
-        return is_loss_accepted and not self.has_side_effects
+        # Programs were never asked about anything else, and must keep working.
+        return not self.stop_counting or consent.accepted_loss == len(self.stop_counting)
 
 
 def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubmission], now: datetime) -> Plan:

@@ -114,7 +114,7 @@ def test_theirs_and_a_made_up_one_are_one_answer(world, role):
         of_theirs, of_nothing = (asked(client, method, place, ids) for ids in (there, nothing))
 
         assert said(of_theirs, *there.values(), row) == said(of_nothing, *nothing.values()), (method, place)
-        assert of_theirs.status_code in {302, 403, 404, 405}, (method, place)
+        assert of_theirs.status_code in {302, 403, 404, 405, 422}, (method, place)
 
 
 @pytest.mark.slow

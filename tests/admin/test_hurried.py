@@ -74,7 +74,7 @@ def test_a_tick_that_is_no_key_is_a_bad_request_on_every_page(client, tick_):
         if page.get_actions(type("Asked", (), {"user": User.objects.get(username="root"), "GET": {}})()):
             address = reverse(f"admin:{model._meta.app_label}_{model._meta.model_name}_changelist")
             answer = client.post(address, {"action": "x", "_selected_action": [tick_]})
-            assert answer.status_code in {400, 302}, address
+            assert answer.status_code in {400, 422}, address
             assert answer.status_code == 400 or tick_ == "1", address
 
 
@@ -229,7 +229,7 @@ def test_an_open_quote_swallows_no_line_that_follows(client, activity):
 def test_a_hostile_file_is_told_by_its_faults(client, activity, raw, fault):
     answer = take_in(client, activity, sure="on", file=SimpleUploadedFile("teams.csv", raw))
 
-    assert answer.status_code == 200
+    assert answer.status_code == 422
     assert fault in words(answer)
     assert not Participant.objects.exists()
 

@@ -50,7 +50,7 @@ def test_an_account_that_is_no_operator_stays_out(db):
 
     answer = log_in(client, username="student")
 
-    assert answer.status_code == 200
+    assert answer.status_code == 422
     assert not inside(client)
 
 

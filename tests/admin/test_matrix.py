@@ -301,10 +301,11 @@ def test_acts_ask_those_who_are_in_the_table_and_do_nothing_without_a_reason(sce
             address = act_address(label, act)
             if address is None:
                 continue
-            found = {client.get(address).status_code}
+            found, right = [client.get(address).status_code], [200 if role in who else 403]
             if role not in who or act not in NO_QUESTION.get(label, ()):
-                found.add(client.post(address, {}).status_code)
-            if found != {200 if role in who else 403}:
+                found.append(client.post(address, {}).status_code)
+                right.append(422 if role in who else 403)
+            if found != right:
                 wrong[label, act] = found
 
     assert wrong == {}
@@ -337,7 +338,7 @@ def test_acts_on_everything_listed_are_for_those_who_are_in_the_table(scene, cli
     posted = {name: client.post(reverse(f"admin:{name}"), {}).status_code for name in ON_ALL if name != "judging_submission_sources"}
 
     assert found == {name: 200 if role in who else 403 for name, who in ON_ALL.items()}
-    assert posted == {name: 200 if role in ON_ALL[name] else 403 for name in posted}
+    assert posted == {name: 422 if role in ON_ALL[name] else 403 for name in posted}
 
 
 def test_sources_are_read_by_those_who_read_sources(scene, client, role):

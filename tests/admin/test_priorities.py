@@ -56,8 +56,8 @@ def test_what_is_listed_is_moved_and_nothing_else(client, three):
 
 
 def test_nothing_moves_without_a_reason_or_a_class(client, three):
-    assert move(client, reason="").status_code == 200
-    assert move(client, priority="").status_code == 200
+    assert move(client, reason="").status_code == 422
+    assert move(client, priority="").status_code == 422
     assert classes(three) == [1, 1, 1]
 
 

@@ -127,7 +127,7 @@ def test_one_submission_is_rejudged_in_the_class_that_was_chosen(client, box):
 def test_what_is_not_said_properly_is_asked_again(client, box, bad):
     judged(box, "Accepted")
 
-    assert begin(client, **bad).status_code == 200
+    assert begin(client, **bad).status_code == 422
     assert not Rejudging.objects.exists()
 
 

@@ -114,11 +114,11 @@ def test_parts_that_keep_their_dates_must_still_fit(start, client):
     assert places() == [(None, 4 * HOUR), (23 * HOUR, None)]
 
 
-def test_a_start_in_the_past_opens_a_later_day_only_after_asking_even_a_program(cup, start, client):
+def test_a_start_in_the_past_opens_a_later_day_only_after_asking(cup, start, client):
     fields = {"title": "Cup", "opens_at": typed(start - 26 * HOUR), "length": "29:00"}
 
     assert "Problems A, B open now." in said(client.get(dialog("change-times"), fields | {"preview": 1}))
-    assert "Problems A, B open now." in said(client.post(dialog("change-times"), fields))
+    assert "Problems A, B open now." in said(client.post(dialog("change-times"), fields | {"seen": "none"}))
     assert readable(cup) == ""
 
     confirmed(client, dialog("change-times"), **fields)
@@ -205,7 +205,9 @@ def test_copied_problems_that_open_now_are_named_first(cup, start, client, clock
     other = RoundFactory(activity=ActivityFactory(slug="other")).activity
     address = dialog("copy-problems", other)
 
-    assert "Problems A, B open now." in said(client.post(address, {"source": cup.activity.id})), "B is secret where it comes from"
+    assert "Problems A, B open now." in said(client.post(address, {"source": cup.activity.id, "seen": "none"})), (
+        "B is secret where it comes from"
+    )
     assert not other.rounds.get().assignments.exists()
     confirmed(client, address, source=cup.activity.id, with_parts="")
     assert other.rounds.get().assignments.count() == 2
@@ -222,7 +224,7 @@ def test_end_now_keeps_the_board_frozen_when_the_reveal_was_set_to_the_end(cup, 
 
 
 @pytest.mark.parametrize("way", ["a shorter contest", "less extra time"])
-def test_frozen_results_are_not_revealed_as_a_side_effect(cup, client, clock, way):
+def test_a_page_asks_before_it_reveals_frozen_results_and_a_program_is_obeyed(cup, client, clock, way):
     cup.at("frozen")
     cup.judged(cup.otters, "Accepted")
     clock.forward(minutes=30)
@@ -232,10 +234,14 @@ def test_frozen_results_are_not_revealed_as_a_side_effect(cup, client, clock, wa
         send(client, address, minutes=300)
         clock.forward(hours=2)
 
-    asked = client.post(address, filled(client.get(address)) | fields | {"seen": "", "reason": "A program"})
+    asked = send(client, address, **fields)
 
+    assert asked.status_code == 422
     assert "The freeze ends now, and reveals the results of 1 submission." in said(asked)
     assert is_frozen(Activity.objects.get(), at=clock.now())
+
+    assert send(client, address, **fields, seen="").status_code == 302
+    assert not is_frozen(Activity.objects.get(), at=database_now())
 
 
 def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, clock):

@@ -142,7 +142,7 @@ def test_published_passwords_and_their_sessions_work_on_this_machine_only(db, cl
     UserFactory(username=name, password=password, superuser=True)
 
     assert log_in(client, name, password, **origin) == 401
-    assert client.post("/admin/login/", {"username": name, "password": password}, **origin).status_code == 200
+    assert client.post("/admin/login/", {"username": name, "password": password}, **origin).status_code == 422
     assert log_in(client, name, password, HTTP_HOST="127.0.0.1:8000") == 200
     assert client.get("/api/v1/runners", **origin).status_code == 401
     assert client.get("/admin/", **origin)["Location"].startswith("/admin/login/")

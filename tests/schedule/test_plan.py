@@ -76,7 +76,7 @@ def test_a_plan_names_what_the_pages_will_show(seed):
             assert parts_outside(plan.after) == []
             assert opened <= {one.problem.letter for one in plan.opened}
             assert not (opened or is_revealed) or not plan.is_confirmed_by(Consent("another plan"))
-            assert not is_revealed or isinstance(change, Reveal) or not plan.is_confirmed_by(Consent())
+            assert plan.is_confirmed_by(Consent()) is not bool(plan.stop_counting)
             assert plan.is_confirmed_by(Consent(plan.mark))
             schedule, saved = plan.after, saved + 1
 

@@ -152,10 +152,10 @@ def test_registration_is_off_until_an_administrator_opens_it(chief, client):
 def test_registration_by_code_needs_the_code(client):
     code = registration.set_mode("code").code
 
-    assert [client.post("/register", PUPIL | {"code": typed}).status_code for typed in ("", CODE, code)] == [200, 200, 302]
+    assert [client.post("/register", PUPIL | {"code": typed}).status_code for typed in ("", CODE, code)] == [422, 422, 302]
 
 
-@pytest.mark.parametrize(("decision", "status"), [("approve", 302), ("decline", 200)])
+@pytest.mark.parametrize(("decision", "status"), [("approve", 302), ("decline", 422)])
 def test_an_account_that_needs_approval_waits_for_the_decision(chief, client, decision, status):
     registration.set_mode("approval")
     banned = UserFactory(is_active=False)

@@ -40,7 +40,8 @@ def watch_consoles(*pages):
     errors = []
 
     def collect(message):
-        if message.type == "error":
+        # A form that comes back has the status 422, and the browser logs it.
+        if message.type == "error" and "status of 422" not in message.text:
             errors.append(f"{message.location['url']}: {message.text}")
 
     for page in pages:

@@ -11,6 +11,7 @@ from contests.admin.shared.page import contest_page, note, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.api.icpc.keys import create_key
 from contests.models import Activity, KeyRole
+from contests.site.not_done import IS_DONE
 from contests.site.viewer import Viewer
 
 READ = ("judging.view_submission", READ_SOURCE, "contests.view_clarification")
@@ -45,7 +46,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if form.is_valid():
         made, form = _create(request, contest, **form.cleaned_data), KeyForm()
     address = request.build_absolute_uri(reverse("ccs_contest", args=[contest.slug]))
-    facts = {"form": form, "made": made, "address": address, "keys": contest.api_keys.order_by("name")}
+    facts = {"form": form, "made": made, IS_DONE: bool(made), "address": address, "keys": contest.api_keys.order_by("name")}
     return shown(request, "operators/contest/api_keys.html", viewer, "Contest API", **facts)
 
 

@@ -109,8 +109,9 @@ class Importing(Dialog):
     def _is_unseen(self, said: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
         if self.is_link or said.get("file"):
             return True
-        # A program may confirm a dropped ZIP without asking for its preview, but not a guess in it.
-        return not was_shown and any(problem.doubt for problem in reading.problems.ready)
+        # A program may confirm a dropped ZIP without asking for its preview, but not a guess that 0.3.0 did not make.
+        guesses = [problem for problem in reading.problems.ready if problem.doubt and not problem.is_read_as_ever]
+        return not was_shown and bool(guesses)
 
     def _kept_file(self, token: str) -> StoredFile | None:
         with suppress(signing.BadSignature):

@@ -10,12 +10,14 @@ from django.shortcuts import get_object_or_404
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
+from contests.admin.problems import list_view
 from contests.admin.problems.list_view import ADD, back_to_list, require
-from contests.admin.shared.page import contest_page, note
+from contests.admin.shared.page import Answer, contest_page, note
 from contests.importing.drops import states
 from contests.importing.drops.receiving import Upload, receive_files
 from contests.importing.drops.running import confirm_and_import, import_now
 from contests.models import Assignment, Drop, DropCandidate, DropPurpose
+from contests.site.not_done import NOT_DONE
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
 from judging.text import storable
@@ -25,7 +27,7 @@ VIEW = "contests.view_assignment"
 
 @require_POST
 @contest_page(VIEW)
-def add(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+def add(request: HttpRequest, viewer: Viewer) -> Answer:
     """Store the dropped files. The page is answered at once; a program that does not ask for that waits for the import."""
     require(request, ADD)
     is_script = "X-Requested-With" in request.headers
@@ -34,7 +36,13 @@ def add(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     wanted = request.POST.get("part") or only_part
     if wanted in parts or not (wanted or parts):
         part_id = UUID(wanted) if wanted else None
-        _receive(request, viewer, part_id, in_background=is_script or "background" in request.POST)
+        in_background = is_script or "background" in request.POST
+        drops = _receive(request, viewer, part_id, in_background=in_background)
+        if not in_background and not DropCandidate.objects.filter(drop__in=drops).exclude(assignment=None).exists():
+            # The list says why nothing was imported.
+            refused = list_view.page(request, viewer.contest.slug)
+            refused.status_code = NOT_DONE
+            return refused
     else:
         messages.error(request, "Nothing was added. Choose the part that gets the problems, and drop the files again.")
     back = back_to_list(request, viewer)
@@ -42,7 +50,7 @@ def add(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     return HttpResponse(status=204, headers={"Location": back["Location"]}) if is_script else back
 
 
-def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_background: bool) -> None:
+def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_background: bool) -> list[Drop]:
     assert isinstance(request.user, User)
     uploads = [Upload(file.name or "package.zip", file.file) for file in request.FILES.getlist("package") if file.file]
     like = Drop(contest=viewer.contest, user=request.user, purpose=DropPurpose.PROBLEMS, part_id=part_id)
@@ -50,6 +58,7 @@ def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_b
     if not in_background:
         for drop in drops:
             import_now(drop)
+    return drops
 
 
 @require_POST

@@ -24,6 +24,8 @@ def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFil
     if drop.state == DropState.WAITING:
         return f"{name} was uploaded as the next package of problem {problem.slug}."
     if drop.state == DropState.ASKING:
+        if not in_background:
+            raise PackageRefused(f"Assize had to guess what {name} holds. Confirm its reading on the page of problem {problem.slug}.")
         return f"Assize had to guess what {name} holds. Problem {problem.slug} keeps its package until you confirm on its page."
     # The dialog tells the result, so the pages need not.
     result = drop.candidates.last()

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable
 from contextlib import suppress
+from dataclasses import replace
 from pathlib import Path
 
 from django.contrib.admin.models import CHANGE, LogEntry
@@ -38,8 +39,11 @@ CANDIDATE_STATES = {
 }
 
 
-def import_problems_of(drop: Drop, upload: Path) -> None:
-    """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal."""
+def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False) -> None:
+    """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal.
+
+    A program that waits for the import also gets the guesses that 0.3.0 made without asking.
+    """
     search = Search()
     with search.readings_of(upload, name=drop.name) as readings:
         if drop.candidates.exists():
@@ -47,10 +51,17 @@ def import_problems_of(drop: Drop, upload: Path) -> None:
             for imported in drop.candidates.exclude(assignment=None):
                 _measure(imported)
         else:
-            _record(drop, readings, search)
+            _record(drop, _without_old_questions(readings) if for_program else readings, search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
             _import(drop, candidate, by_key.get(candidate.key))
+
+
+def _without_old_questions(readings: Readings) -> Readings:
+    """Settle the guesses that 0.3.0 made too: they lose their doubts, and their rivals are left out."""
+    rivals = {key for found in readings.candidates if found.is_read_as_ever for key in found.excludes}
+    kept = [found for found in readings.candidates if found.key not in rivals]
+    return Readings([replace(found, doubt="") if found.is_read_as_ever else found for found in kept])
 
 
 def _record(drop: Drop, readings: Readings, search: Search) -> None:

@@ -61,7 +61,8 @@ def import_now(drop: Drop) -> None:
     unfinished = Drop.objects.filter(contest=drop.contest_id, state__in=IN_PROGRESS)
     try:
         while unfinished.filter(id=drop.id).exists():
-            _run(unfinished.first() or drop)
+            oldest = unfinished.first() or drop
+            _run(oldest, for_program=oldest.id == drop.id)
     except Refusal as refusal:
         _fail_now(drop, refusal.detail)
     except Exception:
@@ -77,7 +78,7 @@ def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User) -> None:
         import_drops.defer(contest=str(drop.contest_id))
 
 
-def _run(drop: Drop) -> None:
+def _run(drop: Drop, *, for_program: bool = False) -> None:
     """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable; then it can be run again."""
     try:
         with one_transaction():
@@ -88,7 +89,7 @@ def _run(drop: Drop) -> None:
             if drop.purpose == DropPurpose.CONTEST:
                 read_contest_drop(drop, path)
             else:
-                import_problems_of(drop, path)
+                import_problems_of(drop, path, for_program=for_program)
     except states.DropEnded:
         return
     except (StorageBusy, StorageUnavailable):

@@ -71,14 +71,14 @@ def drop(
 ) -> Iterator[Outcome]:
     """Add each problem to `part`, by default the first, or replace it. Once its part has begun, only `after_start` allows replacing.
 
-    A problem in doubt is only described, unless `accept_guesses` confirms the best reading.
+    A problem in doubt is only described, unless `accept_guesses` confirms the best reading, or 0.3.0 read it in the same way.
     """
     search = Search()
     with search.readings_of(source, name=name) as readings:
         for found in readings.candidates:
             if not found.ticked:
                 yield Outcome(found.key, State.SKIPPED, reason=_describe(found))
-            elif found.doubt and not accept_guesses:
+            elif found.stops_a_program and not accept_guesses:
                 yield Outcome(found.key, State.UNCONFIRMED, reason=_describe(found))
             else:
                 yield _add(contest, found, after_start=after_start, part=part)

@@ -7,6 +7,7 @@ and has a doubt for the director. Whatever has tests and is not a candidate is n
 2. `joining` adds the built tests and the statements that lie elsewhere.
 3. `copies` unticks the copies.
 4. `naming` gives names and titles.
+5. `earlier_reading` marks the guesses that a program need not confirm.
 """
 
 import os
@@ -21,6 +22,7 @@ from contests.errors import PackageRefused
 from contests.importing.formats import Format
 from contests.importing.formats.fps_files import is_fps, split
 from contests.importing.problems.copies import mark_copies
+from contests.importing.problems.earlier_reading import read_alike
 from contests.importing.problems.found import Found, Readings
 from contests.importing.problems.joining import Documents, join_built_tests, join_statements
 from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
@@ -50,6 +52,9 @@ class Search:
     usage: Usage = field(default_factory=Usage)
     count: int = 0
     _documents: Documents = field(default_factory=list, init=False)
+    _top: Path = field(default_factory=Path, init=False)
+    _inner_zips: dict[Path, Path] = field(default_factory=dict, init=False)
+    """The folder into which each ZIP inside the drop was unpacked."""
 
     def problems_in(self, source: Source, *, name: str = "") -> Generator[Found, None, None]:
         """Yield the best reading: the problems in their order, each under a name of its own. The folders exist until it ends."""
@@ -90,6 +95,9 @@ class Search:
         places = [place for place in places if place not in exports]
         is_folder = isinstance(source, Path) and source.is_dir()
         give_titles(places, top=name if is_folder else PurePosixPath(name).stem.strip(". ")[:60] or "problem")
+        if guesses := [place for place in places if place.doubt]:
+            for place in read_alike(guesses, self._top, self._inner_zips):
+                place.is_read_as_ever = True
         return places
 
     def _open(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace, *, depth: int) -> list[Place]:
@@ -103,6 +111,10 @@ class Search:
         else:
             root, archive = workspace.cleanup.enter_context(unpacked(source, name=name, usage=self.usage)), source
             depth += 1
+        if not path.parts:
+            self._top = root
+        elif isinstance(source, Path):
+            self._inner_zips[source] = root
         walk = Walk(root, path, workspace, self.skipped, self.contest_files)
         only_problem = walk.only_problem() if archive else None
         places = walk.places()
@@ -206,6 +218,7 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             usage,
             key=keys[place],
             doubt=place.doubt,
+            is_read_as_ever=place.is_read_as_ever,
             ticked=place.ticked,
             excludes=frozenset(excluded[place]),
             passed_over=tuple(place.passed_over),

@@ -31,6 +31,9 @@ class Found:
     doubt: str = ""
     """The reason to ask the director. It is empty for a recognised problem."""
 
+    is_read_as_ever: bool = False
+    """True if it has a doubt, but 0.3.0 imported the same folder without asking. A program still gets it imported."""
+
     ticked: bool = True
     """True if it is part of the best reading."""
 
@@ -42,6 +45,11 @@ class Found:
 
     title: str = ""
     """Set only where the folder's own name would be the title and says nothing, as with `src`."""
+
+    @property
+    def stops_a_program(self) -> bool:
+        """Return True if even a program, which cannot be asked, must confirm it."""
+        return bool(self.doubt) and not self.is_read_as_ever
 
 
 @dataclass(frozen=True, slots=True)

@@ -42,6 +42,14 @@
     event.detail.shouldSwap = false;
     location.reload();
   });
+  // A dialog that did nothing comes back with this status, and says why.
+  const NOT_DONE = 422;
+  document.addEventListener("htmx:beforeSwap", ({ detail }) => {
+    const isDialog = detail.xhr.status === NOT_DONE && detail.xhr.responseText.includes('id="dialog"');
+    if (!isDialog) return;
+    detail.shouldSwap = true;
+    detail.isError = false;
+  });
   // A dialog that got no answer, or a refusal, must not look as if nothing had been asked.
   function tellInDialog(dialog, status) {
     const said = dialog.querySelector("[data-unanswered]") ?? document.createElement("p");

@@ -1,0 +1,117 @@
+"""A POST that did nothing has an error status, and what worked with a release is still done."""
+
+import io
+
+import pytest
+from django.core.management import call_command
+from django.core.management.base import CommandError
+from django.test import Client
+
+from contests.models import Assignment, Participant
+from tests import factories
+from tests.support.dropping import drop, drop_from_page, problem, under
+from tests.support.reading import words
+from tests.support.tasks import run_tasks
+
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+BROWSER = {"Accept": "text/html,*/*"}
+
+
+def pairs(*names):
+    return {f"{name}.{ending}": f"{name} {ending}\n" for name in names for ending in ("in", "out")}
+
+
+ONLY_SAMPLES = pairs("sample1", "sample2")
+
+
+@pytest.fixture
+def contest():
+    return factories.ActivityFactory(slug="cup")
+
+
+@pytest.fixture
+def client(contest):
+    return factories.logged_in(factories.UserFactory(superuser=True))
+
+
+def test_every_kind_of_form_that_comes_back_has_an_error_status(client, contest):
+    team = factories.ParticipantFactory(activity=contest)
+    of_contest = f"/admin/contests/activity/{contest.id}"
+    posts = {
+        f"{of_contest}/change-times/": {"title": ""},
+        f"{of_contest}/change/": {"slug": ""},
+        f"/admin/contests/participant/{team.id}/reinstate/": {"reason": "It was never disqualified"},
+        "/admin/contests/activity/add/": {"title": ""},
+        "/admin/contest/cup/settings/": {"feedback": "unknown"},
+        "/admin/contest/cup/settings/api/": {"name": "no key"},
+        "/admin/contest/cup/problems/write": {"title": ""},
+        "/admin/contest/cup/problems/add": {},
+        "/admin/password_change/": {"old_password": "wrong"},
+    }
+
+    statuses = {address: client.post(address, fields).status_code for address, fields in posts.items()}
+
+    assert statuses == dict.fromkeys(posts, 422)
+    assert Participant.objects.count() == 1
+    assert Client().post("/login", {"username": "nobody", "password": "wrong"}).status_code == 422
+
+
+def test_a_page_that_shows_a_new_secret_is_a_success(client):
+    made = client.post("/admin/contest/cup/settings/api/", {"name": "resolver", "role": "analyst"})
+
+    assert made.status_code == 200
+
+
+def test_a_complaint_for_the_next_page_leads_only_a_browser_there(client, contest):
+    for title in ("One", "Two"):
+        factories.RoundFactory(activity=contest, title=title, position=len(contest.rounds.all()) + 1)
+
+    for_program = client.post("/admin/contest/cup/problems/add")
+    for_browser = client.post("/admin/contest/cup/problems/add", headers=BROWSER)
+
+    assert (for_program.status_code, for_browser.status_code) == (422, 302)
+    assert words(for_program).startswith("Nothing was added. Choose the part")
+
+
+@pytest.mark.parametrize(
+    ("files", "doubt"),
+    [
+        (ONLY_SAMPLES, "All its tests are named as samples."),
+        (under("inner/moat", ONLY_SAMPLES), "All its tests are named as samples."),
+        (pairs("sum1", "sum2", "max1", "max2"), "could be one problem"),
+    ],
+)
+def test_the_command_imports_a_guess_that_an_earlier_release_made_and_prints_the_doubt(contest, tmp_path, files, doubt):
+    write(tmp_path / "moat", files)
+
+    call_command("import_problems", "cup", str(tmp_path / "moat"), stdout=(out := io.StringIO()))
+
+    assert out.getvalue().startswith("Added: A moat: ")
+    assert doubt in out.getvalue().splitlines()[0]
+    assert Assignment.objects.count() == 1
+
+
+def test_the_command_still_stops_at_another_reading(contest, tmp_path):
+    # 0.3.0 took these for one problem.
+    write(tmp_path / "round", pairs("a1", "a2", "b1", "b2") | {"a.md": "First", "b.md": "Second"})
+
+    with pytest.raises(CommandError, match="add --accept-guesses"):
+        call_command("import_problems", "cup", str(tmp_path / "round"), stdout=io.StringIO())
+
+    assert not Assignment.objects.exists()
+
+
+def test_a_program_s_drop_is_imported_as_ever_and_the_page_s_is_asked_about(client, contest):
+    drop_from_page(client, contest, {name: text.encode() for name, text in ONLY_SAMPLES.items()})
+    run_tasks()
+    assert not Assignment.objects.exists()
+
+    assert drop(client, contest, moat=ONLY_SAMPLES, sum=problem("Sum")).status_code == 200
+
+    assert Assignment.objects.count() == 2
+
+
+def write(folder, files):
+    for name, text in files.items():
+        (folder / name).parent.mkdir(parents=True, exist_ok=True)
+        (folder / name).write_text(text)
