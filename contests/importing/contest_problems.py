@@ -14,7 +14,7 @@ from contests.importing.problems.limits import points_of, set_limits
 from contests.importing.problems.listing import Entry, entries_in
 from contests.models import Activity, Assignment
 from contests.models.external_ids import keep_problem_id
-from contests.problems import packages
+from contests.problems import hidden_output, packages
 from contests.problems.statements import statement_of
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB
@@ -38,6 +38,7 @@ class PreparedProblem:
     doubt: str
     passed_over: tuple[str, ...]
     is_read_as_ever: bool = False
+    hides_output: bool = False
 
     @property
     def seconds(self) -> float | None:
@@ -119,6 +120,7 @@ def _add(problems: ContestProblems, found: Found, folder: Path | None) -> None:
             doubt=found.doubt,
             passed_over=found.passed_over,
             is_read_as_ever=found.is_read_as_ever,
+            hides_output=entry.hides_output,
         )
         problems.ready.append(problem)
     except (PackageRefused, LimitExceeded) as refusal:
@@ -153,6 +155,8 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=problem.points or task.points)
     keep_problem_id(task, problem.external_id)
     set_limits(task, problem.limits)
+    if problem.hides_output:
+        hidden_output.mark(task)
     version = present_version(task)
     own = statement_of(version, task.lane.config).pdfs if version and problem.statements else {}
     for language, file in problem.statements.items():

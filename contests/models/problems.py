@@ -71,6 +71,18 @@ class GeneratorRun(models.Model):
         return f"generating the tests of {self.version}"
 
 
+class HiddenOutput(models.Model):
+    """The mark of a problem whose programs' output teams must not read. It is no column, because the ledger covers every one of those."""
+
+    assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="hidden_output")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"hidden output of {self.assignment}"
+
+
 class StatementPdf(models.Model):
     """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty."""
 

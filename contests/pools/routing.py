@@ -11,6 +11,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 
 from contests.models import Activity, Assignment, Round
+from contests.models.problems import HiddenOutput
 from judging import queue
 from judging.errors import NotFound
 from judging.models import Lane, Problem, ProblemVersion
@@ -40,7 +41,7 @@ def assign(
         # Read under the lock: a retag that came first has changed what the caller read.
         round_ = Round.objects.select_related("activity").get(id=round_.id)
         lane = _lane(round_, problem, version=version, config=config)
-        return Assignment.objects.create(
+        made = Assignment.objects.create(
             round=round_,
             problem=problem,
             slug=slug,
@@ -49,6 +50,10 @@ def assign(
             lane=lane,
             submission_limit=submission_limit,
         )
+        # The secret is the problem's, so one more contest must not give it away.
+        if HiddenOutput.objects.filter(assignment__problem=problem).exists():
+            HiddenOutput.objects.create(assignment=made)
+        return made
 
 
 def _lane(round_: Round, problem: Problem, *, version: ProblemVersion | None, config: str) -> Lane:

@@ -1,5 +1,6 @@
 """Write the ledger that proves a publication to a file, and decide when readers may have it."""
 
+import hashlib
 import json
 import os
 import tempfile
@@ -22,6 +23,7 @@ from contests.publishing.anchor import anchors_of, export_head, threads_of_teams
 from contests.publishing.publish import held_rejudgings
 from contests.standings.reports import needed_reports
 from judging.errors import StorageBusy, StorageUnavailable
+from judging.json_documents import read_object
 from judging.ledger.records import Record
 from judging.ledger.replay.export_file import LEDGER, REPORT, SealedFile, record_line
 from judging.models import Job, LedgerRecord, Result
@@ -68,10 +70,12 @@ def open_document(publication: Publication) -> IO[bytes]:
     return _open(f"{publication.id}.json", lambda file: file.write(publication.document))
 
 
-def open_ledger(publication: Publication, *, with_reports: bool) -> IO[bytes]:
+def open_ledger(publication: Publication, *, with_reports: bool, hiding: frozenset[UUID] = frozenset()) -> IO[bytes]:
     """Return the contest's ledger as it stood at a publication, to be closed by the caller. Raises StorageBusy, StorageUnavailable."""
-    name = f"{publication.id}{'-with-reports' if with_reports else ''}.jsonl"
-    return _open(name, partial(write_ledger, publication, with_reports=with_reports))
+    name = f"{publication.id}{'-with-reports' if with_reports else ''}"
+    if with_reports and hiding:
+        name += "-" + hashlib.sha256(repr(sorted(hiding)).encode()).hexdigest()[:16]
+    return _open(f"{name}.jsonl", partial(write_ledger, publication, with_reports=with_reports, hiding=hiding))
 
 
 def _open(name: str, write: Callable[[IO[str]], object]) -> IO[bytes]:
@@ -108,8 +112,11 @@ def _write_whole(path: Path, write: Callable[[IO[str]], object]) -> None:
             Path(draft.name).unlink(missing_ok=True)
 
 
-def write_ledger(publication: Publication, stream: IO[str], *, with_reports: bool) -> None:
-    """Write the ledger as it stood at a publication. `with_reports` adds the reports without which subtasks cannot be checked."""
+def write_ledger(publication: Publication, stream: IO[str], *, with_reports: bool, hiding: frozenset[UUID] = frozenset()) -> None:
+    """Write the ledger as it stood at a publication. `with_reports` adds the reports without which subtasks cannot be checked.
+
+    In the lanes `hiding`, a report with a compiler's messages is left out. Shortened, it would not match its digest.
+    """
     recorded_at = _recorded_at(publication)
     # A reader may have saved earlier results, and the file must not call those different.
     proved = list(Publication.objects.filter(activity=publication.activity_id, number__lte=publication.number).defer("document"))
@@ -119,9 +126,17 @@ def write_ledger(publication: Publication, stream: IO[str], *, with_reports: boo
     document = json.loads(publication.document)
     jobs = sorted(needed_reports(document)) if with_reports and "standings" in document else []
     for start in range(0, len(jobs), AT_ONCE):
-        for job, report in reports_of(jobs[start : start + AT_ONCE]).items():
-            file.write({"job": job, REPORT: report})
+        some = jobs[start : start + AT_ONCE]
+        hidden = set(map(str, Job.objects.filter(id__in=some, lane__in=hiding).values_list("id", flat=True)))
+        for job, report in reports_of(some).items():
+            if job not in hidden or not _quotes_compiler(report):
+                file.write({"job": job, REPORT: report})
     file.seal()
+
+
+def _quotes_compiler(report: dict[str, str]) -> bool:
+    compilation = read_object(report["props"]).get("compilation")
+    return isinstance(compilation, dict) and bool(compilation.get("log"))
 
 
 def reports_of(jobs: list[str]) -> dict[str, dict[str, str]]:

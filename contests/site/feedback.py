@@ -5,7 +5,9 @@ from typing import Any
 
 from contests.access import FeedbackAccess, feedback_for
 from contests.models import Activity, ContestSubmission
+from contests.problems.hidden_output import hides_output
 from contests.site.sample_runs import ReportedRuns, without_sandbox_folder
+from contests.site.short_messages import shortened
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
 from contests.standings.points import Problem
@@ -26,9 +28,17 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
     result = getattr(job, "result", None)
     report = read_object(result.props) if result else {}
     details = _for_team(viewer.contest, details_of(job)) if job and result else Details()
+    compiler = _compiler_log(report)
+    has_failures = any(test.status != ACCEPTED for test in details.tests)
+    # Most pages have nothing to hide, and need not ask.
+    version = viewer.problem_set.versions.get(sent.assignment_id) if compiler or has_failures else None
+    is_hidden = bool(compiler or has_failures) and hides_output(sent.assignment_id, version)
+    if is_hidden:
+        compiler = shortened(compiler, version) if compiler and report["compilation"].get("status") == "failed" else ""
     if not viewer.access.shows_results(sent.part_id):
         samples = _shown(leading_samples(details.tests), None)
-        return {"compiler": _compiler_log(report), "tests": samples, **_failures(job, sent, samples, FeedbackAccess(samples=True))}
+        failures = _failures(job, sent, samples, FeedbackAccess(samples=True), is_hidden=is_hidden)
+        return {"compiler": compiler, "tests": samples, **failures}
     allowed = feedback_for(viewer.contest.feedback_level, viewer.role)
     readable = [test for test in details.tests if _is_readable(test, allowed)]
     tests = _shown(readable, None if problem else report.get("failedTest"))
@@ -37,12 +47,12 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
     # Without points the list of tests says all, and a single subtask only repeats the verdict.
     shows_subtasks = allowed.subtasks and len(subtasks) > 1 and (problem is not None or not allowed.tests)
     return {
-        "compiler": _compiler_log(report),
+        "compiler": compiler,
         "subtasks": subtasks if shows_subtasks else (),
         "has_points": bool(with_points),
         "tests": tests,
         "tests_by_subtask": shows_subtasks and allowed.tests and len(details.subtasks) > 1,
-        **_failures(job, sent, tests, allowed),
+        **_failures(job, sent, tests, allowed, is_hidden=is_hidden),
     }
 
 
@@ -57,12 +67,12 @@ def _compiler_log(report: dict[str, Any]) -> str:
     return without_sandbox_folder(str(compilation.get("log") or ""))
 
 
-def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allowed: FeedbackAccess) -> dict[str, Any]:
+def _failures(job: Job | None, sent: ContestSubmission, tests: list[Test], allowed: FeedbackAccess, *, is_hidden: bool) -> dict[str, Any]:
     """Return the runs on failed samples and, if allowed, on the first failed test. `hidden_test` is that one, if it has no data to show."""
     failed = [test for test in tests if test.status != ACCEPTED]
     if job is None or not failed:
         return {}
-    reported = ReportedRuns(job, sent.lane.config)
+    reported = ReportedRuns(job, sent.lane.config, hides_output=is_hidden)
     runs = list(filter(None, map(reported.on_sample, failed)))
     first = min(failed, key=lambda test: test.no)
     if not allowed.failed_test_data or any(run.test is first for run in runs):

@@ -7,6 +7,7 @@ from django.utils.http import content_disposition_header
 from django.views.decorators.http import require_safe
 
 from contests.models import Publication
+from contests.problems.hidden_output import hiding_lanes
 from contests.publishing import checker, proof
 from contests.scoreboard.board import board_of
 from contests.site.scoreboard import final_of
@@ -28,7 +29,8 @@ def document(request: HttpRequest, slug: str) -> FileResponse:
 def ledger(request: HttpRequest, slug: str) -> FileResponse:
     """Return the contest's ledger as it stood at the publication."""
     final = _final(request, slug)
-    return download(proof.open_ledger(final, with_reports=proof.shows_reports(final)), name=f"{slug}-ledger.jsonl")
+    file = proof.open_ledger(final, with_reports=proof.shows_reports(final), hiding=hiding_lanes(final.activity_id))
+    return download(file, name=f"{slug}-ledger.jsonl")
 
 
 @require_safe

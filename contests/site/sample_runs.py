@@ -27,17 +27,22 @@ class FailedRun:
     expected: Excerpt | None
     output: Excerpt
     error: Excerpt
+    is_output_hidden: bool = False
 
     @property
     def explanation(self) -> str:
         """Return why the test failed. The reason never has a checker's own words, which only the jury reads."""
+        if self.is_output_hidden:
+            # Even an exit code is the program's own choice.
+            return ""
         return explain(self.test.reason, expected=self.expected, output=self.output)
 
 
 class ReportedRuns:
     """The data of failed tests that a runner sent for the jury, as far as a team may read them."""
 
-    def __init__(self, job: Job, config: str) -> None:
+    def __init__(self, job: Job, config: str, *, hides_output: bool = False) -> None:
+        self._hides_output = hides_output
         version = ProblemVersion.objects.select_related("problem").get(id=job.version_id)
         self._statement = statement_of(version, config)
         self._reported = failed_tests(job)
@@ -51,7 +56,7 @@ class ReportedRuns:
         if reported is None or found is None:
             return None
         number, sample = found
-        return FailedRun(test, number, Excerpt(sample.input), Excerpt(sample.output), _excerpt(reported, "output"), _error(reported))
+        return self._run(test, number, reported, given=Excerpt(sample.input), expected=Excerpt(sample.output))
 
     def on_secret_test(self, test: Test) -> FailedRun | None:
         """Return the run on a secret test, with those of its files that the problem's samples show too."""
@@ -60,7 +65,12 @@ class ReportedRuns:
             # The outputs stay hidden too: a program could copy its input into them.
             return None
         expected = _excerpt(reported, "expected") if self._shows_answers() else None
-        return FailedRun(test, None, _excerpt(reported, "input"), expected, _excerpt(reported, "output"), _error(reported))
+        return self._run(test, None, reported, given=_excerpt(reported, "input"), expected=expected)
+
+    def _run(self, test: Test, sample: int | None, reported: FailedTest, *, given: Excerpt, expected: Excerpt | None) -> FailedRun:
+        if self._hides_output:
+            return FailedRun(test, sample, given, expected, Excerpt(""), Excerpt(""), is_output_hidden=True)
+        return FailedRun(test, sample, given, expected, _excerpt(reported, "output"), _error(reported))
 
     def _sample_of(self, reported: FailedTest) -> tuple[int, Sample] | None:
         return self._samples.get(_excerpt(reported, "input").text)

@@ -121,6 +121,8 @@ ACTS = {
         "replace": "AC",
         "convert_again": "AC",
         "generate_again": "AC",
+        "hide_output": "AC",
+        "show_output": "AC",
         "set_limit": "AC",
         "upload_pdf": "AC",
         "remove": "AC",
@@ -154,7 +156,7 @@ NO_QUESTION = {
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
     "runners.Runner": {"pause", "resume", "retag", "channel_key", "forget", "pause_many", "resume_many", "retag_many"},
     "contests.Activity": {"retag", "give_back"},
-    "contests.Assignment": {"set_limit"},
+    "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},
 }
 ON_ALL = {"judging_job_prioritise_listed": "AC", "judging_submission_rejudge_listed": "ACJ", "judging_submission_sources": "ACJ"}

@@ -16,6 +16,7 @@ from contests import publishing
 from contests.access import Feedback, Role
 from contests.models import Activity, Assignment, ContestOptions, Override, PersonalTime, Publication
 from contests.pools.routing import assign
+from contests.problems import hidden_output
 from contests.publishing import proof
 from contests.standings import Scoring
 from contests.submissions import rulings
@@ -106,6 +107,17 @@ def test_the_ledger_has_only_the_needed_reports_and_nothing_of_other_contests_or
     assert [f"warning about {points} points" in ledger for points in (0, 40, 100)] == [False, True, False]
     secrets = ["secret-cup", "Otters", "otters", "print(1)", *(str(receipt.submission) for receipt in hidden)]
     assert [text for text in secrets if text in ledger] == []
+
+
+def test_a_problem_that_hides_its_output_gives_readers_no_message_of_the_compiler(over):
+    publish(over.activity)
+    reader = over.browser(Role.PUBLIC)
+    # The file of this download is kept, and must not be given out again.
+    reader.get(LEDGER).getvalue()
+
+    hidden_output.mark(Assignment.objects.get())
+
+    assert "warning about" not in reader.get(LEDGER).getvalue().decode()
 
 
 def test_withheld_feedback_keeps_the_reports_with_the_jury_and_the_answer_says_so(over, tmp_path):

@@ -86,3 +86,14 @@ def test_the_waiting_drop_is_worked_off():
 
     assert [assignment.problem.title for assignment in problems] == ["Waiting"]
     assert audit().result == AuditResult.EQUAL
+
+
+def test_the_token_of_a_problem_that_the_release_converted_is_hidden(release):
+    ada = browser_of("ada")
+    connected()
+
+    for address in (f"/contests/exam/submissions/{release.token_submission}", release.token_run):
+        page = ada.get(address)
+
+        assert "This problem hides what your program prints." in words(page)
+        assert b"abc123" not in page.content

@@ -17,7 +17,7 @@ from contests.admin.problems.replacing import replace_package
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
 from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Said, act, actor
+from contests.admin.shared.actions import Dialog, Note, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
@@ -25,6 +25,7 @@ from contests.importing.generating import jobs as generating
 from contests.importing.problems import converting_again
 from contests.models import Assignment
 from contests.pools import routing
+from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
 from judging.health import queries
@@ -83,7 +84,18 @@ class AssignmentPages(WithJuryPage):
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."
-    actions_detail = ["adjust", "set_limit", "move", "replace", "convert_again", "generate_again", "upload_pdf", "remove"]
+    actions_detail = [
+        "adjust",
+        "set_limit",
+        "move",
+        "replace",
+        "convert_again",
+        "generate_again",
+        "upload_pdf",
+        "hide_output",
+        "show_output",
+        "remove",
+    ]
 
     def jury_page(self, row: Assignment) -> str:
         return reverse("jury_problem", args=[row.round.activity.slug, row.slug])
@@ -140,6 +152,34 @@ class AssignmentPages(WithJuryPage):
         with one_transaction():
             problem_packages.set_time_limit(row, seconds)
         return f"Problem {row.slug} has a time limit of {seconds:g} s."
+
+    @act(
+        "Hide output",
+        permission="contests.change_assignment",
+        text="Teams no longer read what their programs print, in submissions or in runs. "
+        "Of the compiler's messages they learn only the line of the first error.",
+        submit="Hide it",
+        form=Note,
+        icon="visibility_off",
+        fits=lambda row: not hidden_output.hides_output(row.id, present_version(row)),
+    )
+    def hide_output(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        hidden_output.mark(row)
+        return f"Problem {row.slug} hides the output of programs."
+
+    @act(
+        "Show output",
+        permission="contests.change_assignment",
+        text="Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
+        submit="Show it",
+        icon="visibility",
+        fits=lambda row: hidden_output.is_marked(row.id),
+    )
+    def show_output(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        hidden_output.unmark(row)
+        if hidden_output.hides_output(row.id, present_version(row)):
+            return f"Problem {row.slug} still hides the output of programs, because its grader prints a secret token."
+        return f"Problem {row.slug} shows the output of programs."
 
     @act(
         "Move to another part",

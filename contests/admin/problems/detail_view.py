@@ -14,6 +14,7 @@ from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
+from contests.problems.hidden_output import hides_output
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
@@ -47,6 +48,7 @@ def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
         "is_importing": is_importing,
         "why_waiting": why_tasks_wait() if is_importing else "",
         "row": row,
+        "hides_output": hides_output(row.task.id, row.version),
         "problem": board.problems[row.balloon.id] if board.has_points else None,
         "judged_by": ability([row.task.lane]),
         "config": document(row.task.lane.config),

@@ -19,6 +19,8 @@ from contests.api.icpc.formats import API_INFORMATION, Document, without_nulls
 from contests.api.icpc.snapshot import snapshot_of
 from contests.api.icpc.view import JURY, View, current_view
 from contests.importing.contest_rules import SCORING_KEY, SCORINGS
+from contests.importing.problems.listing import HIDES_OUTPUT_KEY
+from contests.problems.hidden_output import is_marked
 from contests.site.viewer import Viewer
 from contests.visibility import submissions_in
 from judging.files import open_file
@@ -95,10 +97,11 @@ def _configuration(view: View, documents: dict[str, Any], packages: Mapping[str,
     files = {
         key: {"package": [{"href": f"problems/{key}/{key}.zip", "filename": f"{key}.zip", "mime": "application/zip"}]} for key in packages
     }
+    marks = {problem.id: {HIDES_OUTPUT_KEY: True} for problem in view.setup.problems if is_marked(problem.task.id)}
     return {
         "api": API_INFORMATION,
         "contest": documents["contest"] | ({} if scoring in SCORINGS.values() else {SCORING_KEY: scoring}),
-        "problems": [problem | files.get(problem["id"], {}) for problem in documents["problems"]],
+        "problems": [problem | files.get(problem["id"], {}) | marks.get(problem["id"], {}) for problem in documents["problems"]],
         "teams": [team | more.get(team["id"], {}) for team in documents["teams"]],
         "accounts": [{"id": key, "username": login, "type": "team", "team_id": key} for key, login in logins.items()],
     }

@@ -17,7 +17,7 @@ from contests.importing.problems.summaries import Summary, summary_of
 from contests.importing.problems.unpacking import Source, Usage
 from contests.models import Activity, Assignment, Round
 from contests.models.external_ids import keep_problem_id
-from contests.problems import packages
+from contests.problems import hidden_output, packages
 from contests.tasks import limited
 from judging.errors import Refusal
 from judging.models import StoredFile
@@ -64,6 +64,7 @@ class PreparedPackage:
     file: StoredFile
     limits: dict[str, int]
     external_id: str
+    hides_output: bool = False
 
 
 def drop(
@@ -129,7 +130,7 @@ def prepare_limited(found: Found) -> PreparedPackage:
     # The other process counted in its own copy, and the bound is for the whole drop.
     found.usage.size = usage.size
     found.usage.files = usage.files
-    return PreparedPackage(package, file, limits, found.entry.external_id)
+    return PreparedPackage(package, file, limits, found.entry.external_id, found.entry.hides_output)
 
 
 def _prepare(found: Found) -> tuple[packages.Package, StoredFile, Usage]:
@@ -161,6 +162,8 @@ def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: b
         state = State.REPLACED
 
     task = packages.use(contest, prepared.package, prepared.file, after_start=after_start, part=part)
+    if prepared.hides_output:
+        hidden_output.mark(task)
     now = database_now()
     contest_has_begun = has_started(contest, at=now)
     if state is State.ADDED or not (contest_has_begun and has_started(task.round, at=now)):

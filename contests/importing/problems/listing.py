@@ -20,6 +20,7 @@ from runners.agent.packages.yaml_documents import parse_document
 FILES = [*(f"{name}.{form}" for name in ("problems", "problemset", "contest") for form in ("yaml", "yml", "json")), "contest.xml"]
 LETTER = re.compile(r"[a-zA-Z0-9][-a-zA-Z0-9_]{0,7}")
 MAX_BYTES = 2 * MB
+HIDES_OUTPUT_KEY = "assize_hides_output"
 LISTS = ("problems", "problemset", "tasks")
 """The keys under which a contest's settings list its problems."""
 
@@ -40,6 +41,7 @@ class Entry:
     unused: tuple[str, ...] = ()
     external_id: str = ""
     max_score: str = ""
+    hides_output: bool = False
 
 
 def entries_in(folder: Path) -> list[Entry]:
@@ -94,6 +96,7 @@ def _entry(file: str, row: Mapping[str, Any]) -> Entry:
         names=tuple(values("short_name", "short-name", "id", "externalid", "label", "letter")),
         external_id=next(iter(values("id", "externalid", "short_name", "short-name")), ""),
         max_score=amount("max_score"),
+        hides_output=str(row.get(HIDES_OUTPUT_KEY)).casefold() == "true",
         letter=next(filter(LETTER.fullmatch, values("label", "letter")), ""),
         color=next((color.upper() for color in map(_six_digits, values("rgb", "color")) if re.fullmatch(HEX, color)), ""),
         time_limit=amount("time_limit", "time-limit", "timelimit"),

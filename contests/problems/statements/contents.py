@@ -32,6 +32,8 @@ KEPT = 256
 """A process remembers this many versions."""
 MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
 """Without its ending. The form for writing problems shows this solution, and has it compute answers."""
+CONVERTED_CHECKING = "output_validator/assize.json"
+"""Where the conversion of another system's problem says how its checker is called."""
 NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add a dialogue as a file such as 1.interaction beside them."
 
 _locks: dict[str, threading.Lock] = {}
@@ -82,6 +84,11 @@ class Statement:
     wants_answers: bool = False
     needs_limit: bool = False
     has_model_solution: bool = False
+
+    included: tuple[str, ...] = ()
+    """The names of the files that are added to a team's program."""
+    has_token: bool = False
+    """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
 
     @property
     def limits(self) -> Limits:
@@ -197,11 +204,24 @@ def _with_scoring(statement: Statement, package: Any) -> Statement:
 def _with_programs(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
         interactor, checker = metadata.interactive, package.validators or package.static_validator
-        grader = package.grader or any(package.root.glob("include/*/*"))
+        included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
+        grader = package.grader or included
+        statement = replace(statement, has_token=_has_token(package.root))
     else:
         interactor, checker, grader = package.config.interactor, package.config.checker, package.config.compiled_along
+        included = list(package.config.compiled_along)
     name = "interactor" if interactor else "checker" if checker else "grader" if grader else ""
+    statement = replace(statement, included=tuple(dict.fromkeys(included)))
     return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
+
+
+def _has_token(root: Path) -> bool:
+    """The package itself is asked, so that this also holds for one that an earlier release converted."""
+    settings = root / CONVERTED_CHECKING
+    if not settings.is_file():
+        return False
+    with settings.open(encoding="utf-8", errors="replace") as text:
+        return bool(read_object(text.read(1 << 20)).get("token"))
 
 
 def _with_texts(statement: Statement, root: Path, folder: str, samples: list[Path]) -> Statement:

@@ -9,11 +9,11 @@ from django.utils.safestring import SafeString, mark_safe
 from contests.site.sample_runs import without_sandbox_folder
 
 # A file of the same name in another folder is a library's. A runner without a sandbox names its own folder before "./".
-_BEFORE_NAME = r"(?:(?<![\w./-])\"?(?:\./)?|(?<=/\./))"
+BEFORE_NAME = r"(?:(?<![\w./-])\"?(?:\./)?|(?<=/\./))"
 # What stands between a file's name and its line:
 #   main.cpp:4:7 (most languages)      main.pas(4,7) (Pascal, C#, D)     "main.py", line 4 (Python, OCaml)
 #   main.php on line 4 (PHP)           main.pl line 4 (Perl)
-_BEFORE_LINE = r"(?::|\(|\", lines? | on line | line )"
+BEFORE_LINE = r"(?::|\(|\", lines? | on line | line )"
 MOST_LINKS = 200
 
 
@@ -23,7 +23,7 @@ def with_line_links(message: str, *, source_name: str) -> SafeString:
     text = without_sandbox_folder(message.replace("file:///box/", "/box/"))
     if not source_name:
         return escape(text)
-    place = re.compile(rf"{_BEFORE_NAME}{re.escape(source_name)}{_BEFORE_LINE}([1-9][0-9]{{0,6}})\b")
+    place = re.compile(rf"{BEFORE_NAME}{re.escape(source_name)}{BEFORE_LINE}([1-9][0-9]{{0,6}})\b")
     pieces: list[str] = []
     done = 0
     for found in islice(place.finditer(text), MOST_LINKS):

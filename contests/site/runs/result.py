@@ -1,18 +1,20 @@
 """Put the result of a run into the words of its page."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from itertools import islice
 
 from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import gettext as _
 
+from contests.problems.hidden_output import hides_output
 from contests.problems.statements import Sample, statement_of
 from contests.runs.runnable import samples_of
-from contests.runs.transcript import Execution, Transcript, transcript_of
+from contests.runs.transcript import Execution, Stream, Transcript, transcript_of
 from contests.site.differences import RUNNERS_REASON, TOKEN, Excerpt, explain
 from contests.site.runs.line_links import with_line_links
-from judging.models import Job
+from contests.site.short_messages import shortened
+from judging.models import Job, ProblemVersion
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.running import ALL_INPUTS_SECONDS, COMPILE_SECONDS, FINISHED, ONE_INPUT_SECONDS, STOPPED
@@ -45,6 +47,7 @@ class RunResult:
     notes: tuple[str, ...] = ()
     compiler_log: str = ""
     executions: tuple[ExecutionView, ...] = ()
+    is_output_hidden: bool = False
 
     @property
     def opened(self) -> ExecutionView | None:
@@ -62,13 +65,24 @@ def result_of(job: Job) -> RunResult:
         return RunResult(_("The run failed, and that is not your program's fault. Run again."))
     if transcript.refusal:
         return RunResult(_("The problem does not take this program."), (transcript.refusal,))
+    is_hidden = hides_output(job.lane.runs_of.assignment_id, job.version)
+    if is_hidden:
+        transcript = _without_output(transcript, job.version)
     log = with_line_links(transcript.compiler_log.strip(), source_name=transcript.source_name)
     if transcript.compilation == "stopped":
         words = _("Compiling took more than the %(seconds)d seconds that a run allows. A submission has more time.")
         return RunResult(words % {"seconds": COMPILE_SECONDS})
     if transcript.compilation == "failed":
         return RunResult(_("Compilation error"), compiler_log=log)
-    return _after_compiling(job, transcript, log)
+    return replace(_after_compiling(job, transcript, log), is_output_hidden=is_hidden)
+
+
+def _without_output(transcript: Transcript, version: ProblemVersion) -> Transcript:
+    """Leave out all that the program has chosen. That includes the reason, which can be its exit code."""
+    nothing = Stream("", is_cut=False)
+    executions = tuple(replace(one, reason="", output=nothing, error=nothing) for one in transcript.executions)
+    log = shortened(transcript.compiler_log, version) if transcript.compilation == "failed" else ""
+    return replace(transcript, compiler_log=log, executions=executions)
 
 
 def _after_compiling(job: Job, transcript: Transcript, log: str) -> RunResult:

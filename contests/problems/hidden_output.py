@@ -1,0 +1,34 @@
+"""Which problems hide from teams what their programs print. A program can print the files that its problem includes."""
+
+from uuid import UUID
+
+from contests.models import Assignment
+from contests.models.problems import HiddenOutput
+from contests.problems.statements import statement_of
+from judging.models import ProblemVersion, present_versions
+
+
+def hides_output(assignment: UUID, version: ProblemVersion | None) -> bool:
+    """Return True if the jury has marked the problem, or if the grader in its present version has a token."""
+    if version and statement_of(version).has_token:
+        return True
+    return is_marked(assignment)
+
+
+def is_marked(assignment: UUID) -> bool:
+    return HiddenOutput.objects.filter(assignment=assignment).exists()
+
+
+def mark(assignment: Assignment) -> None:
+    HiddenOutput.objects.get_or_create(assignment=assignment)
+
+
+def unmark(assignment: Assignment) -> None:
+    HiddenOutput.objects.filter(assignment=assignment).delete()
+
+
+def hiding_lanes(contest: UUID) -> frozenset[UUID]:
+    """Return the lanes of a contest's problems that hide the output."""
+    assignments = Assignment.objects.filter(round__activity=contest).select_related("problem")
+    versions = present_versions(assignments)
+    return frozenset(one.lane_id for one in assignments if hides_output(one.id, versions.get(one.id)))
