@@ -7,6 +7,7 @@ from dataclasses import dataclass, field, fields, replace
 from enum import StrEnum
 
 from contests.errors import PackageRefused
+from contests.writing.line_ends import unix_line_ends
 from judging.errors import Refusal
 
 MAX_TESTS = 150
@@ -116,7 +117,7 @@ class WrittenProblem:
 
 
 def with_unix_line_ends(text: str) -> str:
-    return re.sub(r"\r{1,3}\n|\r", "\n", text)
+    return unix_line_ends(text.encode(errors="surrogatepass")).decode(errors="surrogatepass")
 
 
 def as_file_content(typed: str) -> str:

@@ -17,6 +17,7 @@ from contests.problems.statements.converter.source import PICTURE_ENDINGS
 from contests.problems.statements.sources import MAX_FILE_MB
 from contests.writing.content import MAX_TESTS, MAX_TESTS_BYTES, TestData, TestFile, WrittenTest, as_test_data
 from contests.writing.drafts import PICTURE_PREFIX, Draft
+from contests.writing.line_ends import unix_line_ends
 from judging.text import storable
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part, refusing
@@ -156,7 +157,7 @@ def _cleaned(content: bytes) -> bytes:
         content = content.decode("utf-16", errors="replace").encode()
     if b"\0" in content:
         return content
-    content = re.sub(rb"\r{1,3}\n|\r", b"\n", content.removeprefix(codecs.BOM_UTF8))
+    content = unix_line_ends(content.removeprefix(codecs.BOM_UTF8))
     if content and not content.endswith(b"\n"):
         return content + b"\n"
     return content

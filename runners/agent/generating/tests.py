@@ -1,7 +1,6 @@
 """Follow a plan: make each missing input and answer, and hand it on at once."""
 
 import contextlib
-import re
 from collections.abc import Callable, Generator, Mapping
 from dataclasses import replace
 from pathlib import Path, PurePosixPath
@@ -100,8 +99,9 @@ def _with_unix_line_ends(content: bytes) -> bytes:
 
 def _tidied(text: bytes) -> bytes:
     """Apply Polygon's rules for well-formed tests: single spaces, none at a line's ends, no outer empty lines, a last line end."""
-    if b"  " in text:
-        text = re.sub(rb"  +", b" ", text)
+    # Each round halves the runs of spaces. A regular expression would keep an object for each of them.
+    while b"  " in text:
+        text = text.replace(b"  ", b" ")
     text = text.replace(b" \n", b"\n").replace(b"\n ", b"\n")
     return text.strip(b" \n") + b"\n"
 
