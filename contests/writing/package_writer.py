@@ -18,6 +18,7 @@ from contests.writing.tests_writer import Files, settings_of, with_known_answers
 from runners.agent.judging.language_table import languages
 from runners.agent.packages.archive import hidden_part, refusing, survey, unpack
 from runners.agent.packages.icpc.limits import TIMELIMIT
+from runners.agent.packages.yaml_documents import ShallowLoader
 from runners.agent.packages.zip_reader import open_archive
 
 
@@ -101,7 +102,7 @@ def _write_title(path: Path, title: str) -> None:
         return
     try:
         text = path.read_bytes().decode()
-        top = yaml.compose(text, Loader=yaml.SafeLoader)
+        top = yaml.compose(text, Loader=ShallowLoader)
     except (UnicodeDecodeError, yaml.YAMLError):
         return  # The package's reader is more lenient. The contest shows the new title all the same.
     quoted = json.dumps(title, ensure_ascii=False)

@@ -16,7 +16,7 @@ import yaml
 
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part
 from runners.agent.packages.sizes import size_fault
-from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_VALUES, TOO_DEEP, most_values
+from runners.agent.packages.yaml_documents import MAX_DEPTH, MAX_VALUES, TOO_DEEP, ShallowLoader, TooDeep, most_values
 from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 MOST_DOCUMENT = 1024**2
@@ -118,11 +118,13 @@ def _yaml(name: str, raw: bytes) -> Iterator[Fault]:
     """Parsed into events only: an alias is not followed, so no document grows."""
     depth = 0
     try:
-        for event in yaml.parse(raw, Loader=yaml.SafeLoader):
+        for event in yaml.parse(raw, Loader=ShallowLoader):
             depth += isinstance(event, yaml.CollectionStartEvent) - isinstance(event, yaml.CollectionEndEvent)
             if depth > MAX_DEPTH:
                 yield Fault(name, event.start_mark.line + 1 if event.start_mark else 0, f"It is {TOO_DEEP}.")
                 return
+    except TooDeep as error:
+        yield Fault(name, error.line, f"It is {TOO_DEEP}.")
     except yaml.MarkedYAMLError as error:
         line = error.problem_mark.line + 1 if error.problem_mark else 0
         yield Fault(name, line, f"It is not YAML: {error.problem}.")

@@ -30,7 +30,28 @@ UNREADABLE = (yaml.YAMLError, RecursionError, ValueError, LookupError, Arithmeti
 """PyYAML's exceptions for a document. For a tag that does not fit its text (`!!bool x`, `!!int ''`) it raises Python's own."""
 
 
-class _PlainLoader(yaml.SafeLoader):
+class TooDeep(yaml.YAMLError):
+    """The scanner has met too many levels in this line, counted from 1."""
+
+    def __init__(self, line: int) -> None:
+        super().__init__(TOO_DEEP)
+        self.line = line
+
+
+class ShallowLoader(yaml.SafeLoader):
+    """Stops at the first level that is too deep. All YAML is read through it.
+
+    PyYAML's scanner reads far ahead of its parser, and each token costs a step for each open bracket. So it must count for itself.
+    """
+
+    def fetch_more_tokens(self) -> None:
+        super().fetch_more_tokens()
+        # The innermost collection can be empty, and is then no level of its own.
+        if self.flow_level + len(self.indents) > MAX_DEPTH + 1:
+            raise TooDeep(self.line + 1)
+
+
+class _PlainLoader(ShallowLoader):
     """YAML of bounded depth and size, also with its aliases written out, and without silently lost duplicate keys."""
 
     max_values = MAX_VALUES
@@ -143,7 +164,7 @@ def count_values(raw: bytes, *, limit: int) -> int:
     """Return the number of a document's keys and values. Stop when it is over the limit, or where the document is not YAML."""
     count = 0
     with suppress(*UNREADABLE):
-        for event in yaml.parse(raw[:MAX_BYTES].decode(marked_encoding(raw), errors="replace"), Loader=yaml.SafeLoader):
+        for event in yaml.parse(raw[:MAX_BYTES].decode(marked_encoding(raw), errors="replace"), Loader=ShallowLoader):
             count += isinstance(event, yaml.NodeEvent)
             if count > limit:
                 break
