@@ -1,7 +1,9 @@
 """Find the lines that two programs share, and the groups that many similar pairs form."""
 
+import heapq
 from array import array
-from collections import Counter, defaultdict
+from bisect import bisect
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 
@@ -57,35 +59,52 @@ def _lines_with(program: Outline, fragments: Collection[int], in_other: Collecti
     return {line for line, count in covered_in_line.items() if 2 * count >= tokens_in_line[line]}
 
 
-def closest_pairs(pairs: Iterable[Pair], *, most: int) -> list[Pair]:
-    """Return each program's closest pairs, in the given order, which is that of their scores."""
-    listed: Counter[int] = Counter()
-    chosen: list[Pair] = []
-    for pair in pairs:
-        if len(chosen) == most:
-            break
-        if min(listed[pair.first], listed[pair.second]) < PAIRS_OF_A_PROGRAM:
-            chosen.append(pair)
-            listed.update((pair.first, pair.second))
-    return chosen
+@dataclass(frozen=True, slots=True)
+class Findings:
+    """What a report keeps of all pairs. `found` is the number of similar ones."""
+
+    found: int
+    closest: list[Pair]
+    """Each program's closest pairs, the most similar first."""
+    groups: list[list[int]]
+    """The sets of three or more programs that very similar pairs connect, the largest first."""
 
 
-def groups_of(pairs: Iterable[Pair]) -> list[list[int]]:
-    """Return the sets of three or more programs that very similar pairs connect, the largest first."""
-    neighbours: dict[int, set[int]] = defaultdict(set)
-    for pair in pairs:
-        if pair.score >= GROUP_SCORE:
-            neighbours[pair.first].add(pair.second)
-            neighbours[pair.second].add(pair.first)
+def findings_of(rows: Iterable[Sequence[float]], *, min_score: float) -> Findings:
+    """Go through each program's scores with all programs. No row is kept: 10,000 programs have 50 million pairs."""
+    found = 0
+    closest: set[Pair] = set()
+    groups = Groups()
+    for own, row in enumerate(rows):
+        similar = [other for other, score in enumerate(row) if score >= min_score and other != own]
+        for other in heapq.nlargest(PAIRS_OF_A_PROGRAM, similar, key=row.__getitem__):
+            closest.add(Pair(min(own, other), max(own, other), row[other]))
+        earlier = similar[: bisect(similar, own)]
+        found += len(earlier)
+        groups.add(own, close_to=[other for other in earlier if row[other] >= GROUP_SCORE])
+    by_score = sorted(closest, key=lambda pair: (-pair.score, pair.first, pair.second))
+    return Findings(found, by_score, groups.largest_first())
 
-    groups = []
-    while neighbours:
-        first, waiting = neighbours.popitem()
-        group = {first}
-        while waiting:
-            program = waiting.pop()
-            group.add(program)
-            waiting |= neighbours.pop(program) - group
-        if len(group) > 2:
-            groups.append(sorted(group))
-    return sorted(groups, key=lambda group: (-len(group), group))
+
+class Groups:
+    """Programs that are connected. Each group is known by one of its programs, its leader."""
+
+    def __init__(self) -> None:
+        self._leaders: dict[int, int] = {}
+        self._members: dict[int, list[int]] = {}
+
+    def add(self, program: int, *, close_to: Iterable[int]) -> None:
+        """Join a new program and the groups of these earlier ones."""
+        self._leaders[program] = program
+        self._members[program] = [program]
+        joined = {program, *map(self._leaders.__getitem__, close_to)}
+        # The largest group stays as it is, so that no program moves often.
+        leader = max(joined, key=lambda one: len(self._members[one]))
+        for other in joined - {leader}:
+            moving = self._members.pop(other)
+            self._members[leader] += moving
+            self._leaders.update(dict.fromkeys(moving, leader))
+
+    def largest_first(self) -> list[list[int]]:
+        groups = [sorted(members) for members in self._members.values() if len(members) > 2]
+        return sorted(groups, key=lambda group: (-len(group), group))

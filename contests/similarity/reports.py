@@ -12,9 +12,9 @@ from django.db import transaction
 from contests.models import Assignment
 from contests.models.similarity import SimilarityReport
 from contests.problems.starter_code import starter_code
-from contests.similarity.matches import Outline, closest_pairs, groups_of, matching_lines, outline_of
+from contests.similarity.matches import Outline, findings_of, matching_lines, outline_of
 from contests.similarity.programs import chosen_submissions, name_for_lexer, tokens_of_submission
-from contests.similarity.scores import DEFAULT_MIN_SCORE, MAX_PROGRAMS, Pair, count_programs, similar_pairs, weight_of, weights_of
+from contests.similarity.scores import DEFAULT_MIN_SCORE, MAX_PROGRAMS, Pair, count_programs, score_rows, weight_of, weights_of
 from contests.similarity.tokens import NotComparable, Token, tokens_of
 from contests.tasks import Queue, task
 from judging.errors import Unprocessable
@@ -99,14 +99,14 @@ def _starter_tokens(assignment: Assignment) -> list[list[Token]]:
 def _report_on(problem: ProblemPrograms, in_all_problems: Mapping[int, int], made_at: datetime) -> SimilarityReport:
     fingerprints = [outline.fingerprint for outline in problem.outlines]
     weights = weights_of(fingerprints, in_all_problems)
-    pairs = similar_pairs(fingerprints, weights, min_score=DEFAULT_MIN_SCORE)
+    findings = findings_of(score_rows(fingerprints, weights), min_score=DEFAULT_MIN_SCORE)
     return SimilarityReport(
         assignment=problem.assignment,
         made_at=made_at,
         programs=len(fingerprints),
-        pairs_found=len(pairs),
-        pairs=[_with_lines(pair, problem, weights) for pair in closest_pairs(pairs, most=MAX_PAIRS)],
-        groups=[[problem.submissions[place] for place in group] for group in groups_of(pairs)],
+        pairs_found=findings.found,
+        pairs=[_with_lines(pair, problem, weights) for pair in findings.closest[:MAX_PAIRS]],
+        groups=[[problem.submissions[place] for place in group] for group in findings.groups],
         left_out=problem.left_out,
     )
 

@@ -23,6 +23,7 @@ WEIGHT_UNIT = 1 << 20
 """Weights are whole numbers, so that equal programs score exactly 1."""
 MANY_PROGRAMS = 64
 SLOT_BYTES = 8
+BANDS = 1000
 
 
 class Pair(NamedTuple):
@@ -56,18 +57,34 @@ def weight_of(*, programs: int, here: int, elsewhere: int) -> int:
     return max(round(WEIGHT_UNIT * rarity / (1 + elsewhere)), 1)
 
 
-def similar_pairs(fingerprints: Sequence[Fingerprint], weights: Mapping[int, int], *, min_score: float) -> list[Pair]:
-    """Return the pairs with at least this score, the most similar first. Give each author's program once."""
+def score_rows(fingerprints: Sequence[Fingerprint], weights: Mapping[int, int]) -> Iterator[list[float]]:
+    """Yield for each program its score with each program, itself included. Give each author's program once."""
     by_fragments = _overlaps([fingerprint.fragments for fingerprint in fingerprints], weights)
     by_words = _overlaps([fingerprint.words for fingerprint in fingerprints], weights)
-    pairs = []
-    for first, (of_fragments, of_words) in enumerate(zip(by_fragments, by_words, strict=True)):
-        for second in range(first + 1, len(fingerprints)):
-            score = (1 - SHARE_OF_WORDS) * of_fragments[second] + SHARE_OF_WORDS * of_words[second]
-            if score >= min_score:
-                pairs.append(Pair(first, second, score))
-    pairs.sort(key=lambda pair: pair.score, reverse=True)
-    return pairs
+    share_of_fragments = 1 - SHARE_OF_WORDS
+    for of_fragments, of_words in zip(by_fragments, by_words, strict=True):
+        both = zip(of_fragments, of_words, strict=True)
+        yield [share_of_fragments * fragments + SHARE_OF_WORDS * words for fragments, words in both]
+
+
+def similar_pairs(fingerprints: Sequence[Fingerprint], weights: Mapping[int, int], *, min_score: float) -> Iterator[Pair]:
+    """Yield all pairs with at least this score, the most similar first."""
+    # There can be 50 million, so they wait in arrays, and only one narrow band of scores is sorted at a time.
+    count = len(fingerprints)
+    bands = [(array("d"), array("I")) for _ in range(BANDS + 1)]
+    for first, row in enumerate(score_rows(fingerprints, weights)):
+        for second in range(first + 1, count):
+            if (score := row[second]) >= min_score:
+                scores, places = bands[int(score * BANDS)]
+                scores.append(score)
+                places.append(first * count + second)
+    while bands:
+        by_score: defaultdict[float, array[int]] = defaultdict(lambda: array("I"))
+        for score, place in zip(*bands.pop(), strict=True):
+            by_score[score].append(place)
+        for score in sorted(by_score, reverse=True):
+            for place in by_score[score]:
+                yield Pair(place // count, place % count, score)
 
 
 def _overlaps(programs: Sequence[frozenset[int]], weights: Mapping[int, int]) -> Iterator[list[float]]:

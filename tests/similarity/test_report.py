@@ -1,11 +1,14 @@
 """The report on similar programs, through the jury's pages."""
 
+import itertools
+import random
+
 import pytest
 
 from contests.access import Role
 from contests.models import Assignment
 from contests.models.similarity import SimilarityReport
-from contests.similarity.matches import closest_pairs, groups_of
+from contests.similarity.matches import findings_of
 from contests.similarity.scores import Pair
 from contests.submissions.erase import erase_participant
 from contests.submissions.submit import submit
@@ -145,9 +148,29 @@ def test_an_observer_reads_the_list_but_no_program_and_another_organizer_sees_no
     assert pairs_on(listed) == []
 
 
-def test_many_equal_programs_do_not_hide_another_pair():
-    equal = [Pair(first, second, 1.0) for first in range(100) for second in range(first + 1, 100)]
-    pairs = [*equal, Pair(100, 101, 0.8)]
+def test_the_findings_are_those_of_all_pairs():
+    chance, count = random.Random(1), 40
+    scores = {pair: chance.choice([0, 0, 0, 0.3, 0.5, 0.6]) for pair in itertools.combinations(range(count), 2)}
+    # The last of these joins two groups that have grown apart.
+    scores |= dict.fromkeys([(0, 1), (2, 3), (10, 11), (11, 12), (20, 21), (1, 39), (3, 39)], 0.9)
+    rows = [[scores.get((min(own, other), max(own, other)), 1) for other in range(count)] for own in range(count)]
+    similar = sorted((Pair(*pair, score) for pair, score in scores.items() if score), key=lambda pair: -pair.score)
+    of_each = [[pair for pair in similar if own in pair[:2]][:5] for own in range(count)]
 
-    assert closest_pairs(pairs, most=1000)[-1] == Pair(100, 101, 0.8)
-    assert groups_of(pairs) == [list(range(100))]
+    findings = findings_of(rows, min_score=0.3)
+
+    assert findings.found == len(similar)
+    assert findings.closest == [pair for pair in similar if pair in of_each[pair.first] + of_each[pair.second]]
+    assert findings.groups == [[0, 1, 2, 3, 39], [10, 11, 12]]
+
+
+def test_many_equal_programs_do_not_hide_another_pair():
+    equal = [[1.0] * 100 + [0, 0]] * 100
+    rows = [*equal, [0] * 100 + [1.0, 0.8], [0] * 100 + [0.8, 1.0]]
+
+    findings = findings_of(rows, min_score=0.3)
+
+    assert findings.found == 4951
+    assert len(findings.closest) <= 5 * 100 + 1
+    assert findings.closest[-1] == Pair(100, 101, 0.8)
+    assert findings.groups == [list(range(100))]

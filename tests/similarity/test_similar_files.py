@@ -65,7 +65,8 @@ def test_starter_code_does_not_count(is_given, pairs):
     programs = [tokens_of((starter + statements(author, 3)).encode(), "main.c") for author in "ab"]
     fingerprints = [fingerprint_of(program, starter_code=given) for program in programs]
 
-    assert len(similar_pairs(fingerprints, weights_of(fingerprints, count_programs(fingerprints)), min_score=0.3)) == pairs
+    weights = weights_of(fingerprints, count_programs(fingerprints))
+    assert len(list(similar_pairs(fingerprints, weights, min_score=0.3))) == pairs
 
 
 def test_the_quick_sum_agrees_with_the_definition():
