@@ -8,15 +8,16 @@ from dataclasses import replace
 import pytest
 
 from runners.agent.judging import compiler as compiler_module
-from runners.agent.judging.compilation import Program, Source
+from runners.agent.judging.compilation import COMPILE, Program, Source
 from runners.agent.judging.compiler import Compiler
 from runners.agent.judging.judgement import RunLimits
 from runners.agent.judging.language_table import find_language
 from runners.agent.judging.places import Places
-from runners.agent.judging.precompiled import NAME, PRECOMPILERS, precompilers_for
+from runners.agent.judging.precompiled import NAME, PRECOMPILERS, AllHeadersFirst, precompilers_for
 from runners.agent.judging.program_cache import FOLDERS, ProgramCache
 from runners.agent.judging.sealed_files import SealedFiles
 from runners.agent.packages.cache import Cache
+from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.worker.precompile import URGENT, Precompile
 from tests.support import needs
@@ -336,3 +337,19 @@ def test_javac_gives_the_same_program_with_its_archive(real):
 
     assert compiled(real, java.trial, language=java, name="main") == before
     assert NAME in real.box.commands[0].data
+
+
+@pytest.mark.parametrize("asking", ['#if __has_include(".precompiled.gch")', "#if __has_\\\r\ninclude_next(<a>)", '#if __has_embed("a")'])
+def test_a_source_that_looks_for_files_is_compiled_without_a_precompiled_one(asking):
+    assert usable_files(f"{HEADER}{asking}\n#endif\n") == []
+    assert usable_files(HEADER, {"a.h": asking}) == []
+
+
+def test_a_source_that_could_hide_its_question_gets_a_file_whose_name_it_cannot_know():
+    command = Command(argv=("g++",), limits=COMPILE)
+
+    best, *_ = usable_files(f"{HEADER}#define ASKS(file) __has_##include(file)\n")
+    first, second = (best.using(command, None).data.keys() for _ in range(2))
+
+    assert not isinstance(best, AllHeadersFirst)
+    assert first.isdisjoint(second)

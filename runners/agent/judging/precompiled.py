@@ -4,17 +4,23 @@ Each file is made in the sandbox from a source of ours. A compiler gets a sealed
 """
 
 import abc
+import re
+import secrets
 from dataclasses import replace
 from itertools import pairwise
 from pathlib import PurePosixPath
 
 from runners.agent.judging.compilation import COMPILE, Source
 from runners.agent.judging.languages import Language
-from runners.agent.judging.opening_headers import ALL_HEADERS, STANDARD_HEADERS, opening_headers
+from runners.agent.judging.opening_headers import ALL_HEADERS, JOINED_LINES, STANDARD_HEADERS, opening_headers
 from runners.agent.sandbox import Command
 from runners.agent.sandbox.memfd import Blob
 
 NAME = ".precompiled"
+ASKS_FOR_FILES = re.compile(rb"__has_include|__has_embed|go:embed")
+"""With these a source can look for a file, and could compile only where the precompiled one is ready."""
+MAY_ASK_FOR_FILES = re.compile(rb"(?:#|%:|\?\?=){2}|dependency")
+"""A macro can put such a word together with `##`. `#pragma GCC dependency` looks for a file too."""
 
 HEADER_LISTS = (
     ALL_HEADERS,
@@ -90,7 +96,8 @@ class Headers(Precompiler):
 
     def using(self, command: Command, file: Blob) -> Command:
         # The source's own lines for these headers then add nothing, because of the headers' include guards.
-        return replace(command, argv=(*command.argv, "-include", NAME), data={f"{NAME}.gch": file})
+        name = _secret_name()
+        return replace(command, argv=(*command.argv, "-include", name), data={f"{name}.gch": file})
 
 
 class AllHeadersFirst(Headers):
@@ -102,12 +109,17 @@ class AllHeadersFirst(Headers):
     def __init__(self) -> None:
         super().__init__([ALL_HEADERS])
 
+    def suits(self, source: Source) -> bool:
+        """Here the file has a known name among the system's headers, so the source must have no way to ask for it."""
+        return super().suits(source) and not _mentions(source, MAY_ASK_FOR_FILES)
+
     def _suits_opening(self, headers: list[str]) -> bool:
         return headers[:1] == [ALL_HEADERS]
 
     def using(self, command: Command, file: Blob) -> Command:
-        data = {f"{NAME}/{ALL_HEADERS}.gch": file}
-        return replace(command, argv=(*command.argv, "-isystem", NAME), folders=(f"{NAME}/bits",), data=data)
+        name = _secret_name()
+        data = {f"{name}/{ALL_HEADERS}.gch": file}
+        return replace(command, argv=(*command.argv, "-isystem", name), folders=(f"{name}/bits",), data=data)
 
 
 class ClassArchive(Precompiler):
@@ -147,4 +159,17 @@ def precompilers_for(language: Language, source: Source) -> list[Precompiler]:
         return []
     # The compiler may have a version in its name, as `g++-14`.
     compiler = PurePosixPath(language.compile[0]).name.partition("-")[0]
-    return [precompiler for precompiler in PRECOMPILERS.get(compiler, []) if precompiler.suits(source)]
+    if compiler not in PRECOMPILERS or _mentions(source, ASKS_FOR_FILES):
+        return []
+    return [precompiler for precompiler in PRECOMPILERS[compiler] if precompiler.suits(source)]
+
+
+def _secret_name() -> str:
+    """Return a name that no source can know, so that it cannot include the file or have the assembler read it."""
+    return f"{NAME}-{secrets.token_hex(8)}"
+
+
+def _mentions(source: Source, pattern: re.Pattern[bytes]) -> bool:
+    """Return True if any file has this pattern, also across lines that a backslash joins."""
+    texts = (blob.read().replace(b"\r\n", b"\n") for blob in source.files.values())
+    return any(pattern.search(JOINED_LINES.sub(b"", text)) for text in texts)
