@@ -36,3 +36,5 @@ urlpatterns: list[URLPattern | URLResolver] = [
     # Last under the prefix: programs are told in their own form that there is nothing.
     re_path(r"^api/v1(?![^/])", unknown_route),
 ]
+
+handler400 = "contests.site.too_large.bad_request"

@@ -40,6 +40,10 @@ def test_a_pupil_runs_reads_the_difference_and_is_led_to_the_line_of_an_error(vi
     assert Axe().run(page, context="[data-run]").response["violations"] == []
     shoot(page, "run-desktop")
 
+    page.get_by_label("Your input").evaluate("field => { field.value = '1 '.repeat(33_000); }")
+    page.get_by_role("button", name="Run on your input").click()
+    expect(result).to_have_text("An input can have 64 kB.")
+
     page.set_viewport_size(PHONE)
     page.get_by_label("Your input").fill("5")
     run("Run on your input", "s = 0\nprint('Sum?')\ns += input()\nprint(s)")

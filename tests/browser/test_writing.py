@@ -48,6 +48,8 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     page.wait_for_function("document.querySelector('[data-preview-page] img')?.naturalWidth === 160")
     assert page.locator("[data-preview-page] mfrac").count() == 1
     type_test(page, 1, "1\n2", "3")
+    page.get_by_label("Add tests from files").set_input_files([file(f"{number}.in", b"1") for number in range(102)])
+    told(page, "These are 102 files, and 100 can be sent at once. Make a ZIP")
     page.get_by_label("Add tests from files").set_input_files([file("big.in", LARGE), file("big.out", b"35000")])
     told(page, "big.in")
     page.get_by_role("button", name="Add a test", exact=True).click()

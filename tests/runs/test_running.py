@@ -336,3 +336,13 @@ def test_pruning_removes_old_output_and_runs_keep_no_problem_or_contest_alive(le
     assert has_no_job(lesson.runner)
     assert (Run.objects.count(), RunLane.objects.count()) == (0, 0)
     assert_sound()
+
+
+@pytest.mark.parametrize(("field", "limit"), [("input", "An input can have 64 kB."), ("code", "A program for a run can have 256 kB.")])
+def test_a_text_that_is_too_large_to_be_read_is_refused_with_its_limit(lesson, field, limit):
+    texts = {"code": "print()", "input": "1"} | {field: "1" * 3_000_000}
+
+    answer = lesson.post(texts["code"], own=texts["input"])
+
+    assert answer.status_code == 413
+    assert limit in words(answer)

@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from django.conf import settings
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 from django.urls import reverse
@@ -142,6 +143,7 @@ def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemF
         "is_visible_at_once": has_started(assignment.round if assignment else viewer.contest, at=viewer.now),
         "empty_row": TestRow(QueryDict(), prefix=NEW_ROW_KEY),
         "max_tests": MAX_TESTS,
+        "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
     }
     title = f"Edit {assignment.slug} {assignment.problem.title}" if assignment else "Write a problem"
     return shown(request, "operators/writing/page.html", viewer, title, **facts, **state)

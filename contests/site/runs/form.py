@@ -23,6 +23,14 @@ from runners.agent.running import INPUT_ROLE
 SAMPLES, OWN_INPUT = "samples", "input"
 
 
+def program_too_large() -> str:
+    return _("A program for a run can have %(most)d kB. You can still submit it.") % {"most": settings.LIMITS.run_source_bytes // 1000}
+
+
+def input_too_large() -> str:
+    return _("An input can have %(most)d kB.") % {"most": settings.LIMITS.run_input_bytes // 1000}
+
+
 class RunForm(SubmitForm):
     """`run` is the button that was pressed."""
 
@@ -43,9 +51,8 @@ class RunForm(SubmitForm):
         given = super().clean()
         if self.errors:
             return given
-        size, most = sum(len(source.content) for source in given["sources"]), settings.LIMITS.run_source_bytes
-        if size > most:
-            raise forms.ValidationError(_("A program for a run can have %(most)d kB. You can still submit it.") % {"most": most // 1000})
+        if sum(len(source.content) for source in given["sources"]) > settings.LIMITS.run_source_bytes:
+            raise forms.ValidationError(program_too_large())
         problem = self._problem(given)
         own_input = self._own_input(given["input"]) if given["run"] == OWN_INPUT else None
         if own_input is None and not problem.samples:
@@ -67,9 +74,8 @@ class RunForm(SubmitForm):
     def _own_input(self, typed: str) -> bytes:
         """Return the input as a test has it. Browsers send CR LF, and people do not end their last line."""
         text = typed.replace("\r\n", "\n")
-        most = settings.LIMITS.run_input_bytes
-        if len(text.encode()) > most:
-            raise forms.ValidationError(_("An input can have %(most)d kB.") % {"most": most // 1000})
+        if len(text.encode()) > settings.LIMITS.run_input_bytes:
+            raise forms.ValidationError(input_too_large())
         if text and not text.endswith("\n"):
             text += "\n"
         return text.encode()

@@ -243,6 +243,12 @@
   }
 
   function addTests(files) {
+    const most = Number(form.dataset.maxFiles);
+    if (files.length > most) {
+      const advice = "Make a ZIP of them, or add them in parts.";
+      part("tests-status").textContent = `Nothing was added. These are ${files.length} files, and ${most} can be sent at once. ${advice}`;
+      return;
+    }
     upload("tests", files, part("tests-status"), (added) => {
       const empty = [...rows.children].filter(isEmpty);
       checkRoom(rows.children.length - empty.length + added.rows.length);

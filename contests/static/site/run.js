@@ -52,9 +52,24 @@
     return result.querySelector("[data-again]")?.dataset.again;
   }
 
+  // The server cannot tell which field is too large once the whole request is.
+  function sizeRefusal(body) {
+    const bytesOf = (...names) => new Blob(names.flatMap((name) => body.getAll(name))).size;
+    if (bytesOf("code", "file") > Number(panel.dataset.programBytes)) return panel.dataset.programRefusal;
+    if (bytesOf("input") > Number(panel.dataset.inputBytes)) return panel.dataset.inputRefusal;
+    return "";
+  }
+
   async function run(button) {
     const body = new FormData(form);
     body.set("run", button.value);
+    if (button.value !== "input") body.delete("input");
+    const refusal = sizeRefusal(body);
+    if (refusal) {
+      say(refusal, "error");
+      reveal();
+      return;
+    }
     const isFromFile = form.elements.file.files.length > 0;
     setRunning(true);
     say(panel.dataset.running, "summary");
