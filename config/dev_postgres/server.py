@@ -141,7 +141,8 @@ def _launch(place: Place, binaries: Binaries, cluster: Path, settings: dict[str,
     log = place.folder / "log"
     if log.exists():
         log.replace(log.with_name("log.old"))
-    with log.open("wb") as output:
+    # Appending lets `start` empty the file while the server runs.
+    with log.open("ab") as output:
         child = subprocess.Popen(
             [binaries.folder / "postgres", "-D", cluster, f'--unix_socket_directories="{folders}"', *options],
             stdin=subprocess.DEVNULL,

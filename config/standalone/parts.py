@@ -6,6 +6,7 @@ from collections.abc import Callable, Sequence
 from datetime import timedelta
 from pathlib import Path
 
+from config.standalone.logs import cut_if_long
 from contests.demo.processes import Child
 from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, UNKNOWN
 
@@ -13,7 +14,6 @@ Say = Callable[[str], None]
 
 ASSIZE = (sys.executable, "-m", "config")
 LONGEST_PAUSE_SECONDS = 30.0
-LOG_BYTES = 10 * 1024 * 1024
 JOBS = {
     "reap": timedelta(minutes=1),
     "audit --since-mark": timedelta(minutes=5),
@@ -46,10 +46,9 @@ class Part:
             self._due = now + self._pause
             self.report(ended)
         if self.child is None and now >= self._due:
-            if self._log.exists() and self._log.stat().st_size > LOG_BYTES:
-                self._log.replace(self._log.with_suffix(".old"))
             self.child = Child(self.name, self._argv, log=self._log, env=self.env)
             self._due = now
+        cut_if_long(self._log)
 
     def report(self, ended: Child) -> None:
         self._say(f"{self.name} ended with {ended.exit_code} and is started again. Its log: {ended.log}")

@@ -1,6 +1,7 @@
 """Prepare an installation, start its parts, and keep them running until told to stop."""
 
 import errno
+import math
 import os
 import signal
 import time
@@ -16,13 +17,15 @@ from config import dev_postgres
 from config.admin_site import first_administrator
 from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
+from config.standalone.logs import cut_if_long
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
 from config.standalone.static_files import collect_if_changed
 from contests.accounts import demo_passwords
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
-from contests.demo.programs import ENDING, POLL_SECONDS, READY_SECONDS, answers
+from contests.demo.programs import ENDING, answers
+from contests.demo.waiting import POLL_SECONDS, wait_until
 from contests.problems.statements.pandoc import find_pandoc
 from judging import queue
 from runners import conda_forge
@@ -107,8 +110,13 @@ class Supervisor:
         log.unlink(missing_ok=True)
         child = Child("migrate", [*ASSIZE, "migrate", "--no-input"], log=log, env={"ASSIZE_DB_STATEMENT_MS": "0"})
         self._collect_static_files()  # while the migration runs, so the start takes no longer
-        while child.exit_code is None:
-            time.sleep(POLL_SECONDS)
+        wait_until(
+            lambda: child.exit_code is not None,
+            waiting_for=f"the database to be prepared (see {log})",
+            programs=[],
+            say=self._say,
+            limit_minutes=math.inf,  # the upgrade of a large database may take any time
+        )
         if child.exit_code:
             raise Died(child.with_last_words("The database could not be prepared"))
 
@@ -139,12 +147,12 @@ class Supervisor:
         self._parts.append(site)
         site.check()
         assert site.child is not None
-        deadline = time.monotonic() + READY_SECONDS
-        while not answers(self._listener.local_url):
-            site.child.must_live()
-            if time.monotonic() > deadline:
-                raise Died(site.child.with_last_words("The site does not answer"))
-            time.sleep(POLL_SECONDS)
+        wait_until(
+            lambda: answers(self._listener.local_url),
+            waiting_for="the site to answer",
+            programs=[site.child],
+            say=self._say,
+        )
 
     def _obtain_pandoc(self) -> None:
         """Download it now: the hall may have no internet when a statement needs it."""
@@ -187,3 +195,4 @@ class Supervisor:
     def _check_database(self) -> None:
         if dev_postgres.revive(self._data / "postgres"):
             self._say("The database had ended and was started again.")
+        cut_if_long(self._data / "postgres" / "log")

@@ -5,8 +5,7 @@ import shutil
 import signal
 import socket
 import sys
-import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from pathlib import Path
 from uuid import UUID
@@ -15,6 +14,7 @@ import httpx
 
 from contests.demo.api_client import Caller
 from contests.demo.processes import Child, Died
+from contests.demo.waiting import wait_until
 from judging import queue
 from runners.agent.client.identity import load_identity
 from runners.agent.errors import EXIT_REFUSED
@@ -22,8 +22,6 @@ from runners.agent.errors import EXIT_REFUSED
 NAMES = ("demo-1", "demo-2")
 HOST = "127.0.0.1"
 ENDING = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
-READY_SECONDS = 90.0
-POLL_SECONDS = 0.1
 OPERATOR = "system"
 LEASES = {"ASSIZE_LEASE_MIN_SECONDS": "5", "ASSIZE_LEASE_MAX_SECONDS": "10", "ASSIZE_HEARTBEAT_SECONDS": "5"}
 """Shorter than in a contest, so that people see a lost lease expire. The demo without runners of its own does not use it."""
@@ -55,7 +53,12 @@ class Programs:
         """Start the server and wait until it answers. Raises Died."""
         argv = [sys.executable, "-m", "config", "serve", "--port", str(self._port)]
         self._server = Child("The server", argv, log=self.folder / "server.log", env=LEASES if short_leases else {})
-        self._until(lambda: answers(self.base), waits_for=[self._server])
+        wait_until(
+            lambda: answers(self.base),
+            waiting_for="the site to answer",
+            programs=[self._server],
+            say=self._say,
+        )
 
     def judge(self, operator: Caller) -> None:
         """Start the runners, and approve their keys as an operator would. Raises Died.
@@ -96,7 +99,12 @@ class Programs:
         self._runners[name] = Child(f"Runner {name}", argv, log=self.folder / f"{name}.log", env=DIRECT)
 
     def _until_free(self, name: str) -> None:
-        self._until(lambda: is_free(self._state(name) / "lock"), waits_for=[])
+        wait_until(
+            lambda: is_free(self._state(name) / "lock"),
+            waiting_for=f"the runner {name} of an earlier demo to end",
+            programs=[],
+            say=self._say,
+        )
 
     def _state(self, name: str) -> Path:
         return self.folder / name
@@ -130,7 +138,12 @@ class Programs:
                     waiting.discard(name)
             return not waiting
 
-        self._until(approved, waits_for=list(self._runners.values()))
+        wait_until(
+            approved,
+            waiting_for="the runners to register",
+            programs=list(self._runners.values()),
+            say=self._say,
+        )
 
     def kill_and_restart(self, name: str) -> None:
         """SIGKILL a runner, and start a new one in its place, which has the same key and nothing else."""
@@ -157,17 +170,6 @@ class Programs:
         self.stop_runners()
         if self._server is not None:
             self._server.stop()
-
-    def _until(self, done: Callable[[], bool], *, waits_for: Sequence[Child]) -> None:
-        """Wait until it is done. Raises Died when one of those ends first, or takes too long."""
-        until = time.monotonic() + READY_SECONDS
-        while not done():
-            for child in waits_for:
-                child.must_live()
-            if time.monotonic() > until:
-                said = "\n".join(f"{child.name}: {child.last_words()}" for child in waits_for)
-                raise Died(f"Not ready after {READY_SECONDS:.0f} s.\n{said}")
-            time.sleep(POLL_SECONDS)
 
 
 def answers(server: str) -> bool:

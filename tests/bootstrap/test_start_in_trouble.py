@@ -1,4 +1,4 @@
-"""What `start` says and does when the disk fills up, or a periodic job fails."""
+"""What `start` says and does when the computer is slow, a log grows, the disk fills up, or a periodic job fails."""
 
 import os
 import sys
@@ -8,8 +8,10 @@ from types import SimpleNamespace
 import pytest
 
 from config import dev_postgres
-from config.standalone import parts
+from config.standalone import logs, parts
 from config.standalone.supervisor import Supervisor
+from contests.demo import waiting
+from contests.demo.processes import Died
 from tests.support.patience import until
 
 MIB = 1024**2
@@ -78,6 +80,70 @@ def test_a_database_that_does_not_start_is_said_without_suggesting_another(disk,
     supervisor._check()
 
     assert said == ["The embedded PostgreSQL did not start."]
+
+
+@pytest.fixture
+def slow_site(tmp_path, monkeypatch):
+    """A supervisor whose site lives, and answers at the minute `answers_at`. Each wait for it takes ten seconds."""
+    site = SimpleNamespace(seconds=0, answers_at=None, said=[])
+
+    def sleep(_):
+        site.seconds += 10
+
+    monkeypatch.setattr(waiting, "time", SimpleNamespace(sleep=sleep, monotonic=lambda: site.seconds))
+    monkeypatch.setattr("config.standalone.supervisor.ASSIZE", ["sh", "-c", "exec sleep 60"])
+    monkeypatch.setattr("config.standalone.supervisor.answers", lambda _: site.seconds >= site.answers_at * 60)
+    listener = SimpleNamespace(host="127.0.0.1", port=1, local_url="http://127.0.0.1:1")
+    supervisor = Supervisor(tmp_path, listener, site.said.append)
+    site.serve = lambda: supervisor._serve(listener.local_url)
+    yield site
+    supervisor._parts[0].stop()
+
+
+def test_a_slow_site_is_waited_for_with_a_word_about_it(slow_site, tmp_path):
+    slow_site.answers_at = 4.5
+
+    slow_site.serve()
+
+    assert len(slow_site.said) == 4
+    assert all("the site to answer" in words and str(tmp_path / "logs/site.log") in words for words in slow_site.said)
+
+
+def test_a_site_that_hangs_is_given_up_with_its_log_and_a_remedy(slow_site, tmp_path):
+    slow_site.answers_at = 60
+
+    with pytest.raises(Died, match=r"after 30 minutes.*start again") as gave_up:
+        slow_site.serve()
+
+    assert str(tmp_path / "logs/site.log") in str(gave_up.value)
+
+
+def test_a_log_is_cut_while_its_part_runs_and_writes_on(tmp_path, monkeypatch):
+    monkeypatch.setattr(logs, "LOG_BYTES", 10)
+    log, go_on = tmp_path / "site.log", tmp_path / "go-on"
+    script = f"echo the long first line; until [ -e {go_on} ]; do sleep 0.01; done; echo second; exec sleep 60"
+    part = parts.Part("The site", ["sh", "-c", script], log=log, say=pytest.fail)
+
+    try:
+        until(lambda: part.check() or (tmp_path / "site.old").exists())
+        go_on.touch()
+        until(log.read_text)
+    finally:
+        part.stop()
+
+    assert (tmp_path / "site.old").read_text() == "the long first line\n"
+    assert log.read_text() == "second\n"
+
+
+def test_the_log_of_the_database_is_cut_too(disk, supervised, tmp_path, monkeypatch):
+    monkeypatch.setattr(logs, "LOG_BYTES", 10)
+    log = tmp_path / "postgres/log"
+    log.parent.mkdir()
+    log.write_text("a line of eleven and more")
+
+    supervised[0]._check()
+
+    assert (log.read_text(), log.with_suffix(".old").read_text()) == ("", "a line of eleven and more")
 
 
 class Jobs:
