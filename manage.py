@@ -18,15 +18,18 @@ def main() -> None:
     from config import bootstrap
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
+    testing = command == ["test"]
+    # A choice of markers replaces "not slow".
+    long_tests = testing and any(word.startswith(("--all", "-m", "--random-order")) for word in arguments)
     try:
-        bootstrap.enter(PROJECT, testing=command == ["test"])
+        bootstrap.enter(PROJECT, testing=testing, long_tests=long_tests)
     except SystemExit as failure:
         if command != ["audit"]:
             raise
         # The audit's exit code 1 means that the ledger diverges.
         sys.stderr.write(f"could not run: {failure.code}\n")
         sys.exit(2)
-    if command == ["test"]:
+    if testing:
         sys.exit(run_tests(arguments))
 
     from config.__main__ import main as run_command

@@ -1,8 +1,8 @@
 """Makes the environment this project runs in, with nothing but Python's standard library.
 
 `manage.py` calls `enter` before it imports anything else. An environment that has every pinned package is used as it
-is; otherwise `.venv` is made from `requirements.txt`, once, and the program starts again inside it. Tests need more
-packages than the other commands, which do not wait for those.
+is; otherwise `.venv` is made from `requirements.txt`, once, and the program starts again inside it. The quick tests need
+more packages than the other commands, and the long tests still more. Each start installs only what it needs.
 """
 
 import fcntl
@@ -33,12 +33,17 @@ class Workshop:
 
     project: Path
     testing: bool
+    long_tests: bool = False
 
     @property
     def pins(self) -> list[str]:
-        """Return the pinned packages: those of the run block, and for tests those of the test block too."""
+        """Return the pinned packages in the blocks of requirements.txt that this start needs."""
         text = (self.project / "requirements.txt").read_text()
-        lines = (line.partition("#")[0].strip() for line in (text if self.testing else text.partition("# == test ==")[0]).splitlines())
+        if not self.testing:
+            text = text.partition("# == test ==")[0]
+        if not self.long_tests:
+            text = text.partition("# == all ==")[0]
+        lines = (line.partition("#")[0].strip() for line in text.splitlines())
         return [line for line in lines if line]
 
     @property
@@ -56,12 +61,13 @@ class Workshop:
         return os.access(self.python, os.X_OK) and stamp.is_file() and set(self.pins) <= set(stamp.read_text().split())
 
 
-def enter(project: Path, *, testing: bool) -> None:
+def enter(project: Path, *, testing: bool, long_tests: bool = False) -> None:
     """Return in an environment with every package of the project, after starting the program again if need be.
 
-    `testing` asks for the test block of the requirements too. Ends the program with a sentence when it cannot be done.
+    `testing` adds the requirements of the quick tests, and `long_tests` all others too.
+    Ends the program with a sentence when it cannot be done.
     """
-    shop = Workshop(project, testing)
+    shop = Workshop(project, testing, long_tests)
     started_again = os.environ.pop(AGAIN, None)  # not for programs that this one starts
     if shop.ready if _inside(shop) else all(_installed(*pin.split("==")) for pin in shop.pins):
         return

@@ -4,6 +4,7 @@ import functools
 import gc
 import logging
 import os
+import re
 from datetime import datetime, timedelta
 from pathlib import Path
 
@@ -101,13 +102,23 @@ def pytest_unconfigure() -> None:
     logging.raiseExceptions = False
 
 
+ALL_SLOW = re.compile(r"^pytestmark = (\[[^]]*)?pytest\.mark\.(slow|browser)\b", re.MULTILINE)
+
+
 def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Do not even load the tests that an OpenAPI description makes up: their library alone takes seconds."""
-    return True if _is_quick(config) and collection_path.name == "test_conformance.py" else None
+    """Let a quick run skip the files that hold only slow tests. They may import packages that it has not installed."""
+    if _is_quick(config) and collection_path.match("test_*.py") and ALL_SLOW.search(collection_path.read_text()):
+        return True
+    return None
+
+
+def pytest_itemcollected(item: pytest.Item) -> None:
+    if item.get_closest_marker("browser"):
+        item.add_marker("slow")
 
 
 def _is_quick(config: pytest.Config) -> bool:
-    return config.option.markexpr.startswith("not slow")
+    return config.option.markexpr == "not slow"
 
 
 @pytest.fixture(scope="session")

@@ -110,7 +110,8 @@ with tempfile.TemporaryDirectory() as folder:
 }
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("name", HONEST)
 def test_an_honest_program_can_use_what_others_abuse(package, judge, name):
     assert judge(package(CONFIG, TEST), "python3", "a.py", HONEST[name]).verdict == "Accepted"

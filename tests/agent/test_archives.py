@@ -179,7 +179,8 @@ def test_a_truncated_or_damaged_zip_is_refused(tmp_path):
         unpack(io.BytesIO(bytes(damaged)), tmp_path / "damaged")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("how", [zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA])
 def test_no_damage_raises_anything_but_that_the_archive_is_invalid(tmp_path, how):
     chance, whole = random.Random(how), io.BytesIO()

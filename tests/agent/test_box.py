@@ -66,7 +66,8 @@ def test_a_busy_loop_is_stopped_at_its_limit(run):
     assert outcome.cpu_ms > 300
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_cpu_time_of_all_threads_and_children_counts(run):
     code = """import os, threading, time
 def work():
@@ -77,7 +78,8 @@ time.sleep(600)"""
     assert run(code, cpu_ms=300).ended is Ended.CPU
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_the_cpu_time_of_a_child_whose_death_is_ignored_counts(run):
     code = """import os, signal, time
 signal.signal(signal.SIGCHLD, signal.SIG_IGN)
@@ -93,7 +95,8 @@ except ChildProcessError: print("innocent", os.times().children_user)"""
     assert outcome.cpu_ms >= 250
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_sleeper_is_stopped_by_the_wall_and_called_idle(box, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 300)
     outcome = ran(box, ("/bin/sleep", "600"), cpu_ms=100)
@@ -102,7 +105,8 @@ def test_a_sleeper_is_stopped_by_the_wall_and_called_idle(box, monkeypatch):
     assert outcome.wall_ms >= 600
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_program_that_ignores_all_signals_ends_all_the_same(run):
     code = """import signal
 for n in range(1, 65):
@@ -363,7 +367,8 @@ def test_data_is_readable_under_its_name_and_cannot_be_changed(run):
     blob.close()
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("leave", "why"),
     [
@@ -430,7 +435,8 @@ def test_a_program_that_cannot_be_started_says_so(box):
     assert outcome.errors.startswith("bwrap: ")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_descriptors_do_not_leak(box):
     def open_now():
         return len(list(Path("/proc/self/fd").iterdir()))
@@ -453,7 +459,8 @@ def test_descriptors_do_not_leak(box):
     until(lambda: open_now() == before)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_two_runs_at_once_share_nothing(box):
     outcomes = []
 
@@ -472,7 +479,8 @@ print(os.listdir('/box'), open('/box/f').read(), len([p for p in os.listdir('/pr
     assert {(number, text) for number, text in outcomes} == {(n, f"['f'] {n} 2\n") for n in range(3)}
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_two_runs_at_once_do_not_speak(box):
     outcomes = []
     code = """import socket, time
@@ -573,7 +581,8 @@ def talk(box, one, other):
     return [Ran(outcome) for outcome in outcomes], outcomes[0].ended_at < outcomes[1].ended_at
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("attempt", range(3))
 def test_who_ended_first_is_known_even_when_one_end_causes_the_other(box, attempt):
     waits, leaves = "import sys; sys.stdin.read(); sys.exit(1)", "import sys; sys.exit(43)"
@@ -585,7 +594,8 @@ def test_who_ended_first_is_known_even_when_one_end_causes_the_other(box, attemp
 WRITES = "import sys\nfor _ in range(100): print('x' * 10000, flush=True)\nsys.stdin.read(); sys.exit(42)"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("silent", ["pass", "import os, time; os.close(0); time.sleep(.3)"], ids=["ended", "does not read"])
 def test_what_is_written_to_a_program_that_is_not_there_breaks_no_pipe(box, silent):
     (silent_one, writer), _ = talk(box, silent, WRITES)
@@ -600,7 +610,8 @@ def test_a_program_that_writes_to_one_that_has_ended_for_ever_is_stopped(box):
     assert writer.ended is Ended.DESERTED
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_program_that_closes_its_output_is_heard_to_the_end_while_it_lives(box):
     """As in a shell's pipeline: the one reads to the end of its input, then answers, and the other waits for that."""
     asks = "import os\nprint('1 2', flush=True); os.close(1); raise SystemExit(int(input()))"

@@ -31,7 +31,7 @@ def texts(dice, count, longest):
     return dice.sample(sides, 2)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("piece", "batch", "longest", "tokens", "cases"),
     [(1, 2, 12, 6, 600), (11, 4, 12, 12, 2000), (compare.PIECE, compare.BATCH, compare.NUMBER_BYTES, 1500, 60)],

@@ -121,7 +121,7 @@ def test_what_the_job_says_is_obeyed(package):
     assert config.allowance.languages == ("java",)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.parametrize("text", ["a: [", "a: &x [1]\nb: *x", "limits: {timeMs: 1, timeMs: 2}", "\x00", "[" * 5000, "- 1", ""])
 def test_a_config_that_is_no_plain_yaml_object_is_refused_without_a_crash(package, text):
     assert faults(package(text, SUM))

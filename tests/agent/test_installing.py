@@ -52,7 +52,8 @@ def test_the_agent_needs_no_package_but_those_of_its_own_list():
     )
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_package_that_is_not_on_the_list_would_be_noticed():
     short = [top for top in tops() if top != "yaml"]
     done = subprocess.run([sys.executable, "-c", ALONE, json.dumps(short)], cwd=ROOT, capture_output=True, text=True, check=False)

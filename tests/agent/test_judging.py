@@ -44,7 +44,8 @@ JAVA = """public class Sum {
 }"""
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("verdict", CPP)
 def test_every_word_in_cpp(package, judge, verdict):
     judgement = judge(package(GROUPS, SUM | {"2a": ("5 5\n", "10\n")}), "cpp", "a.cpp", CPP[verdict])
@@ -58,7 +59,8 @@ def test_every_word_in_python(package, judge, verdict):
     assert judge(package(LIMITS + "groups: [{group: 1, points: 1}]"), "python3", "a.py", PYTHON[verdict]).verdict == verdict
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_java_is_judged(package, judge):
     judgement = judge(package(PLAIN.replace("67108864", "268435456")), "java", "Sum.java", JAVA)
 
@@ -79,7 +81,8 @@ if __name__ == '__main__':
     assert judge(package(), "python3", "a.py", source).verdict == "Accepted"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 0)
     root = package("limits: {timeMs: 200, memoryBytes: 67108864}\ngroups: [{group: 1, points: 1}]")
@@ -129,13 +132,15 @@ def test_an_extension_the_toolchain_does_not_take_is_a_compilation_error(package
     assert judge(package(), "cpp", name, CPP[Verdict.ACCEPTED]).verdict == "Compilation error"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("name", ["решение.py", "a b.py", "-c.py", "../../evil.py", "x" * 300 + ".py", "", "a\nb.py", "main.PY"])
 def test_any_file_name_is_lived_with(package, judge, name):
     assert judge(package(), "python3", name, PYTHON[Verdict.ACCEPTED]).verdict == "Accepted"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_bytes_that_are_no_text_reach_the_compiler_as_they_are(package, judge):
     source = b"// \xc4\xe3\n" + CPP[Verdict.ACCEPTED].encode()
     assert judge(package(), "cpp", "a.cpp", source).verdict == "Accepted"
@@ -163,13 +168,15 @@ def test_a_source_that_attacks_the_compiler_is_a_compilation_error(package, judg
     assert len(judgement.compiler_log) <= 65536 + 100
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_an_enormous_array_is_over_memory_once_it_is_touched(package, judge):
     source = "static volatile char a[1u << 30]; int main() { for (unsigned long i = 0; i < sizeof a; i += 4096) a[i] = 1; }"
     assert judge(package(), "cpp", "a.cpp", source).verdict == "Memory limit exceeded"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_judging_that_is_cancelled_between_tests_gives_no_verdict(package, judge):
     # Each run asks at least once.
     answers = itertools.chain([False] * 20, itertools.repeat(True))
@@ -218,7 +225,8 @@ def test_a_checker_decides(checked, judge, output, verdict, score):
     assert (judgement.verdict, judgement.score) == (verdict, score)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("output", ["66", "11"])
 @pytest.mark.languages("cpp")
 def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, output):
@@ -226,7 +234,8 @@ def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, ou
         judge(checked, "python3", "a.py", f"print({output})")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judge, monkeypatch):
     monkeypatch.setattr("runners.agent.judging.base.LIMITS", replace(checkers.LIMITS, cpu_ms=300))
@@ -234,7 +243,8 @@ def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judg
         judge(checked, "python3", "a.py", "print(77)")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
     judgement = judge(checked, "python3", "a.py", "print('words')")
@@ -243,7 +253,8 @@ def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
     assert "expected 3" not in json.dumps(details(judgement))
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
     config = PLAIN + "checker: {source: checker/c.py, language: python3}\n"
     root = package(
@@ -295,7 +306,8 @@ def test_nobody_escapes_a_verdict_by_an_output_that_the_checker_cannot_bear(pack
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_is_built_once(checked, judge, monkeypatch):
     judge(checked, "python3", "a.py", "print(3)")
@@ -379,7 +391,8 @@ def test_a_participant_that_does_not_listen_cannot_break_the_interactor(package,
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("name", "language", "interactor"), [("i.cpp", "cpp", ENDLESS), ("i.py", "python3", "while True: print('?' * 99, flush=True)")]
 )
@@ -448,6 +461,7 @@ def test_only_the_beginning_of_long_data_is_sent_with_its_true_size(package, evi
     assert len(output["text"]) == 64 << 10
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_program_that_passes_every_test_sends_no_data(package, evidence):
     assert evidence(package(), PYTHON[Verdict.ACCEPTED]) == {}

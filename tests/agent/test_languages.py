@@ -27,7 +27,8 @@ def roomy(mebibytes):
     return PLAIN.replace("67108864", str(mebibytes << 20)).replace("1000", "3000")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.slow] * (one.id in LONG)) for one in languages()])
 def test_every_language_reads_and_prints_letters_beyond_ascii(package, judge, name):
@@ -123,7 +124,8 @@ def test_a_file_without_a_language_is_taken_for_the_first_with_its_extension():
 MAIN = "public static void main(String[] a) { var in = new java.util.Scanner(System.in); System.out.println(in.nextInt() + in.nextInt()); }"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("name", "source"),
@@ -218,7 +220,7 @@ def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
         judged(OWN.replace("sh -n {source}", "sh -c 'exit 1' {source}"), "sh", "a.sh", "read a b; echo $((a + b))")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "said"),
     [

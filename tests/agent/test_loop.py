@@ -138,7 +138,7 @@ def test_a_new_runner_registers_and_judges_a_job(server, start):
     assert "signature" not in runner["body"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_known_runner_signs_when_it_registers_again(server, start):
     start().end()
     start()
@@ -148,7 +148,7 @@ def test_a_known_runner_signs_when_it_registers_again(server, start):
     assert "signature" in runner["body"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_runner_waits_for_its_approval(server, start):
     server.approve_new = False
     server.submit()
@@ -171,7 +171,7 @@ def test_a_runner_that_is_revoked_while_it_waits_for_approval_stops(server, star
     assert isinstance(running.error, Revoked)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_the_log_says_which_key_to_approve_where_and_when_that_was_done(server, start, caplog):
     caplog.set_level("INFO", "runners.agent.client.registration")
     server.approve_new = False
@@ -196,7 +196,7 @@ def test_a_job_is_said_to_have_arrived_before_it_is_judged(server, start):
     assert len(server.called("progress")) == 1
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_long_job_tells_how_many_tests_are_done_when_that_changed(server, start, monkeypatch):
     monkeypatch.setattr(tests_done, "EVERY_S", 0.05)
 
@@ -215,7 +215,7 @@ def test_a_long_job_tells_how_many_tests_are_done_when_that_changed(server, star
     assert server.runs == [{"no": 13, "status": "Accepted", "timeMs": 7}]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_job_that_is_judged_at_once_tells_nothing_of_its_tests(server, start, monkeypatch):
     monkeypatch.setattr(tests_done, "EVERY_S", 60)
 
@@ -229,7 +229,7 @@ def test_a_job_that_is_judged_at_once_tells_nothing_of_its_tests(server, start, 
     assert len(server.called("progress")) == 1
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.parametrize("how", ["drop", "drip", 500, Problem(403, "runner.lease.stale")], ids=str)
 def test_judging_neither_waits_for_its_progress_nor_fails_because_of_it(server, start, monkeypatch, how):
     monkeypatch.setattr(tests_done, "EVERY_S", 0.05)
@@ -246,7 +246,7 @@ def test_judging_neither_waits_for_its_progress_nor_fails_because_of_it(server, 
     assert server.told == []
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_claim_asks_for_a_short_lease_and_the_first_renewal_for_a_long_one(server, start, often):
     server.submit()
     start(lambda *_: server.until(lambda: len(server.leases) > 1))
@@ -368,7 +368,7 @@ def test_a_result_not_accepted_is_kept_and_sent_by_the_next_start(server, start)
     server.until(lambda: running.spool.waiting() == [])
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_kept_result_whose_lease_is_gone_is_dropped(server, start):
     running = start()
     running.end()
@@ -379,7 +379,7 @@ def test_a_kept_result_whose_lease_is_gone_is_dropped(server, start):
     assert not server.results
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_an_unreadable_spooled_result_stops_nothing(server, start):
     running = start()
     running.end()
@@ -391,7 +391,7 @@ def test_an_unreadable_spooled_result_stops_nothing(server, start):
     only_result(server)
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_token_that_died_is_replaced_even_for_a_report(server, start):
     server.submit()
     start(lambda *_: server.tokens.clear())
@@ -433,7 +433,7 @@ def test_a_revoked_runner_stops_and_says_so(server, start):
     assert len(server.calls) == calls
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_runner_revoked_while_judging_stops_too(server, start, often):
     server.submit()
     running = start(until_cancelled)
@@ -445,7 +445,7 @@ def test_a_runner_revoked_while_judging_stops_too(server, start, often):
     assert not server.results
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_forgotten_runner_registers_anew(server, start):
     start()
     server.until(lambda: server.called("claim"))
@@ -501,7 +501,7 @@ def test_a_file_that_is_not_what_its_checksum_says_is_never_used(server, start, 
     assert "checksum" in only_result(server)["failureReason"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_report_the_server_cannot_take_becomes_an_infrastructure_failure(server, start):
     server.submit()
     server.misbehave(Problem(413, "payload_too_large"), "report")
@@ -510,7 +510,7 @@ def test_a_report_the_server_cannot_take_becomes_an_infrastructure_failure(serve
     assert "payload_too_large" in only_result(server)["failureReason"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_an_attachment_that_is_refused_costs_no_result(server, start):
     server.submit()
     server.misbehave(Problem(422, "file.missing"), "/files", times=2)
@@ -532,7 +532,7 @@ def test_a_kept_result_is_tried_again_between_claims(server, start, monkeypatch,
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_result_that_the_disk_does_not_take_is_sent_all_the_same(server, start, monkeypatch):
     def full(path, _):
         raise OSError(errno.ENOSPC, "No space left on device", str(path))
@@ -545,7 +545,7 @@ def test_a_result_that_the_disk_does_not_take_is_sent_all_the_same(server, start
     assert list(running.spool.root.iterdir()) == []
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_job_that_fails_as_nobody_foresaw_is_given_back_at_once(server, start, monkeypatch):
     failing = [True]
     work = Bench.work

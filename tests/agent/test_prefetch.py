@@ -62,7 +62,7 @@ def prefetch(server, workshop, tmp_path):
     http.close()
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.languages("python3", "cpp")
 def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, workshop):
     content = listed()
@@ -82,7 +82,7 @@ def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed
     assert {path.name for path in (workshop.cache.root / "entries").glob("program-*")} == programs
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.languages("python3", "cpp")
 def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, workshop):
     listed()
@@ -94,7 +94,7 @@ def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, pr
     assert len(list((workshop.cache.root / "entries").iterdir())) == 2
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(server, listed, prefetch, workshop):
     listed("groups: 7\n")
     listed(PLAIN, ())
@@ -107,7 +107,7 @@ def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(serve
     assert len(list((workshop.cache.root / "entries").iterdir())) == 1
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
 @pytest.mark.parametrize("how", [Problem(404, "not_found"), 500, "garbage"])
 def test_a_server_that_tells_of_none_is_no_trouble(server, listed, prefetch, how):
     listed()

@@ -102,7 +102,8 @@ def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package)
     assert b"standard-io@1" in next(data for _, role, data in server.attached if role == "details")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, start, package, tmp_path):
     server.submit(package, ACCEPTED)
@@ -135,7 +136,8 @@ def test_what_no_machine_can_judge_is_said_in_a_sentence(server, start, package,
     assert for_the_jury in b"".join(content for _, role, content in server.attached if role == "log").decode()
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_package_that_is_not_valid_is_nobodys_to_judge(server, start, tmp_path):
     broken = zipped(made_package(tmp_path / "package", GROUPED, {"1a": ("5 5\n", None)}), tmp_path / "package.zip").read_bytes()
     server.submit(package=broken, source=ACCEPTED)
@@ -187,7 +189,8 @@ def test_an_idle_agent_ends_soon_after_it_is_told(server, start):
     assert ended(agent) == 0
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     """A thread that starts a program can take a signal that was sent to the process."""
     agent = start("one", "--unsafe", "--wait-seconds", "1")
@@ -199,7 +202,8 @@ def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     assert ended(agent) == 0
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_second_signal_ends_the_agent_at_once(server, start, package):
     server.misbehave("drip", "release")
     server.submit(package, SLEEPS)
@@ -246,7 +250,8 @@ def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start,
     assert "Traceback" not in (tmp_path / "one.log").read_text() + (tmp_path / "two.log").read_text()
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path):
     root = written(tmp_path / "icpc", legacy())
@@ -276,7 +281,8 @@ def test_an_agent_killed_while_it_made_its_key_starts_again_under_the_same_numbe
     assert [path.name for path in tmp_path.iterdir()] == ["key"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.skipif(os.cpu_count() == 1, reason="needs two cores")
 @pytest.mark.languages("python3")
 def test_told_so_an_agent_runs_tests_of_one_submission_at_the_same_time(server, start, package, tmp_path):
@@ -293,7 +299,8 @@ print(sum(map(int, input().split())))"""
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_two_agents_cannot_share_a_state(server, start, tmp_path):
     start("one", "--unsafe")
     server.until(lambda: server.called("claim"))
@@ -323,7 +330,8 @@ def test_what_cannot_work_is_refused_with_reason_and_remedy(start, tmp_path, opt
     assert "Remedy: " in log
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_without_bubblewrap_the_agent_refuses_instead_of_judging_unsafely(server, tmp_path):
     """A PATH is not asked: the look-up is made to find nothing."""
@@ -407,7 +415,8 @@ def test_the_doctor_names_the_remedy_for_what_is_missing():
     assert str(Finding("box", False, "no bwrap", "install it")) == "BAD  box: no bwrap\n      remedy: install it"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_the_doctor_does_not_call_a_slow_start_or_a_missing_language_ok(monkeypatch, tmp_path):
     monkeypatch.setattr(doctor, "START_TARGET_MS", 0.0)
     monkeypatch.setattr(doctor, "find_toolchains", lambda languages: Toolchains({}, {}))
@@ -433,7 +442,8 @@ def verified(tmp_path):
     )
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, tmp_path):
     done = _cli("verify", str(zipped(verified, tmp_path / "v.zip")))
@@ -442,7 +452,8 @@ def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, t
     assert "3 as expected, 0 not" in done.stdout
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_promise_not_kept_is_named_and_fails(verified):
     (verified / "submissions" / "accepted" / "d.py").write_text("print(1)")
@@ -452,7 +463,8 @@ def test_a_promise_not_kept_is_named_and_fails(verified):
     assert "BAD  accepted/d.py: Wrong answer" in done.stdout
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_an_invalid_package_is_refused_with_every_fault(tmp_path):
     root = made_package(tmp_path / "bad", "limits: {}\ncolour: red\ngroups: []\n", {})
     done = _cli("verify", "--unsafe", str(root))

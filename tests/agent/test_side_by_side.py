@@ -135,7 +135,8 @@ def test_so_it_is_in_every_kind_of_icpc_package(tmp_path, judged, files, source)
     assert told(*judged(root, source, 4)) == told(*judged(root, source, 1))
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
     config = f"{GROUPS}checker: {{source: checker/c.py, language: python3}}\n"
@@ -147,7 +148,8 @@ def test_a_checker_s_word_on_an_early_test_is_kept(package, judged):
     assert evidence == {}
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_programs_that_wait_are_over_sooner(package, judged, box):
     root = package(GROUPS, TESTS)

@@ -39,7 +39,8 @@ def test_a_declared_encoding_is_left_to_the_language():
     assert as_utf8(raw) == (raw, "")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("name", "encoding"), [("a.py", "cp1252"), ("a.cpp", "utf-16"), slow("A.java", "utf-8-sig"), slow("A.java", "cp1252")]
@@ -58,7 +59,8 @@ NAMED = {
 }
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("name", ["queue.py", "big.C", slow("a_test.go"), slow("math.pas")])
 def test_the_name_does_not_change_the_verdict(accepted, name):

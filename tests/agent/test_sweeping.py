@@ -14,7 +14,8 @@ from tests.support.judging import processes_named
 from tests.support.patience import until
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_tree_of_1500_nested_folders_is_removed(tmp_path):
     here = Path.cwd()
     root = tmp_path / "deep"
@@ -62,7 +63,8 @@ box.run(Command(("/bin/sh", "-c", "setsid sleep 600 & sleep 600"), Limits(600_00
 """
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_killed_agent_leaves_no_process_and_its_next_start_sweeps_its_groups(tmp_path):
     key = f"k{os.getpid()}"

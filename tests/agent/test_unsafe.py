@@ -31,7 +31,8 @@ def test_what_a_killed_agent_left_is_removed_at_the_next_start(tmp_path):
     assert list((tmp_path / "scratch").iterdir()) == []
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("code", "ended"),
     [

@@ -160,7 +160,8 @@ def test_a_slow_machine_is_told_that_it_is_slow(box, monkeypatch):
     assert "memory" not in refusal.value.remedy
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_memory_limit_that_does_not_hold_is_blamed_on_the_control_group(box, monkeypatch):
     monkeypatch.setattr(selftest, "PROBE", Limits(cpu_ms=30_000, memory_bytes=1 << 30, output_bytes=1 << 20))

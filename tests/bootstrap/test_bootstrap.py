@@ -200,11 +200,12 @@ def test_a_program_started_from_here_may_make_its_own_environment(tmp_path, monk
     assert bootstrap.AGAIN not in os.environ
 
 
-def test_the_test_block_is_asked_of_tests_alone(tmp_path):
-    (tmp_path / "requirements.txt").write_text("# == run ==\na==1.0  # why\n# == test ==\nb==2.0\n")
+def test_each_kind_of_start_asks_only_for_its_blocks(tmp_path):
+    (tmp_path / "requirements.txt").write_text("# == run ==\na==1.0  # why\n# == test ==\nb==2.0\n# == all ==\nc==3.0\n")
 
     assert bootstrap.Workshop(tmp_path, testing=False).pins == ["a==1.0"]
     assert bootstrap.Workshop(tmp_path, testing=True).pins == ["a==1.0", "b==2.0"]
+    assert bootstrap.Workshop(tmp_path, testing=True, long_tests=True).pins == ["a==1.0", "b==2.0", "c==3.0"]
 
 
 def test_another_version_is_not_good_enough():
@@ -232,4 +233,4 @@ def test_every_pin_of_the_agent_is_one_of_ours():
 
 
 def test_every_requirement_is_an_exact_pin():
-    assert [pin for pin in bootstrap.Workshop(PROJECT, testing=True).pins if pin.count("==") != 1] == []
+    assert [pin for pin in bootstrap.Workshop(PROJECT, testing=True, long_tests=True).pins if pin.count("==") != 1] == []

@@ -63,6 +63,7 @@ def test_a_package_declares_what_it_imports(folder, sources):
     assert modules - offered - sys.stdlib_module_names - {*SERVER, "_typeshed"} == set()
 
 
+@pytest.mark.slow
 def test_every_pinned_package_installs_on_the_first_python_3_11():
     names = re.findall(r"^(\S+)==", (PROJECT / "requirements.txt").read_text(), re.MULTILINE)
 

@@ -36,17 +36,20 @@ def test_production_is_locked():
     assert tell(locked, PRODUCTION) == "True False True True True True"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_the_demo_shows_the_sites_own_error_pages():
     assert tell("s.DEBUG, s.PRODUCTION", PRODUCTION | {"ASSIZE_DEMO": "1"}) == "False False"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_production_needs_a_secret():
     assert "ASSIZE_SECRET_KEY" in tell("s.SECRET_KEY", without("ASSIZE_SECRET_KEY"))
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_the_secret_of_a_development_machine_is_kept_for_its_user_alone(tmp_path):
     environment = without("ASSIZE_SECRET_KEY") | {"ASSIZE_DEBUG": "1", "ASSIZE_DATA": str(tmp_path)}
 
@@ -86,19 +89,22 @@ def test_a_mistyped_value_is_refused_in_a_sentence(name, typed, refusal):
     assert (asked.returncode, asked.stdout, asked.stderr) == (1, "", f"{name} {refusal}\n")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_secret_may_begin_with_a_dollar_sign():
     assert tell("s.SECRET_KEY", PRODUCTION | {"ASSIZE_SECRET_KEY": "$HOME" + "x" * 50}) == "$HOME" + "x" * 50
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_names_may_have_blanks_between_them():
     named = tell("s.ALLOWED_HOSTS", PRODUCTION | {"ASSIZE_HOSTS": "judge.example, www.judge.example"})
 
     assert named == "['judge.example', 'www.judge.example']"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_members_of_the_database_url_that_django_does_not_know_reach_libpq():
     url = "postgresql://a:p%40ss@h1:6000/contest?sslmode=require"
 
@@ -151,12 +157,14 @@ def test_a_switch_takes_the_usual_words(word, locked):
     assert tell("s.OPERATOR_2FA", PRODUCTION | {"ASSIZE_OPERATOR_2FA": word}) == locked
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_production_needs_the_names_it_is_reached_by():
     assert "ASSIZE_HOSTS" in tell("s.ALLOWED_HOSTS", without("ASSIZE_HOSTS"))
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("url", ["rubbish", "mysql://x/y"])
 def test_what_is_no_address_of_a_database_is_named(url):
     assert "DATABASE_URL is no address of a PostgreSQL database" in tell("s.DATABASES", PRODUCTION | {"DATABASE_URL": url})

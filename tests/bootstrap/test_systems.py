@@ -39,7 +39,8 @@ def run(tmp_path):
     return changed
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
 @pytest.mark.parametrize("system", ["win32", "darwin", "freebsd14"])
 def test_another_system_gets_one_sentence(run, system, command):
@@ -58,7 +59,8 @@ def test_an_old_python_gets_one_sentence(run, command):
     assert "Python 3.11 or newer" in sentence
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, ("config/gunicorn.py",)], ids=["check", "gunicorn"])
 def test_the_server_needs_no_name_that_a_build_of_python_may_lack(run, command):
     done = run(AS_CONDA_FORGE_BUILDS_IT, "-P", *command)
@@ -66,7 +68,8 @@ def test_the_server_needs_no_name_that_a_build_of_python_may_lack(run, command):
     assert (done.returncode, done.stderr) == (0, "")
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 @pytest.mark.parametrize("mode", ["unsafe", pytest.param("isolated", marks=pytest.mark.box)])
 def test_the_runner_needs_no_name_that_a_build_of_python_may_lack(run, tmp_path, mode):
     done = run(AS_CONDA_FORGE_BUILDS_IT, "-c", ECHO, tmp_path / "scratch", f"c{os.getpid()}", mode)
@@ -80,7 +83,8 @@ def test_time_zones_are_known_without_the_systems_files(run):
     assert done.stdout == "Europe/Madrid\n"
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):
     done = run("from runners.agent.sandbox import start_boxes; start_boxes.SYS_PIDFD_OPEN = 9999", *AGENT)
 
@@ -89,7 +93,8 @@ def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):
     assert "remedy: use Linux 5.8" in done.stdout
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_script_closes_its_pool_of_connections_before_python_ends(run):
     script = """
 import atexit, os, django

@@ -13,16 +13,6 @@ from tests.support.browser import LAPTOP
 from tests.support.chromium import chromium
 
 __all__ = ["chromium"]
-QUICK = {"test_logging_in_shows_what_needs_a_person"}
-"""All other journeys are for `manage.py test --all`."""
-
-
-@pytest.hookimpl(tryfirst=True)
-def pytest_collection_modifyitems(items):
-    """Mark the long ones before pytest leaves them out."""
-    for item in items:
-        if item.get_closest_marker("browser") and item.originalname not in QUICK:
-            item.add_marker("slow")
 
 
 @pytest.fixture

@@ -158,7 +158,8 @@ def test_the_names_of_uploads_outputs_and_backups_reach_the_disk(file, monkeypat
     assert {path.parent.stat().st_ino for path in (upload, output, file)} <= synced
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
     def interrupted():
         yield b"CREATE TABLE half ();\n"
@@ -173,7 +174,8 @@ def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
         assert connection.introspection.table_names() == ["kept"]
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_a_damaged_or_newer_backup_is_refused_before_any_change(file, elsewhere):
     run("backup", file)
     whole, source = members(file), f"files/{blob_name(StoredFile.objects.get().sha256)}"

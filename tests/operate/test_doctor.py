@@ -34,7 +34,8 @@ def doctor():
     return " ".join(output.getvalue().split())
 
 
-@pytest.mark.slow(any_user=True)
+@pytest.mark.slow
+@pytest.mark.each_user
 def test_following_the_remedies_ends_the_warnings(tmp_path):
     factories.submission()
     report(factories.claimed(factories.box()))

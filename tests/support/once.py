@@ -1,11 +1,8 @@
-"""Let CI's second run leave out the tests that passed in its first."""
+"""Let CI run each case once, though it starts pytest as several users."""
 
 from pathlib import Path
 
 import pytest
-
-REPEATED = ("tests/agent/", "tests/bootstrap/", "tests/commands/", "tests/contract/", "tests/operate/", "tests/upgrade/")
-"""These depend on the user, the sandbox or the version of PostgreSQL, in which the two runs differ."""
 
 
 class Once:
@@ -25,6 +22,10 @@ class Once:
 
     @pytest.hookimpl(trylast=True)
     def pytest_collection_modifyitems(self, items):
-        known = set(self.path.read_text().splitlines()) if self.path.exists() else set()
-        # A property test tries more values among the long tests.
-        items[:] = [one for one in items if one.nodeid not in known or one.nodeid.startswith(REPEATED) or "hypothesis" in one.keywords]
+        passed = set(self.path.read_text().splitlines()) if self.path.exists() else set()
+        items[:] = [test for test in items if test.nodeid not in passed or _can_end_otherwise(test)]
+
+
+def _can_end_otherwise(test):
+    # A property test tries more values among the long tests.
+    return test.get_closest_marker("each_user") or test.get_closest_marker("hypothesis")

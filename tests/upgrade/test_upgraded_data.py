@@ -28,7 +28,7 @@ from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
 from tests.support.releases import FIRST, rows, schema
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow(any_user=True)]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow, pytest.mark.each_user]
 
 
 def post(client, path, **document):
