@@ -21,13 +21,10 @@ from config import launch
 from config.command_line import CommandLine
 from judging.ledger.replay import exit_codes
 
-OBJECTS_BETWEEN_COLLECTIONS = 50_000
-"""With Python's 700, a command spends a quarter of its start on searching the imported modules for garbage."""
-
 
 def main() -> None:
     """Settle what Django cannot, then hand over to it."""
-    gc.set_threshold(OBJECTS_BETWEEN_COLLECTIONS)
+    gc.set_threshold(launch.OBJECTS_BETWEEN_COLLECTIONS)
     argv = sys.argv[1:]
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     with _explained(argv):

@@ -7,6 +7,7 @@ must stay below the server's max_connections.
 
 import contextlib
 import ctypes
+import gc
 import resource
 import signal
 import socket
@@ -19,6 +20,9 @@ from config.environment import env, number
 
 if not env.str("DATABASE_URL", ""):
     raise SystemExit(f"A server needs DATABASE_URL. `{launch.COMMAND} start` and `{launch.COMMAND} demo` bring a database of their own.")
+
+# This holds while a worker loads the site. It then chooses its own threshold.
+gc.set_threshold(launch.OBJECTS_BETWEEN_COLLECTIONS)
 
 # A waiting runner is an open file; twice as many may be open while one half comes back.
 OPEN_FILES = 65536

@@ -21,6 +21,8 @@ PROJECT = Path(__file__).resolve().parent.parent
 IN_CHECKOUT = (PROJECT / "manage.py").is_file() and (PROJECT / "requirements.txt").is_file()
 COMMAND = "manage.py" if IN_CHECKOUT else "assize"
 """This program's name in messages."""
+OBJECTS_BETWEEN_COLLECTIONS = 50_000
+"""With Python's 700, a command spends a quarter of its start on searching the imported modules for garbage."""
 
 # Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
 WITHOUT_DATABASE = {

@@ -17,7 +17,7 @@ from django.db import OperationalError, connection, transaction
 from django.test import TransactionTestCase
 from psycopg.errors import DeadlockDetected
 
-from config.__main__ import OBJECTS_BETWEEN_COLLECTIONS
+from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from db_backend.base import lives
 from db_backend.call import Call, begin
 from tests.support import needs, own_site

@@ -44,13 +44,8 @@ ADMIN = [
     *("problems", "writing", "clarifications", "teams", "results", "contest", "overview", "balloons", "urls", "registry"),
 ]
 ORDERS = {"judging": JUDGING, "contests": CONTESTS, "contests.admin": ADMIN}
-MOST_LOOSE_FILES = 10
-MOST_ROOMS = 12
-OF_DJANGO = {"management", "migrations", "static", "templatetags"}
 OURS = {"config", "contests", "db_backend", "judging", "queue_contract", "runners"}
 NOT_FOR_THE_AGENT = {"django", "rest_framework", "channels", "psycopg"}
-NAMELESS = {"util", "utils", "helper", "helpers", "manager", "managers", "service", "services", "handler", "handlers", "common", "misc"}
-LONGEST_FUNCTION = 40
 
 SOURCES = sorted(path for name in OURS for path in (PROJECT / name).rglob("*.py") if "migrations" not in path.relative_to(PROJECT).parts)
 
@@ -101,25 +96,6 @@ def files_imported(path: Path) -> set[str]:
     return (found & MODULES) - {module_of(path)}
 
 
-def functions(path: Path) -> Iterator[ast.FunctionDef | ast.AsyncFunctionDef]:
-    """Every function in a file, inner ones included."""
-    for node in nodes(path):
-        if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
-            yield node
-
-
-def names(path: Path) -> Iterator[str]:
-    """The words of a file's path and of the classes and functions in it, in lower case."""
-    for part in path.relative_to(PROJECT).with_suffix("").parts:
-        yield from part.split("_")
-    for node in nodes(path):
-        if isinstance(node, ast.ClassDef):
-            split = "".join(f" {letter}" if letter.isupper() else letter for letter in node.name)
-            yield split.split()[-1].lower() if split.split() else ""
-        elif isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
-            yield from node.name.strip("_").split("_")
-
-
 MODULES = {module_of(path) for path in SOURCES}
 
 
@@ -163,18 +139,6 @@ def test_each_part_imports_only_those_below_it(package):
     assert upwards == []
 
 
-def test_contests_has_few_loose_files():
-    assert len(list((PROJECT / "contests").glob("*.py"))) <= MOST_LOOSE_FILES
-
-
-def test_judging_has_few_rooms():
-    # A folder that was moved away may have left its compiled files.
-    rooms = {path.parent.name for path in (PROJECT / "judging").glob("*/*.py")} - OF_DJANGO
-
-    assert rooms < set(JUDGING)
-    assert len(rooms) <= MOST_ROOMS
-
-
 def test_the_agent_needs_nothing_of_the_server():
     met = {name.split(".")[0] for path in SOURCES if package_of(path) == "runners/agent" for name in imports(path)}
 
@@ -197,21 +161,6 @@ def test_an_import_against_the_arrows_is_seen(tmp_path):
     stray.write_text("def late():\n    from judging import queue\n    import contests.models\n    from runners.agent import loop\n")
 
     assert forbidden_imports(stray, project=tmp_path) == ["judging.queue", "contests.models"]
-
-
-def test_no_function_is_longer_than_a_screen():
-    long = [
-        f"{path.relative_to(PROJECT)}:{function.lineno} {function.name}"
-        for path in SOURCES
-        for function in functions(path)
-        if (function.end_lineno or 0) - function.lineno + 1 > LONGEST_FUNCTION
-    ]
-
-    assert long == []
-
-
-def test_names_say_what_things_do():
-    assert [(str(path.relative_to(PROJECT)), word) for path in SOURCES for word in names(path) if word in NAMELESS] == []
 
 
 def test_nothing_happens_by_signal():

@@ -47,7 +47,7 @@ def test_storing(transactional_db, tmp_path):
 
 @pytest.fixture(scope="module")
 def checkout():
-    """A copy of the project, with the probe among its tests. It is shared, so that Python compiles it once."""
+    """A copy of the project, with the probe among its tests."""
     with tempfile.TemporaryDirectory() as folder:
         Path(folder).chmod(0o755)  # root's PostgreSQL runs as another user
         yield copy_project(Path(folder) / "checkout")
@@ -55,7 +55,7 @@ def checkout():
 
 def copy_project(copy):
     for name in ("config", "contests", "db_backend", "judging", "queue_contract", "runners", "templates", "tests"):
-        shutil.copytree(PROJECT / name, copy / name, ignore=shutil.ignore_patterns("__pycache__"))
+        shutil.copytree(PROJECT / name, copy / name)  # with the compiled files
     for name in ("manage.py", "pyproject.toml", "requirements.txt"):
         shutil.copy(PROJECT / name, copy)
     (copy / PROBE).write_text(PROBE_SOURCE)

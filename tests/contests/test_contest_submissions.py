@@ -170,13 +170,15 @@ RESTATEMENTS = {
     "the runners' attempt that counts": (r"\bjudge_counting\b|\bjudging\.models\.counting import .*(Counting|counting_attempt)", set()),
     "a member of the jury's verdict": (r"manual(_verdict)?(\.|__)(verdict|score|max_score)\b", set()),
     "the table of the jury's verdicts": (
-        r"ManualVerdict\.objects|\.manual_verdicts\b|contests_manualverdict|manual_verdict_of\(",
+        r"\bManualVerdict\b|\.manual_verdicts\b|contests_manualverdict|manual_verdict_of\(",
         {
             "contests/submissions/rulings.py",  # writes it
+            "contests/models/__init__.py",
             "contests/models/rulings.py",
             "contests/models/submissions.py",
             "contests/audited.py",  # compares it with the ledger
             "contests/admin/submissions/admin.py",  # offers to take one back
+            "contests/admin/submissions/submission_filters.py",  # finds candidates, among which the view decides
         },
     ),
     "the language in a stored submission's JSON": (r"\.props\)\.get\(.language.\)|props.{0,9}->>'language'", set()),

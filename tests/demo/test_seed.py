@@ -125,9 +125,16 @@ def test_what_an_earlier_demo_left_waiting_is_cancelled_and_nothing_else(seeded)
 # Packages.
 
 
-@pytest.mark.parametrize("letter", "ABC")
-def test_a_package_is_the_same_to_the_byte_each_time(letter):
-    assert packages.package(letter) == packages.package(letter)
+@pytest.mark.parametrize(
+    ("letter", "sha256"),
+    [
+        ("A", "724890778af1ee8ac2433f5cad0dbe72e3209722c60c24dc5bfa1acc940ad915"),
+        ("B", "573b86bab85d2c5b2cd7d55876f2c9c19a6f24cf6da738842150c0f8582a3945"),
+        ("C", "9b1f90847de943b841c4867aa3703f26cd44b92f3c25e2e9490b2ec9ebf0ebd9"),
+    ],
+)
+def test_a_package_is_the_same_to_the_byte_on_every_day_and_machine(letter, sha256):
+    assert hashlib.sha256(packages.package(letter)).hexdigest() == sha256
 
 
 @pytest.mark.parametrize("letter", "ABC")

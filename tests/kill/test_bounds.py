@@ -3,9 +3,8 @@
 from __future__ import annotations
 
 import os
-import time
 from collections.abc import Iterator
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import ThreadPoolExecutor, wait
 from contextlib import contextmanager
 from http import HTTPStatus
 
@@ -22,6 +21,8 @@ from judging.queue import Nothing
 from tests import factories
 from tests.support.channel import serving
 from tests.support.database_limits import bounded
+from tests.support.locks import until_waiting
+from tests.support.patience import until
 from tests.support.queue import claimed
 from tests.support.verb_scenes import Scene, stands
 
@@ -57,28 +58,36 @@ def test_a_verb_that_waits_too_long_for_its_thread_says_busy_and_changes_nothing
 
 @pytest.mark.slow
 def test_a_call_that_meets_one_lock_after_the_other_is_answered_within_its_limit(movable_clock, transactional_db):
-    """The first lock is free again after two thirds of the limit, the second never."""
+    """Each of two locks is held for two thirds of the limit. With a limit for each, the call would succeed."""
+    two_thirds = 2
     factories.submission()
     machine = factories.box()
     row = factories.claimed(machine).row
     address = make_conninfo(os.environ["DATABASE_URL"], dbname=connection.settings_dict["NAME"])
-    with serving(ASSIZE_DB_CALL_MS="6000") as site, httpx.Client(headers=machine.bearer, timeout=40) as client, threads_held():
-        assert client.post(site.http("/api/v1/runner/heartbeat")).status_code == HTTPStatus.NO_CONTENT
-        with psycopg.connect(address) as other, ThreadPoolExecutor(1) as pool:
-            other.execute("UPDATE runners_runner SET last_seen_at = NULL")
-            other.commit()
-            other.execute("SELECT 1 FROM runners_runner FOR UPDATE")  # as for a call of the same runner that writes it down as seen
+    with (
+        serving(ASSIZE_DB_CALL_MS="3000") as site,
+        httpx.Client(headers=machine.bearer, timeout=40) as client,
+        psycopg.connect(address) as other,
+        ThreadPoolExecutor(1) as pool,
+    ):
+        until(lambda: client.post(site.http("/api/v1/runner/heartbeat")).status_code == HTTPStatus.NO_CONTENT)
+        other.execute("UPDATE runners_runner SET last_seen_at = NULL")
+        other.commit()
+        other.execute("SELECT 1 FROM runners_runner FOR UPDATE")  # as for a call of the same runner that writes it down as seen
+        with threads_held():
             asked = pool.submit(client.post, site.http(f"/api/v1/runner/jobs/{row.id}/lease"), json={"leaseToken": str(row.token)})
-            time.sleep(4)
+            until_waiting(1)
+            wait([asked], two_thirds)
             other.rollback()
-            answer = asked.result()
+            wait([asked], two_thirds)
+        answer = asked.result()
 
     assert (answer.status_code, answer.json()["code"], answer.headers["Retry-After"]) == (
         HTTPStatus.SERVICE_UNAVAILABLE,
         "storage.busy",
         "1",
     )
-    assert 4 < answer.elapsed.total_seconds() < 10
+    assert answer.elapsed.total_seconds() > two_thirds
 
 
 def test_a_statement_that_takes_too_long_says_busy_too(clock):

@@ -16,7 +16,6 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
 from http import HTTPStatus
 from pathlib import Path
-from statistics import median
 from uuid import uuid4
 
 import httpx
@@ -108,7 +107,7 @@ def test_what_no_standby_confirms_is_answered_503_and_a_retry_finds_it_done(site
     assert "not known whether this was done" in unconfirmed.json()["detail"]
     assert [told(answer) for answer in refused] == [UNAVAILABLE] * 5
     assert "standby" in refused[-1].json()["detail"]
-    assert median(answer.elapsed.total_seconds() for answer in refused) < 2, "only the first had to wait"
+    assert not any("not known whether" in answer.json()["detail"] for answer in refused), "only the first had to wait"
     assert (reading.status_code, len(reading.json()["submissions"])) == (HTTPStatus.OK, 1), "what could still be lost is not shown"
     assert left <= 2
     assert again.status_code == HTTPStatus.OK, "it was done, and once"

@@ -17,7 +17,7 @@ from judging.models import Job, Maintenance
 from runners.models import BearerToken, Runner
 from tests import factories
 from tests.factories import Box, UserFactory
-from tests.support.live_server import Server, Waiting
+from tests.support.live_server import CountingServer, Waiting
 from tests.support.patience import SOON, until
 
 pytestmark = pytest.mark.slow
@@ -27,7 +27,7 @@ JSON = {"Content-Type": "application/json"}
 @pytest.fixture(scope="module")
 def running(django_db_setup, tmp_path_factory):
     """One server for this module's tests."""
-    server = Server(tmp_path_factory.mktemp("data"))
+    server = CountingServer(tmp_path_factory.mktemp("data"))
     server.start()
     yield server
     server.end(signal.SIGTERM)
@@ -54,7 +54,7 @@ def test_of_two_that_wait_exactly_one_gets_the_job_at_once(server, box, box_2):
 
     factories.submission()
     until(lambda: not all(wait.pending for wait in waits), SOON)
-    time.sleep(0.2)
+    until(lambda: server.waiting() == 1, SOON)
     assert sorted(wait.pending for wait in waits) == [False, True]
 
     factories.submission()

@@ -15,6 +15,7 @@ from django.db import connection
 from psycopg.conninfo import make_conninfo
 
 from tests.factories import Box
+from tests.support.patience import until
 
 PROJECT = Path(__file__).resolve().parents[2]
 
@@ -22,7 +23,8 @@ PROJECT = Path(__file__).resolve().parents[2]
 class Server:
     """`gunicorn -c config/gunicorn.py` on the test database, in a process of its own."""
 
-    def __init__(self, data: Path) -> None:
+    def __init__(self, data: Path, *, application: str = "config.asgi:application") -> None:
+        self._application = application
         with socket.create_server(("127.0.0.1", 0)) as probe:
             self.port = probe.getsockname()[1]
         self.url = f"http://127.0.0.1:{self.port}/api/v1/"
@@ -38,6 +40,7 @@ class Server:
     def start(self) -> None:
         """Start, and wait until it answers."""
         command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py", "--bind", f"127.0.0.1:{self.port}"]
+        command.append(self._application)
         # A session of its own, so that a kill takes the workers along.
         self.process = subprocess.Popen(command, cwd=PROJECT, env=self._environment, start_new_session=True)
         deadline = time.monotonic() + 60
@@ -61,10 +64,21 @@ class Server:
         """One call by a box."""
         return self.http.post(self.url + path, json=document, headers=box.bearer, **more)
 
+
+class CountingServer(Server):
+    """A server that can be asked whether a claim waits."""
+
+    def __init__(self, data: Path) -> None:
+        super().__init__(data, application="tests.support.counting_site:application")
+
+    def waiting(self) -> int:
+        return self.http.get(f"http://127.0.0.1:{self.port}/waiting-requests").json()
+
     def claiming(self, box: Box, wait: float = 60) -> "Waiting":
         """A claim in a thread, which waits when this returns."""
+        before = self.waiting()
         waiting = Waiting(lambda: self.post("runner/jobs/claim", box, {"waitSeconds": wait}))
-        time.sleep(0.4)
+        until(lambda: self.waiting() > before or not waiting.pending)
         return waiting
 
 

@@ -20,9 +20,10 @@ PYTHON = tool_path("python3")
 
 
 def browser():
-    """Return the path of Chromium."""
-    path = shutil.which(os.environ.get("ASSIZE_CHROMIUM", "chromium"))
-    return path or pytest.skip("needs Chromium: apt-get install chromium, or set ASSIZE_CHROMIUM to its path")
+    """Return the path of Chromium. Its headless shell renders alike, with little more than half the processor time."""
+    chosen = os.environ.get("ASSIZE_CHROMIUM")
+    path = shutil.which(chosen) if chosen else shutil.which("chromium-headless-shell") or shutil.which("chromium")
+    return path or pytest.skip("needs Chromium: apt-get install chromium-headless-shell, or set ASSIZE_CHROMIUM to its path")
 
 
 def languages(*names):

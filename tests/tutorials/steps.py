@@ -3,10 +3,9 @@
 import re
 
 from tests.browser.asking import told
+from tests.support.patience import until
 
 PASSWORD = "chalk and blackboard"
-LAST_UPLOAD_SECONDS = 30
-"""Results cannot be published for so long after the end."""
 
 
 def start_site(reader, terminal, page, *, username):
@@ -32,3 +31,9 @@ def start_now(reader, page):
     dialog.get_by_role("heading", name="Start now").wait_for()
     reader.press(dialog, "Start now")
     told(page, "has started")
+
+
+def wait_for_last_uploads(page):
+    """Wait until the results can be published. After the end, the site waits half a minute for programs on their way."""
+    dialog = page.locator("[hx-get]", has_text="Publish final results").first.get_attribute("hx-get")
+    until(lambda: "still takes submissions" not in page.request.get(dialog).text(), 120, pause=1)

@@ -1,14 +1,13 @@
 """docs/tutorials/first-contest.md, followed from start to end."""
 
 import re
-import time
 
 import pytest
 from playwright.sync_api import expect
 
 from tests.browser.asking import told
 from tests.tutorials.reader import Reader
-from tests.tutorials.steps import LAST_UPLOAD_SECONDS, start_now, start_site
+from tests.tutorials.steps import start_now, start_site, wait_for_last_uploads
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
 
@@ -72,7 +71,7 @@ def publish_results(reader, jury, team):
     reader.press(dialog, "End now")
 
     told(jury, "has ended")
-    time.sleep(LAST_UPLOAD_SECONDS)
+    wait_for_last_uploads(jury)
     dialog = reader.open_dialog(jury, "Publish final results")
     reader.field(dialog, "Reason").fill("The contest is over")
     reader.press(dialog, "Publish them")

@@ -1,7 +1,6 @@
 """docs/tutorials/operate-runners.md, followed from start to end."""
 
 import re
-import time
 
 import pytest
 from playwright.sync_api import expect
@@ -9,11 +8,11 @@ from playwright.sync_api import expect
 from runners.agent.errors import EXIT_REVOKED
 from tests.browser.asking import told
 from tests.support import needs
+from tests.support.patience import until
 from tests.tutorials.reader import Reader
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
 PASSWORD = "admin-development-only"
-LEASE_SECONDS = 10
 
 
 def open_page(reader, page, title):
@@ -87,8 +86,7 @@ def retag_contest(reader, page):
 
 
 def reap_job(reader, terminal, page):
-    # The lease is a length of time: there is no event to wait for.
-    time.sleep(LEASE_SECONDS + 1)
+    until(lambda: "1 expired lease" in page.request.get("/admin/reaper/").text(), pause=0.5)
     assert terminal.run(reader.code("sh")) == reader.code("console")
     open_page(reader, page, "Reaper")
     expect(row_of(page, "attempt 1")).to_contain_text("hall-1")

@@ -2,7 +2,6 @@
 
 import csv
 import re
-import time
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -10,7 +9,7 @@ from playwright.sync_api import expect
 
 from tests.browser.asking import told
 from tests.tutorials.reader import PATIENCE_MS, Reader
-from tests.tutorials.steps import LAST_UPLOAD_SECONDS, choose_password, start_now, start_site
+from tests.tutorials.steps import choose_password, start_now, start_site, wait_for_last_uploads
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
 QUESTION = "Are these numbers or words?"
@@ -241,7 +240,7 @@ def publish_and_check(reader, teacher, terminal):
     reader.press(dialog, "End now")
     told(teacher, "has ended")
 
-    time.sleep(LAST_UPLOAD_SECONDS)
+    wait_for_last_uploads(teacher)
     dialog = reader.open_dialog(teacher, "Publish final results")
     reader.press(dialog, "Publish them")
     told(teacher, "are published as number 1")
