@@ -49,7 +49,7 @@ def run_tests(arguments: list[str]) -> int:
     os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     sys.dont_write_bytecode = False
     if not any(Path(argument.partition("::")[0]).exists() for argument in arguments):
-        arguments = ["-n", "logical", "--dist", "loadfile", *arguments]
+        arguments = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder", *arguments]
     if "--all" in arguments:
         arguments = ["-m", "", *(argument for argument in arguments if argument != "--all")]
     return int(pytest.main(arguments))

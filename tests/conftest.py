@@ -117,6 +117,14 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker("slow")
 
 
+LONGEST_FIRST = ("tests/tutorials/", "tests/browser/", "tests/demo/", "tests/bootstrap/", "tests/kill/", "tests/bench/", "tests/jury/")
+
+
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Begin with the files that take minutes. At the end of a run, the other processes would wait for them."""
+    items.sort(key=lambda test: not test.nodeid.startswith(LONGEST_FIRST))
+
+
 def _is_quick(config: pytest.Config) -> bool:
     return config.option.markexpr == "not slow"
 

@@ -43,12 +43,20 @@ FROM auth_permission p LEFT JOIN auth_group_permissions x ON x.permission_id = p
 def new_database(template="template0"):
     """Yield the name of a copy of this database."""
     name = f"{os.environ['ASSIZE_TEST_DATABASE']}_{uuid4().hex[:8]}"
+    copy_database(template, to=name)
+    try:
+        yield name
+    finally:
+        _on_the_server(f'DROP DATABASE "{name}" WITH (FORCE)')
+
+
+def copy_database(template, *, to):
+    _on_the_server(f'CREATE DATABASE "{to}" TEMPLATE "{template}"')
+
+
+def _on_the_server(statement):
     with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
-        server.execute(f'CREATE DATABASE "{name}" TEMPLATE "{template}"')
-        try:
-            yield name
-        finally:
-            server.execute(f'DROP DATABASE "{name}" WITH (FORCE)')
+        server.execute(statement)
 
 
 @contextmanager

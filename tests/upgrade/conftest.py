@@ -9,8 +9,9 @@ from django.conf import settings
 from django.core.management import call_command
 from django.test import override_settings
 
-from tests.support.releases import FOLDER, FOURTH_BACKUP, RELEASES, THIRD_BACKUP, new_database, restored, schema, using
-from tests.support.template_database import template
+from tests.support import own_site
+from tests.support.releases import FOLDER, FOURTH_BACKUP, RELEASES, THIRD_BACKUP, copy_database, new_database, restored, schema, using
+from tests.support.template_database import made_once, template
 
 
 @pytest.fixture(scope="module", params=[*RELEASES, THIRD_BACKUP, FOURTH_BACKUP])
@@ -32,14 +33,25 @@ def as_site_of(release):
 @pytest.fixture(scope="module")
 def upgraded(release, django_db_setup, django_db_blocker):
     """The name of the release's database after `migrate`, or of an empty one after `restore` of the release's backup."""
-    if release.from_backup:
-        database, command = new_database(), ["restore", release.folder / "backup.zip"]
-    else:
-        database, command = restored(release.name), ["migrate"]
-    with database as name:
-        with django_db_blocker.unblock(), using(name), as_site_of(release):
-            call_command(*command, verbosity=0)
-        yield name
+    purpose = f"{release.name}_backup" if release.from_backup else release.name
+    files, upgraded_files = release.folder / "files", own_site.enter().folder / f"files-{purpose}"
+
+    def upgrade(result):
+        if release.from_backup:
+            database, command = new_database(), ["restore", release.folder / "backup.zip"]
+        else:
+            database, command = restored(release.name), ["migrate"]
+        with database as name:
+            with using(name), as_site_of(release):
+                call_command(*command, verbosity=0)
+            copy_database(name, to=result)
+        shutil.copytree(files, upgraded_files)
+
+    with django_db_blocker.unblock():
+        name = made_once(purpose, upgrade)
+    shutil.rmtree(files, ignore_errors=True)
+    shutil.copytree(upgraded_files, files)
+    return name
 
 
 @pytest.fixture
