@@ -1,5 +1,6 @@
 """The `assize` command. `manage.py` and `python -m config` lead here too."""
 
+import atexit
 import gc
 import json
 import multiprocessing
@@ -25,6 +26,8 @@ from judging.ledger.replay import exit_codes
 def main() -> None:
     """Settle what Django cannot, then hand over to it."""
     gc.set_threshold(launch.OBJECTS_BETWEEN_COLLECTIONS)
+    # At its end Python searches all modules for garbage several times, which took a third of a short command's time.
+    atexit.register(gc.freeze)
     argv = sys.argv[1:]
     os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
     with _explained(argv):
