@@ -5,10 +5,11 @@ from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import Any
 
+from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
-from db_backend.call import NotInTime, Unanswered
+from db_backend.call import NotInTime, Unanswered, limited
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
 from runners.database import Forgotten
 
@@ -81,6 +82,16 @@ def one_read() -> Iterator[None]:
         if not connection.in_atomic_block:
             connection.close_if_unusable_or_obsolete()
         raise storage_refusal(error) from error
+
+
+@contextmanager
+def side_write() -> Iterator[None]:
+    """Write something that the request can do without. Raises StorageBusy, StorageUnavailable.
+
+    It has its own time to wait for the database, so that its failure leaves the request's time for the rest.
+    """
+    with limited(settings.DATABASE_CALL_SECONDS), one_read(), transaction.atomic():
+        yield
 
 
 def remove_unused(row: Model, *, parts: Iterable[QuerySet[Any]] = ()) -> None:

@@ -5,11 +5,13 @@ from dataclasses import replace
 import pytest
 from django.contrib.auth.models import User
 from django.core.cache import cache
+from django.db import connection
 from django.test import Client
 
 from contests.accounts import rate_limits, registration
 from contests.importing import participant_import
 from contests.models import Activity, ContestOptions, Participant, options_of
+from contests.models.logins import LoginAddress
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.reading import links, texts, words
 
@@ -95,6 +97,52 @@ def test_a_refused_registration_names_one_cause_and_makes_no_account(course, cli
 
     assert message in error
     assert User.objects.count() == 1
+
+
+def test_a_note_of_the_address_that_fails_fails_neither_joining_nor_a_login(course, client, monkeypatch):
+    def too_slow(*_):
+        with connection.cursor() as cursor:
+            cursor.execute("SET LOCAL statement_timeout = 1")
+            cursor.execute("SELECT pg_sleep(5)")
+
+    monkeypatch.setattr(LoginAddress.objects, "bulk_create", too_slow)
+
+    joined = client.post("/join", PUPIL | {"code": CODE}, follow=True)
+
+    assert joined.redirect_chain == [("/contests/course", 302)]
+    assert log_in().url == "/contests/course"
+    assert not LoginAddress.objects.exists()
+
+
+def test_joining_again_with_the_same_name_and_password_logs_in(course, client):
+    Client().post("/join", PUPIL | {"code": CODE})
+
+    again = client.post("/join", PUPIL | {"code": CODE}, follow=True)
+
+    assert again.redirect_chain == [("/contests/course", 302)]
+    assert "Heron" in texts(again, ".who")
+    assert (User.objects.count(), Participant.objects.count()) == (1, 1)
+
+
+@pytest.mark.parametrize(
+    ("account", "change", "message"),
+    [
+        ({}, {"password1": "eight blue herons", "password2": "eight blue herons"}, "already exists"),
+        ({}, {"code": "-"}, "This code is wrong"),
+        ({}, {"name": "Otter"}, "under this name already"),
+        ({"is_staff": True}, {}, "already exists"),
+        ({"is_active": False}, {}, "already exists"),
+    ],
+)
+def test_joining_again_lets_nobody_else_in(course, client, account, change, message):
+    Participant.objects.create(activity=course, user=UserFactory(), name="Otter")
+    User.objects.create_user("heron", password=PASSWORD, **account)
+
+    [error] = texts(client.post("/join", PUPIL | {"code": CODE} | change), ".error")
+
+    assert message in error
+    assert "_auth_user_id" not in client.session
+    assert Participant.objects.count() == 1
 
 
 def test_a_code_ends_with_its_contest(course, client):

@@ -4,6 +4,7 @@ from typing import Any
 
 from django import forms
 from django.conf import settings
+from django.contrib.auth import authenticate
 from django.contrib.auth.forms import UserCreationForm
 from django.contrib.auth.models import User
 from django.contrib.auth.views import RedirectURLMixin
@@ -98,6 +99,30 @@ class Register(RedirectURLMixin, AccountPage):
             return self.form_invalid(form)
         if not account.is_active:
             return waiting_notice(self.request)
+        return self._enter(form, account)
+
+    def form_invalid(self, form: RegistrationForm) -> HttpResponse:
+        """Log in somebody who sends the form again, because the answer to the first was lost."""
+        if set(form.errors) != {"username"}:
+            return super().form_invalid(form)
+        try:
+            # Wrong passwords count as at the login page.
+            account = authenticate(self.request, username=form["username"].value(), password=form.cleaned_data["password1"])
+        except forms.ValidationError as refusal:
+            return waiting_notice(self.request) if refusal.code == "inactive" else super().form_invalid(form)
+        if not isinstance(account, User) or account.is_staff:
+            return super().form_invalid(form)
+        if form.contest:
+            try:
+                with one_transaction():
+                    joining.join(form.contest, account, name=form.cleaned_data["name"])
+            except EnrolmentClosed as refusal:
+                del form.errors["username"]
+                form.add_error("name", refusal.detail)
+                return super().form_invalid(form)
+        return self._enter(form, account)
+
+    def _enter(self, form: RegistrationForm, account: User) -> HttpResponse:
         log_in(self.request, account)
         return redirect("contest", form.contest.slug) if form.contest else super().form_valid(form)
 
