@@ -151,6 +151,12 @@ class ServerStopping(Refusal, code="server.stopping", status=HTTPStatus.SERVICE_
     retry_after = 1
 
 
+class ServerBusy(Refusal, code="server.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):
+    """The site is busy, and did not begin this request; try again."""
+
+    retry_after: int = 5
+
+
 class StorageUnavailable(Refusal, code="storage.unavailable", status=HTTPStatus.SERVICE_UNAVAILABLE):
     """The file storage or the database does not answer; nothing was changed, try again."""
 
@@ -159,7 +165,7 @@ class StorageUnavailable(Refusal, code="storage.unavailable", status=HTTPStatus.
 
 
 class StorageBusy(Refusal, code="storage.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):
-    """The row is being worked on for too long; nothing was changed, try again."""
+    """The site is busy; nothing was changed, try again."""
 
     retry_after = 1
 

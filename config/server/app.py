@@ -5,17 +5,19 @@ import re
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Executor
-from contextlib import suppress
+from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 
 from django.conf import settings
 
+from config.server.admission import Rank
+from config.server.busy import busy_answer
 from config.server.client_address import with_client_address
 from config.server.long_poll import Streamed
 from config.server.process import ServerProcess
 from config.server.transfers import SHORT_BYTES, Body, NotAccepted, is_short
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi, environ_of
 from config.server.wsgi_stream import Stream, ask, send_stream, send_whole, watched
-from judging.errors import Refusal, ServerStopping
+from judging.errors import Refusal, ServerBusy, ServerStopping
 
 Asgi = Callable[[Scope, Receive, Send], Awaitable[None]]
 
@@ -76,6 +78,8 @@ class Application:
             await self._serve(scope, receive, send)
         except CallerGone:
             pass
+        except ServerBusy:
+            await send_whole(busy_answer(scope), send)
         except Refusal as refusal:
             await send_whole(Answer.refusing(refusal), send)
         except asyncio.CancelledError:
@@ -88,6 +92,8 @@ class Application:
         if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])):
             await self._process.page_streams.serve(events["contest"], scope, receive, send)
             return
+        if Rank.of(scope) is Rank.POLL and self._process.admission.is_busy:
+            raise ServerBusy
         if shared := await self._process.shared_pages.answer(scope):
             await send_whole(shared, send)
             return
@@ -108,11 +114,18 @@ class Application:
                 if pool is self._process.pools.logins and (await asyncio.wait({line}, timeout=LOGIN_SECONDS))[0]:
                     return
                 scope["assize.subscriptions"] = []
-                answer = await ask(self._app, pool, environ_of(scope, body.file, length=body.length), line=line)
+                async with self._turn(scope, pool, line):
+                    answer = await ask(self._app, pool, environ_of(scope, body.file, length=body.length), line=line)
                 if scope["assize.subscriptions"]:
                     await self._process.event_feeds.serve(*scope["assize.subscriptions"], answer, send, line=line)
                 else:
                     await self._send(answer, scope, send, pool=pool, line=line)
+
+    def _turn(self, scope: Scope, pool: Executor, line: asyncio.Task[None]) -> AbstractAsyncContextManager[None]:
+        assert self._process is not None
+        if pool is not self._process.pools.pages:
+            return nullcontext()
+        return self._process.admission.turn(Rank.of(scope), line=line)
 
     async def _answer_without(self, body: Body, scope: Scope, receive: Receive, pool: Executor) -> Answer | Stream | None:
         """Let the application refuse a request whose body was not accepted. None: it needs the body, which is whole now."""

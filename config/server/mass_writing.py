@@ -1,4 +1,4 @@
-"""Write to thousands of streams. Python runs one thread at a time, so there is an order: runners, then streams, then pages."""
+"""Write to thousands of streams. Python runs one thread at a time, so there is an order: urgent calls, then streams, then pages."""
 
 import asyncio
 import time
@@ -46,10 +46,10 @@ class Updates:
 
 
 class WritingRound:
-    """One pass over many readers. Between its turns the loop sees to other callers, and waits while a runner's call is under way."""
+    """One pass over many readers. Between its turns the loop sees to other callers, and waits for submissions and runners' calls."""
 
-    def __init__(self, is_runner_served: Callable[[], bool]) -> None:
-        self._is_runner_served = is_runner_served
+    def __init__(self, is_urgent_served: Callable[[], bool]) -> None:
+        self._is_urgent_served = is_urgent_served
         self._writes = 0
         self._paused = 0.0
 
@@ -63,7 +63,7 @@ class WritingRound:
 
     async def _give_way(self) -> None:
         await asyncio.sleep(0)
-        while self._paused < GIVING_WAY_SECONDS and self._is_runner_served():
+        while self._paused < GIVING_WAY_SECONDS and self._is_urgent_served():
             began = time.monotonic()
             await asyncio.sleep(PAUSE_SECONDS)
             self._paused += time.monotonic() - began

@@ -4,6 +4,7 @@ import asyncio
 import math
 import random
 import resource
+import time
 from collections.abc import Callable, Iterator
 from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from contextvars import Context
@@ -46,6 +47,8 @@ PING_WAIT_SECONDS = 1.5
 """A ping waits so long for another event to go with."""
 RECHECK_SECONDS = 10
 """A stream ends at most this long after its reader's login has."""
+LATE_SECONDS = 3
+"""While a stream's first event is so much later than the next poll, the process is busy and takes no new streams."""
 TEAMS_A_SECOND, OTHERS_A_SECOND = 100, 1000
 """How fast the readers are told to come back after they have all lost their streams."""
 
@@ -72,7 +75,7 @@ class PageStreams:
 
     def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates) -> None:
         self._pool = pools.shared
-        self._is_runner_served = pools.calls.is_busy
+        self._is_urgent_served = pools.is_urgent_served
         self._hub = hub
         self._updates = updates
         self._readers = StreamReaders(app, pools)
@@ -80,6 +83,8 @@ class PageStreams:
         self._contests: dict[str, WatchedContest] = {}
         self._polling: dict[str, asyncio.Task[None]] = {}
         self._open: set[Connection] = set()
+        self._arrivals: dict[Connection, float] = {}
+        """When the streams came that may still lack their first event, oldest first."""
         self._of_teams: dict[str, dict[Connection, Callable[[], None]]] = {}
         """For each team's streams, the function that has its page looked at."""
         self._judged: set[UUID] = set()
@@ -91,25 +96,42 @@ class PageStreams:
 
     async def serve(self, slug: str, scope: Scope, receive: Receive, send: Send) -> None:
         """Send events until the reader leaves, loses its right, or the process ends."""
-        reader = await self._readers.reader_of(scope, slug)
-        if self._hub.stopping or self._is_full(reader):
+        if self._is_late():
             await send_whole(LATER, send)
             return
-        wanted = Subscription.of(reader, QueryDict(scope["query_string"][:1000]))
-        connection = Connection(scope, send, ping=self._ping)
+        parameters = QueryDict(scope["query_string"][:1000])
+        connection = Connection(scope, send, ping=self._ping, is_brief="brief" in parameters)
+        self._arrivals[connection] = time.monotonic()
+        try:
+            reader = await self._readers.reader_of(scope, slug)
+            if self._hub.stopping or self._is_full(reader):
+                await send_whole(LATER, send)
+            else:
+                wanted = Subscription.of(reader, parameters)
+                await self._stream(slug, wanted, connection, scope=scope, receive=receive, send=send)
+        finally:
+            self._arrivals.pop(connection, None)
+
+    async def _stream(self, slug: str, wanted: Subscription, connection: Connection, *, scope: Scope, receive: Receive, send: Send) -> None:
+        reader = wanted.reader
         with watched(receive) as line, self._joined(slug, wanted, connection) as contest:
             line.add_done_callback(lambda _: connection.end())
             # Logging out takes no right from the public.
             rechecking = None if reader.role is Role.PUBLIC else asyncio.create_task(self._recheck(scope, slug, reader, connection))
+            is_refused = False
             try:
-                await connection.follow()
+                # Many windows of one browser can wait for brief streams, and would keep its connections from a submission.
+                async with asyncio.timeout(self._longest_wait() if connection.is_brief else None):
+                    await connection.follow()
+            except TimeoutError:
+                is_refused = True
             finally:
                 if rechecking:
                     rechecking.cancel()
             if connection.has_begun:
                 await connection.close()
             else:
-                await send_whole(LATER if contest.is_blind or self._hub.stopping else NO_STREAM, send)
+                await send_whole(LATER if is_refused or contest.is_blind or self._hub.stopping else NO_STREAM, send)
 
     def hear(self, events: list[notify.Event]) -> None:
         """Hurry the pages of the teams that announcements are about. Without these, the next check of a team finds the change."""
@@ -138,6 +160,17 @@ class PageStreams:
     def _with_priority(self) -> AbstractContextManager[None]:
         return self._updates.under_way() if self.is_crowded else nullcontext()
 
+    def _longest_wait(self) -> float:
+        return self._period() + LATE_SECONDS
+
+    def _is_late(self) -> bool:
+        while self._arrivals:
+            oldest, arrived_at = next(iter(self._arrivals.items()))
+            if not oldest.has_begun:
+                return time.monotonic() - arrived_at > self._longest_wait()
+            del self._arrivals[oldest]
+        return False
+
     def _is_full(self, reader: Reader) -> bool:
         if not reader.team:
             return len(self._open) >= self._most * 3 // 4
@@ -146,7 +179,7 @@ class PageStreams:
     @contextmanager
     def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
         if slug not in self._contests:
-            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_runner_served, self._with_priority)
+            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_urgent_served, self._with_priority)
             self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
         self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
         contest, team = self._contests[slug], wanted.reader.team
@@ -189,7 +222,7 @@ class PageStreams:
                 reader.ping = self._ping
             await asyncio.sleep(PING_WAIT_SECONDS)
             waiting = (reader for reader in self._open if reader.ping)
-            await WritingRound(self._is_runner_served).write(waiting, Connection.send_ping)
+            await WritingRound(self._is_urgent_served).write(waiting, Connection.send_ping)
 
     def _new_ping(self) -> Event:
         """A ping shows that the stream is alive. It says over how many seconds the pages should spread what they all do at once."""

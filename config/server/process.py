@@ -18,6 +18,7 @@ from django.db import connections
 from django.urls import get_resolver
 from django.utils.module_loading import import_string
 
+from config.server.admission import Admission
 from config.server.long_poll import LongPoll
 from config.server.mass_writing import Updates
 from config.server.shared_pages import SharedPages
@@ -71,6 +72,7 @@ class ServerProcess:
         self._app = app
         self._sweep = sweep
         self.pools = Pools.start()
+        self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.is_urgent_served)
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
         self.updates = Updates()
         self.shared_pages = SharedPages(

@@ -101,7 +101,9 @@ class Update:
 class Connection:
     """One reader's stream. Nothing is queued for it: a reader that has missed versions gets the newest one whole."""
 
-    def __init__(self, scope: Scope, send: Send, *, ping: Event | None = None) -> None:
+    def __init__(self, scope: Scope, send: Send, *, ping: Event | None = None, is_brief: bool = False) -> None:
+        self.is_brief = is_brief
+        """It ends after its first events, so it keeps none of a browser's few connections."""
         self.has_begun = False
         self.is_over = False
         self.ping = ping
@@ -143,7 +145,7 @@ class Connection:
 
     async def follow(self) -> None:
         """Send what could not be written at once, until the stream is ended."""
-        while not self.is_over:
+        while not self.is_over and not (self.is_brief and self.has_begun):
             self._is_idle = self.has_begun and not self._woken.is_set()
             try:
                 await self._woken.wait()

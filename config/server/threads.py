@@ -2,9 +2,10 @@
 
 import asyncio
 import logging
+import re
 from collections.abc import Callable
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from typing import Any, Self, TypeVar
 
 from django.conf import settings
@@ -24,6 +25,8 @@ SHARED_THREADS = 4
 FILES_PREFIXES = ("/api/v1/runner/files", "/v2/")
 OPENID_PREFIX = "/login/openid"
 LOGIN_PREFIXES = ("/api/v1/identity/login", "/admin/login", "/login", "/join", "/register", "/account")
+SUBMISSIONS = re.compile(r"/contests/[^/]+/submit|/api/.+/submissions/?")
+"""Where the teams' form, our API and the Contest API take a submission, by POST."""
 
 # Each thread may hold one connection while it works; settings.SERVER_THREADS says how many there are of each kind.
 THREADS = ("calls", "again", "files", "pages", "logins", "ticks")
@@ -50,6 +53,7 @@ class Pool(ThreadPoolExecutor):
 class Pools:
     """`calls` claims, renews and reports; `again` makes the server's own attempts; `files` streams; `pages` all else.
 
+    `submissions` takes them in, so that none waits for a page. It has as many threads as `pages`.
     `logins` hashes passwords, which takes a processor's time: so many at once, and no page waits for them.
     `health` is apart, so that it answers while all others wait for a database that does not.
     `shared` works for many readers at once. They must not wait in line with a thousand teams' own pages.
@@ -59,6 +63,7 @@ class Pools:
     again: ThreadPoolExecutor
     files: ThreadPoolExecutor
     pages: ThreadPoolExecutor
+    submissions: Pool
     logins: ThreadPoolExecutor
     ticks: ThreadPoolExecutor
     health: ThreadPoolExecutor
@@ -68,6 +73,7 @@ class Pools:
     def start(cls) -> Self:
         """The pools in the sizes of settings.SERVER_THREADS."""
         sizes = {name: settings.SERVER_THREADS[name] for name in THREADS} | {"health": HEALTH_THREADS, "shared": SHARED_THREADS}
+        sizes["submissions"] = sizes["pages"]
         return cls(**{name: Pool(size, name) for name, size in sizes.items()})
 
     def of(self, method: str, path: str) -> ThreadPoolExecutor:
@@ -78,12 +84,18 @@ class Pools:
             return self.files
         if path.startswith(LOGIN_PREFIXES if method == "POST" else OPENID_PREFIX):
             return self.logins
-        return self.calls if path.startswith(RUNNER_PREFIXES) else self.pages
+        if path.startswith(RUNNER_PREFIXES):
+            return self.calls
+        return self.submissions if method == "POST" and SUBMISSIONS.fullmatch(path) else self.pages
+
+    def is_urgent_served(self) -> bool:
+        """Return True while a submission or a runner's call is under way. All other work gives way to these."""
+        return self.calls.is_busy() or self.submissions.is_busy()
 
     def stop(self) -> None:
         """Begin nothing more."""
-        for pool in (self.calls, self.again, self.files, self.pages, self.logins, self.ticks, self.health, self.shared):
-            pool.shutdown(wait=False, cancel_futures=True)
+        for pool in fields(self):
+            getattr(self, pool.name).shutdown(wait=False, cancel_futures=True)
 
 
 async def in_thread(pool: Executor, act: Callable[[], T], *, unless: asyncio.Task[None] | None = None) -> T:

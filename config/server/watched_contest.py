@@ -14,7 +14,7 @@ from typing import Any, NamedTuple, TypeVar
 from config.server.mass_writing import WritingRound
 from config.server.server_sent import Connection, State, Update, Version
 from contests.site.live.subscription import Subscription
-from contests.site.live.watch import BoardPageKey, ContestWatch, Poll
+from contests.site.live.watch import MOST_TEAMS_A_POLL, BoardPageKey, ContestWatch, Poll
 from judging.errors import Refusal
 
 logger = logging.getLogger(__name__)
@@ -22,6 +22,10 @@ Key = TypeVar("Key")
 
 URGENT_RESTS = 4
 """After a poll for single teams, the next one waits this many times as long as it took."""
+SLOW_SECONDS = 1
+"""A poll that takes longer shows that the process is short of time. The next one comes later, and looks at fewer teams."""
+LONGEST_REST_SECONDS = 3
+FEWEST_TEAMS_A_POLL = 10
 BLIND_SECONDS = 5
 """If polls fail for so long, the streams end: the server cannot check access, and the pages must not look current."""
 
@@ -42,7 +46,7 @@ class WatchedContest:
         slug: str,
         call: Callable[[Callable[[], Any]], Awaitable[Any]],
         period: Callable[[], float],
-        is_runner_served: Callable[[], bool] = lambda: False,
+        is_urgent_served: Callable[[], bool] = lambda: False,
         with_priority: Callable[[], AbstractContextManager[None]] = nullcontext,
     ) -> None:
         self.readers: dict[Subscription, dict[Connection, None]] = {}
@@ -50,10 +54,11 @@ class WatchedContest:
         self.is_blind = False
         self._call = call
         self._period = period
-        self._is_runner_served = is_runner_served
+        self._is_urgent_served = is_urgent_served
         self._with_priority = with_priority
         self._watch = ContestWatch(slug)
         self._polls = 0
+        self._most_teams = MOST_TEAMS_A_POLL
         self._pages: dict[Subscription, Version] = {}
         self._boards: dict[Subscription, BoardPageKey] = {}
         self._rows: dict[BoardPageKey, Version] = {}
@@ -97,8 +102,9 @@ class WatchedContest:
             if self.is_blind:
                 self._end(self.readers)
             took = time.monotonic() - began
+            self._most_teams = teams_after(self._most_teams, took)
             if is_regular:
-                due_at = began + self._period()
+                due_at = began + max(self._period(), took + rest_after(took))
             else:
                 await asyncio.sleep(min(URGENT_RESTS * took, due_at - time.monotonic()))
             with suppress(TimeoutError):
@@ -124,7 +130,7 @@ class WatchedContest:
 
     def _look(self, subscriptions: list[Subscription], urgent: set[Subscription], *, is_regular: bool) -> Polled:
         """This runs in the thread."""
-        poll = self._watch.poll(subscriptions, urgent=urgent, is_regular=is_regular)
+        poll = self._watch.poll(subscriptions, urgent=urgent, is_regular=is_regular, most_teams=self._most_teams)
         pages = _versions("page", poll.pages, self._pages, self._polls)
         return Polled(poll, pages, _versions("rows", poll.rows or {}, self._rows, self._polls))
 
@@ -142,7 +148,7 @@ class WatchedContest:
 
     async def _tell(self, changed: set[Subscription]) -> None:
         """Send the changes, and then their first events to new readers."""
-        writing = WritingRound(self._is_runner_served)
+        writing = WritingRound(self._is_urgent_served)
         for wanted in changed:
             # Readers come and go during the round.
             if wanted in self._pages:
@@ -166,7 +172,8 @@ class WatchedContest:
             is_whole = not wanted.kind.is_board or self._regular_poll > arrived
             if is_whole:
                 del self._arrivals[reader]
-            ready[wanted, is_whole].append(reader)
+            if is_whole or not reader.is_brief:
+                ready[wanted, is_whole].append(reader)
         return ready
 
     def _update_of(self, wanted: Subscription) -> Update:
@@ -177,6 +184,18 @@ class WatchedContest:
         for wanted in subscriptions:
             for reader in self.readers.get(wanted, ()):
                 reader.end()
+
+
+def teams_after(most: int, took: float) -> int:
+    """Return how many teams the next poll can look at, after one for `most` teams took so many seconds."""
+    if took > SLOW_SECONDS:
+        return max(FEWEST_TEAMS_A_POLL, int(most * SLOW_SECONDS / took / 2))
+    return min(MOST_TEAMS_A_POLL, most + FEWEST_TEAMS_A_POLL)
+
+
+def rest_after(took: float) -> float:
+    """Return the seconds that a poll leaves to other work before the next regular one."""
+    return min(took, LONGEST_REST_SECONDS) if took > SLOW_SECONDS else 0
 
 
 def _versions(name: str, states: Mapping[Any, State], present: Mapping[Any, Version], poll: int) -> dict[Any, Version]:

@@ -14,7 +14,7 @@ from contests.models import Activity, Assignment, Clarification
 from contests.models.clarifications import Category
 from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of
-from contests.site.refusals import unsent
+from contests.site.refusals import unsent, words_for_teams
 from contests.site.viewer import Viewer, viewer_of
 from contests.site.wording import translated
 from judging.errors import Refusal
@@ -37,7 +37,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
             clarifications.ask(viewer.team, request.POST.get("question", ""), about=topic.about, category=topic.category)
             return redirect("clarifications", slug)
         except Refusal as refusal:
-            refused = refusal.detail
+            refused = words_for_teams(refusal)
     context = {
         "viewer": viewer,
         "contest": viewer.contest,

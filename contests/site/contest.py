@@ -22,7 +22,7 @@ from contests.site.clarifications import unread
 from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
 from contests.site.patterns import filled
-from contests.site.refusals import unsent
+from contests.site.refusals import is_passing, unsent, words_for_teams
 from contests.site.scoreboard import final_of
 from contests.site.submissions import entries
 from contests.site.submit import SubmitForm, submit_form
@@ -87,7 +87,10 @@ def send(request: HttpRequest, slug: str) -> HttpResponse:
             receipt = submit_form(viewer, form.cleaned_data, at=arrived)
             return _taken(request, slug, form, receipt)
         except Refusal as refusal:
-            form.add_error(None, refusal.detail)
+            # Rendering the whole page would add to the load. The page's script sends the form again by itself.
+            if is_passing(refusal) and request.headers.get("X-Requested-With") == "fetch":
+                raise
+            form.add_error(None, words_for_teams(refusal))
     return render(request, "site/contest.html", overview(viewer) | {"form": form, "tab": "contest"}, status=422)
 
 

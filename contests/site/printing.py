@@ -6,7 +6,7 @@ from django.views.decorators.http import require_http_methods
 
 from contests.onsite import printing
 from contests.site.clarifications import unread
-from contests.site.refusals import unsent
+from contests.site.refusals import unsent, words_for_teams
 from contests.site.viewer import viewer_of
 from judging.errors import Refusal
 
@@ -26,7 +26,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
             printing.send(viewer.team, file.read() if file else text.encode(errors="replace"), name=(file.name or "") if file else "")
             return redirect("printing", slug)
         except Refusal as refusal:
-            refused = refusal.detail
+            refused = words_for_teams(refusal)
     context = {
         "viewer": viewer,
         "contest": viewer.contest,

@@ -9,8 +9,9 @@ from django.db import InterfaceError, OperationalError
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
+from django.utils.translation import gettext as _
 
-from judging.errors import Refusal
+from judging.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger(__name__)
 
@@ -25,8 +26,27 @@ def unsent(request: HttpRequest, text: str, *, back: str) -> HttpResponse:
 
 def outdated(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Refuse a form whose token is not that of the last login, and give back what was typed: its page may have been open since before."""
-    text = next((request.POST[name] for name in TYPED if request.POST.get(name)), "")
-    return render(request, "403_csrf.html", {"text": text}, status=HTTPStatus.FORBIDDEN)
+    return render(request, "403_csrf.html", {"text": _typed(request)}, status=HTTPStatus.FORBIDDEN)
+
+
+def _typed(request: HttpRequest) -> str:
+    return next((request.POST[name] for name in TYPED if request.POST.get(name)), "")
+
+
+def is_passing(refusal: Refusal) -> bool:
+    """Return True if the server could not do it now, and the same request can succeed in a moment."""
+    return isinstance(refusal, StorageBusy | StorageUnavailable)
+
+
+def words_for_teams(refusal: Refusal) -> str:
+    """Return why a form was refused. A team can do nothing about the database, and needs to know only that it can try again."""
+    return _("The site is busy. Try again in a moment.") if is_passing(refusal) else refusal.detail
+
+
+def _busy(request: HttpRequest) -> HttpResponse:
+    # Rendered without the request, whose user would need the database.
+    page = render_to_string("busy.html", {"text": _typed(request)})
+    return HttpResponse(page, status=HTTPStatus.SERVICE_UNAVAILABLE, headers={"Retry-After": str(ServerBusy.retry_after)})
 
 
 class LoginNeeded(Http404):
@@ -47,10 +67,13 @@ class RefusalPages:
         """Return the page for a refusal or for a database that did not answer, None for any other error."""
         if isinstance(exception, OperationalError | InterfaceError):
             log.warning("page_without_database", error=str(exception))
-            # Rendered without the request, whose user would need the database.
-            return HttpResponse(render_to_string("500.html"), status=HTTPStatus.SERVICE_UNAVAILABLE, headers={"Retry-After": "5"})
+            return _busy(request)
         if isinstance(exception, LoginNeeded) and request.method in {"GET", "HEAD"}:
             return redirect_to_login(request.get_full_path(), "login")
         if not isinstance(exception, Refusal):
             return None
+        # Operators must learn what has failed.
+        if is_passing(exception) and not request.path.startswith("/admin/"):
+            log.warning("page_without_storage", error=exception.detail)
+            return _busy(request)
         return render(request, "refused.html", {"detail": exception.detail}, status=exception.status)

@@ -69,9 +69,9 @@ class Pupil:
         began = time.perf_counter()
         answer = self.browser.post("/contests/class/runs", data=fields)
         while "data-again" in answer.text:
-            if answer.elapsed.total_seconds() < WAIT_SECONDS / 2:
+            answer = self.browser.get(answer.url, params={"waitSeconds": WAIT_SECONDS})
+            if "data-again" in answer.text and answer.elapsed.total_seconds() < WAIT_SECONDS / 2:
                 raise RuntimeError("the server did not hold the request for a run's result")
-            answer = self.browser.get(answer.url)
         seconds = time.perf_counter() - began
         if ("123456" if own_input else "Samples passed: 2 of 2") not in answer.text:
             raise RuntimeError(f"a run answered {answer.status_code}: {' '.join(answer.text.split())[:500]}")

@@ -276,6 +276,7 @@ urlpatterns = [
     path("slow", slow),
     path("login", login),
     path("turn", turn),
+    path("contests/cup/submit", slow),
     path("contests/cup/<rest>", page),
 ]
 

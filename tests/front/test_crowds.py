@@ -56,11 +56,11 @@ def test_writing_waits_for_a_runners_call(monkeypatch):
     monkeypatch.setattr(mass_writing, "GIVING_WAY_SECONDS", 600)
     written, seen_by_the_call = [], []
 
-    def is_runner_served():
+    def is_urgent_served():
         seen_by_the_call.append(len(written))
         return len(seen_by_the_call) < 3
 
-    asyncio.run(WritingRound(is_runner_served).write(range(WRITES_A_TURN + 1), written.append))
+    asyncio.run(WritingRound(is_urgent_served).write(range(WRITES_A_TURN + 1), written.append))
 
     assert seen_by_the_call == [WRITES_A_TURN] * 3
     assert len(written) == WRITES_A_TURN + 1

@@ -5,13 +5,15 @@ import signal
 import socket
 import time
 from contextlib import ExitStack
+from types import SimpleNamespace
 from uuid import uuid4
 
 import httpx
 import pytest
 from django.conf import settings
 
-from config.server import watched_contest
+from config.server import page_streams, watched_contest
+from config.server.mass_writing import Updates
 from config.server.page_streams import CROWD, MOST_OF_A_TEAM
 from config.server.server_sent import Connection, Update, Version
 from contests import clarifications
@@ -160,3 +162,46 @@ def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeyp
         return connection.is_over
 
     assert asyncio.run(is_ended())
+
+
+def test_a_brief_stream_ends_after_the_whole_page(cup, server):
+    team = cup.browser(Role.TEAM)
+    address = stream_address(team.get("/contests/cup/scoreboard"))
+    cookies = {name: cookie.value for name, cookie in team.cookies.items()}
+
+    stream = OpenStream(f"http://127.0.0.1:{server.port}{address}&brief=1", cookies, encoding="identity")
+    until(lambda: stream.has_ended, SOON)
+
+    stream.assert_shows(team.get("/contests/cup/scoreboard"))
+
+
+def test_while_first_events_are_late_new_streams_are_refused_and_afterwards_taken_again(monkeypatch):
+    monkeypatch.setattr(page_streams, "LATE_SECONDS", -page_streams.USUAL_PACE.poll + 0.01)
+
+    async def never_polled(_contest):
+        await asyncio.Event().wait()
+
+    monkeypatch.setattr(watched_contest.WatchedContest, "keep_polling", never_polled)
+
+    async def play():
+        pools = SimpleNamespace(shared=None, pages=None, is_urgent_served=bool)
+        streams = page_streams.PageStreams(None, pools, SimpleNamespace(stopping=False), Updates())
+        answers = asyncio.Queue()
+
+        def ask(query=b""):
+            scope = {"headers": [], "query_string": b"kind=scoreboard" + query}
+            return asyncio.create_task(streams.serve("cup", scope, asyncio.Queue().get, answers.put))
+
+        waiting = ask()
+        await ask(b"&brief=1")
+        await ask()
+        refusals = [message for message in (answers.get_nowait() for _ in range(answers.qsize())) if "status" in message]
+        assert [(one["status"], dict(one["headers"])[b"retry-after"]) for one in refusals] == [(503, b"30")] * 2
+
+        waiting.cancel()
+        await asyncio.wait({waiting})
+        taken = ask()
+        await asyncio.sleep(0)
+        assert not taken.done()
+
+    asyncio.run(asyncio.wait_for(play(), SOON))

@@ -290,17 +290,32 @@ def test_one_verdict_sends_one_row(cup, pages):
     assert "Ravens" in ravens
 
 
-def test_a_page_that_its_reader_could_not_open_gets_no_stream(cup, pages, monkeypatch):
+def test_a_page_that_its_reader_could_not_open_gets_no_stream(cup, pages):
     queries = ["kind=contest", "kind=hall&from=7", "kind=hall&from=x", "kind=scoreboard&group=nowhere"]
     refused = [Subscription.of(Reader(), QueryDict(query)) for query in queries]
     odd = Subscription.of(Reader(), QueryDict("kind=scoreboard&page=-1&language=xx&q=%00"))
-    too_many = Subscription.of(Reader(), QueryDict("kind=scoreboard"))
-    monkeypatch.setattr(watch, "MOST_BOARD_PAGES", len(refused) + 1)
 
-    found = watch.ContestWatch("cup").poll([*refused, odd, too_many], urgent=(), is_regular=True)
+    found = watch.ContestWatch("cup").poll([*refused, odd], urgent=(), is_regular=True)
 
-    assert found.refused == {*refused, too_many}
+    assert found.refused == set(refused)
     assert list(found.pages) == [odd]
+
+
+@pytest.mark.parametrize(
+    "made_up", ["scoreboard&q=x{}", "scoreboard&page=x{}", "scoreboard&page=1{}", "scoreboard&from={}", "other&part={}"]
+)
+def test_a_visitor_who_makes_up_pages_takes_no_stream_from_those_who_come_later(cup, pages, monkeypatch, made_up):
+    monkeypatch.setattr(watch, "MOST_BOARD_PAGES", 6)
+    team = Reader(Role.TEAM, str(cup.ravens.id), cup.ravens.user_id)
+    earlier = [Subscription.of(Reader(), QueryDict(f"kind={made_up.format(number)}")) for number in range(10)]
+    later = [Subscription.of(Reader(), QueryDict(query)) for query in ("kind=scoreboard&page=2", "kind=hall", "kind=hall&from=0")]
+    later.append(Subscription.of(team, QueryDict("kind=scoreboard")))
+
+    found = watch.ContestWatch("cup").poll([*earlier, *later], urgent=(), is_regular=True)
+
+    assert found.boards.keys() >= set(later)
+    assert found.refused
+    assert len(found.rows) <= 6
 
 
 def test_without_the_asgi_server_there_is_no_stream_and_a_public_problem_wants_none(cup, pages):

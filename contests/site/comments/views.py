@@ -10,7 +10,7 @@ from django.views.decorators.http import require_POST
 from contests.comments import changes
 from contests.models import ContestSubmission
 from contests.site.comments.posted import posted_number, posted_place
-from contests.site.refusals import unsent
+from contests.site.refusals import unsent, words_for_teams
 from contests.site.viewer import Viewer, viewer_of
 from contests.visibility import one_of
 from judging.errors import Refusal
@@ -33,7 +33,7 @@ def answer(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
         changes.answer(sent, place, text, seen=seen)
     except Refusal as refusal:
         form = {"submission": sent.id, "place": place, "seen": seen, "text": text, "most": changes.MAX_CHARACTERS}
-        context = {"viewer": viewer, "contest": viewer.contest, "refused": refusal.detail, **form}
+        context = {"viewer": viewer, "contest": viewer.contest, "refused": words_for_teams(refusal), **form}
         return render(request, "site/comments/refused.html", context, status=refusal.status)
     return redirect(f"{back}#{place.anchor}")
 

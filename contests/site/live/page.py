@@ -86,6 +86,9 @@ class PageRenderer:
             self._add_news(self._own)
         if self._own and not self._wanted.kind.is_board:
             self._add_own(self._own)
+        if self._own and self._wanted.kind is PageKind.SCOREBOARD:
+            # The page has nothing to fetch again, but it tells of a verdict that the team waits for.
+            self._facts["sent"] = own_fingerprint(self._viewer, self._own.sent)
         clock_key = self._audience.fingerprint, self._final and self._final.id
         clock = self._shared(clock_key, lambda: self._render("site/clock.html", final=self._final))
         return PageState(self._parts, self._facts, clock_key, clock)

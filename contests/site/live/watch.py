@@ -1,6 +1,7 @@
 """Find the present state of a contest's open pages. One thread at a time calls it, and it knows no connections."""
 
 import random
+import re
 import time
 from collections import defaultdict
 from collections.abc import Collection, Hashable, Iterable, Sequence
@@ -13,9 +14,9 @@ from django.db.models import F, QuerySet
 from django.http import Http404
 from django.utils.translation import override
 
-from contests.access import Access
+from contests.access import Access, Role
 from contests.models import Activity, Participant
-from contests.site.board_pages import hall_page, page_for
+from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
 from contests.site.live.fingerprints import read_stored
 from contests.site.live.memo import Memo
 from contests.site.live.news import News, news_versions
@@ -37,6 +38,7 @@ WAITING_SPEEDUP = 5
 MOST_TEAMS_A_POLL = 250
 MOST_BOARD_PAGES = 200
 """Different pages of one contest's scoreboard that a process follows. The readers of others poll."""
+PLAIN_NUMBER = re.compile(r"0|[1-9][0-9]{0,5}")
 
 
 class BoardPageKey(NamedTuple):
@@ -75,7 +77,14 @@ class ContestWatch:
         self._rendered: dict[tuple[Access, str | None, str], RenderedRows] = {}
         self._news: dict[str, str] = {}
 
-    def poll(self, subscriptions: Collection[Subscription], *, urgent: Collection[Subscription], is_regular: bool) -> Poll:
+    def poll(
+        self,
+        subscriptions: Collection[Subscription],
+        *,
+        urgent: Collection[Subscription],
+        is_regular: bool,
+        most_teams: int = MOST_TEAMS_A_POLL,
+    ) -> Poll:
         """Look at the `urgent` pages. A regular poll also looks at the scoreboards, at everybody's access, and at the teams that are due.
 
         Only the clock may cause a regular poll. If a verdict did, readers of a frozen scoreboard could tell when it came.
@@ -89,7 +98,8 @@ class ContestWatch:
         looked_at = subscriptions if is_regular else urgent
         found = Poll(refused={wanted for wanted in looked_at if not _is_allowed(wanted, snapshot)})
         shared = [wanted for wanted in looked_at if not wanted.reader.team]
-        found.refused.update(shared[MOST_BOARD_PAGES:])
+        candidates = [wanted for wanted in shared if wanted not in found.refused]
+        found.refused.update(sorted(candidates, key=_precedence)[MOST_BOARD_PAGES:])
         allowed = looked_at
         if found.refused:
             allowed = [wanted for wanted in looked_at if wanted not in found.refused]
@@ -97,7 +107,7 @@ class ContestWatch:
             self._news = news_versions(contest)
         if is_regular and len(self._checked) > len(looked_at) - len(shared):
             self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
-        due = self._due(allowed, urgent, snapshot)
+        due = self._due(allowed, urgent, snapshot, most_teams)
         teams = self._own_facts([wanted for wanted in due if wanted.reader.team], snapshot)
         # The scoreboard is read last, so that it is as new as can be when it is sent.
         if is_regular:
@@ -108,9 +118,8 @@ class ContestWatch:
     def _add_rows(self, found: Poll, subscriptions: Iterable[Subscription], snapshot: Snapshot) -> None:
         found.boards = {}
         positions: dict[BoardPageKey, Sequence[int]] = {}
-        for wanted in subscriptions:
-            if not wanted.kind.is_board:
-                continue
+        boards = [wanted for wanted in subscriptions if wanted.kind.is_board]
+        for wanted in sorted(boards, key=_precedence):
             audience = snapshot.audience(wanted.reader)
             if not has_table(audience.viewer, is_hall=wanted.kind is PageKind.HALL):
                 continue
@@ -138,7 +147,9 @@ class ContestWatch:
             rows.update(zip(keys, states, strict=True))
         return rows
 
-    def _due(self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot) -> list[Subscription]:
+    def _due(
+        self, subscriptions: Iterable[Subscription], urgent: Collection[Subscription], snapshot: Snapshot, most_teams: int
+    ) -> list[Subscription]:
         """Return the pages to render now: all that are shared, and of the teams' pages those that have waited longest."""
         now = time.monotonic()
         shared, due_at = [], {}
@@ -149,12 +160,13 @@ class ContestWatch:
             elif checked is None or (urgent and wanted in urgent):
                 # If it does not get its turn now, the next regular poll finds it so.
                 self._checked.pop(wanted, None)
-                due_at[wanted] = -2.0
+                # A verdict goes before the first events of new streams.
+                due_at[wanted] = -3.0 if checked else -2.0
             elif checked.version != self._version(wanted, snapshot):
                 due_at[wanted] = -1.0
             elif checked.due_at <= now:
                 due_at[wanted] = checked.due_at
-        return shared + sorted(due_at, key=due_at.__getitem__)[:MOST_TEAMS_A_POLL]
+        return shared + sorted(due_at, key=due_at.__getitem__)[:most_teams]
 
     def _version(self, wanted: Subscription, snapshot: Snapshot) -> Hashable:
         return snapshot.audience(wanted.reader, wanted.part).fingerprint, self._news[""], self._news.get(wanted.reader.team)
@@ -219,6 +231,27 @@ def _positions(key: BoardPageKey, snapshot: Snapshot) -> Sequence[int]:
     board = snapshot.board(key.access, query.get("group"))
     paging = hall_page(query, board) if key.kind is PageKind.HALL else page_for(query, board)
     return paging.positions
+
+
+def _precedence(wanted: Subscription) -> tuple[bool, bool, bool, int]:
+    """Return the order in which pages get the places of MOST_BOARD_PAGES. Anybody can make up searches and page numbers without end.
+
+    So searches come last, then what the site's own links do not lead to. Among the rest, readers with a login come first.
+    """
+    query = parsed(wanted.query)
+    is_visitor = wanted.reader.role is Role.PUBLIC
+    return "q" in query, not _is_linked(wanted), is_visitor, len(query.get("page") or query.get("from") or "")
+
+
+def _is_linked(wanted: Subscription) -> bool:
+    """Return True if the query has the form of the site's own links to a scoreboard's or a wall's pages."""
+    query = parsed(wanted.query)
+    is_hall = wanted.kind is PageKind.HALL
+    own, other = ("from", "page") if is_hall else ("page", "from")
+    number = query.get(own, "0")
+    if other in query or not PLAIN_NUMBER.fullmatch(number):
+        return False
+    return not is_hall or int(number) % HALL_COLUMN == 0
 
 
 def _is_allowed(wanted: Subscription, snapshot: Snapshot) -> bool:

@@ -14,7 +14,7 @@ from django.views.decorators.http import require_http_methods, require_safe
 from contests.models import ContestSubmission
 from contests.models.runs import Run
 from contests.site.clarifications import unread
-from contests.site.refusals import LoginNeeded, unsent
+from contests.site.refusals import LoginNeeded, unsent, words_for_teams
 from contests.site.runs.form import RunForm
 from contests.site.runs.result import result_of
 from contests.site.submit import SubmitForm
@@ -47,9 +47,9 @@ def start(request: HttpRequest, slug: str) -> HttpResponse:
     status, headers = HTTPStatus.UNPROCESSABLE_ENTITY, {}
     if form.is_valid():
         try:
-            return HttpResponseRedirect(_waiting_address(slug, form.start()), status=HTTPStatus.SEE_OTHER)
+            return HttpResponseRedirect(_first_address(request, slug, form.start()), status=HTTPStatus.SEE_OTHER)
         except Refusal as refusal:
-            form.add_error(None, refusal.detail)
+            form.add_error(None, words_for_teams(refusal))
             status = refusal.status
             headers = {"Retry-After": str(refusal.retry_after)} if refusal.retry_after else {}
     if _wants_fragment(request):
@@ -106,6 +106,13 @@ def _unfinished(request: HttpRequest, slug: str, job: Job) -> HttpResponse:
     response = _page(request, viewer_of(request, slug), context)
     response["Refresh"] = f"1; url={address}"
     return response
+
+
+def _first_address(request: HttpRequest, slug: str, run: UUID) -> str:
+    """A page's script is answered at once: it must find a free connection before it lets a request be held."""
+    if _wants_fragment(request):
+        return reverse("run", args=[slug, run])
+    return _waiting_address(slug, run)
 
 
 def _waiting_address(slug: str, run: UUID) -> str:

@@ -1,0 +1,52 @@
+"""What a team reads when the database has no time for it."""
+
+import pytest
+from django.db import OperationalError
+
+from contests.access import Role
+from contests.site import clarifications, contest
+from judging.errors import StorageBusy, StorageUnavailable
+from tests.support.reading import texts, words
+from tests.support.runs import FETCH, lesson
+
+__all__ = ["lesson"]
+BUSY = "The site is busy. Try again in a moment."
+PROGRAM = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
+
+
+def raising(error):
+    def fail(*_, **__):
+        raise error
+
+    return fail
+
+
+@pytest.mark.parametrize("refusal", [StorageBusy, StorageUnavailable])
+def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, refusal):
+    cup.at("running")
+    team = cup.browser(Role.TEAM)
+    monkeypatch.setattr(contest, "submit_form", raising(refusal))
+
+    by_script, plain = (team.post("/contests/cup/submit", PROGRAM, headers=headers) for headers in (FETCH, {}))
+
+    assert (by_script.status_code, by_script["Retry-After"]) == (503, "5")
+    assert BUSY in texts(plain, ".error")
+    assert texts(plain, "#id_code") == ["print(17)"]
+
+
+def test_a_run_is_refused_in_the_same_words(lesson, monkeypatch):
+    monkeypatch.setattr("contests.site.runs.form.RunForm.start", raising(StorageBusy))
+
+    answer = lesson.post()
+
+    assert (answer.status_code, answer["Retry-After"], texts(answer, ".error")) == (503, "1", [BUSY])
+
+
+def test_a_page_without_the_database_gives_back_what_was_typed(cup, monkeypatch):
+    monkeypatch.setattr(clarifications, "viewer_of", raising(OperationalError("the database took too long")))
+
+    answer = cup.browser(Role.TEAM).post("/contests/cup/clarifications", {"question": "Is <b> sorted?"})
+
+    assert (answer.status_code, answer["Retry-After"]) == (503, "5")
+    assert "The site is busy." in words(answer)
+    assert texts(answer, "textarea") == ["Is <b> sorted?"]
