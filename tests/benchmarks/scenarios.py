@@ -16,6 +16,7 @@ from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
 from tests.benchmarks.measure import Figure
 from tests.benchmarks.opening import opening
+from tests.benchmarks.overload import overload
 from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
 from tests.benchmarks.runs import runs
@@ -53,6 +54,7 @@ SCENARIOS = {
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
     "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
+    "overload": Scenario("submissions beside a thousand open pages, while the server has a tenth of a core", overload),
     "submitting": Scenario("from Submit to the verdict on the screen of a browser, against the judging itself", submitting),
     "opening": Scenario("a thousand teams who want the first problem when it opens, beside thousands of scoreboards", opening),
     "imports": Scenario("a dropped contest, against unzipping and zipping it; and a claim meanwhile", imports),

@@ -19,20 +19,22 @@ class Told(NamedTuple):
 
     solved: int | None
     fingerprints: dict[str, str] | None
+    spread: int | None
 
 
 @lru_cache(maxsize=2048)
 def _read(piece: bytes) -> Told:
     """Readers of the same page get the same bytes, which refer to nothing before them."""
     text = zlib.decompressobj(-zlib.MAX_WBITS).decompress(piece.removeprefix(GZIP_HEAD))
-    solved = fingerprints = None
+    solved = fingerprints = spread = None
     for line in text.splitlines():
         if line.startswith(b"data: "):
             data = json.loads(line.removeprefix(b"data: "))
             fingerprints = data.get("fingerprints", fingerprints)
+            spread = data.get("spread", spread)
             if "head" in data:
                 solved = sum(map(int, SOLVERS.findall(data["head"])))
-    return Told(solved, fingerprints)
+    return Told(solved, fingerprints, spread)
 
 
 class Stream(asyncio.Protocol):
@@ -44,6 +46,9 @@ class Stream(asyncio.Protocol):
         self.bytes = 0
         self.is_lost = False
         self.has_begun = asyncio.Event()
+        self.has_ended = asyncio.Event()
+        self.heard_at = 0.0
+        self.spread = 1
         self._request = request
         self._on_fingerprints = on_fingerprints
         self._buffer = b""
@@ -53,7 +58,11 @@ class Stream(asyncio.Protocol):
         """Return when the first event has arrived, or the stream was refused."""
         request = f"GET {address} HTTP/1.1\r\nHost: bench\r\nAccept-Encoding: gzip\r\nCookie: {cookie}\r\n\r\n".encode()
         _, stream = await asyncio.get_running_loop().create_connection(lambda: cls(request, on_fingerprints), "127.0.0.1", port)
-        await stream.has_begun.wait()
+        try:
+            await stream.has_begun.wait()
+        except asyncio.CancelledError:
+            stream.close()
+            raise
         return stream
 
     def close(self) -> None:
@@ -65,6 +74,7 @@ class Stream(asyncio.Protocol):
 
     def connection_lost(self, exc: Exception | None) -> None:
         self.is_lost = True
+        self.has_ended.set()
         self.has_begun.set()
 
     def data_received(self, data: bytes) -> None:
@@ -77,6 +87,7 @@ class Stream(asyncio.Protocol):
             self.status, self._buffer = int(head[9:12]), rest
             if self.status != 200:
                 self.close()
+                return
         while piece := self._next_piece():
             self._take(_read(piece))
 
@@ -93,6 +104,8 @@ class Stream(asyncio.Protocol):
 
     def _take(self, told: Told) -> None:
         self.has_begun.set()
+        self.heard_at = time.monotonic()
+        self.spread = told.spread or self.spread
         if told.solved is not None:
             self.solved.append((time.monotonic(), told.solved))
         if told.fingerprints and self._on_fingerprints:
