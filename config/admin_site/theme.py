@@ -22,25 +22,15 @@ STYLE_SHEETS = (
 )
 """In the order of the cascade."""
 
+SCRIPTS = ("clock", "logout", "polls", "operators", "drops", "copy")
+
 
 def style(name: str, request: HttpRequest) -> str:
     return static(f"judging/css/{name}.css")
 
 
-def script(request: HttpRequest) -> str:
-    return static("judging/operators.js")
-
-
-def clock(request: HttpRequest) -> str:
-    return static("judging/clock.js")
-
-
-def drops(request: HttpRequest) -> str:
-    return static("judging/drops.js")
-
-
-def copy(request: HttpRequest) -> str:
-    return static("judging/copy.js")
+def script(name: str, request: HttpRequest) -> str:
+    return static(f"judging/{name}.js")
 
 
 def icon(request: HttpRequest) -> str:
@@ -72,7 +62,7 @@ UNFOLD: dict[str, Any] = {
     "SHOW_VIEW_ON_SITE": False,
     "COLORS": {"primary": PRIMARY},
     "STYLES": [partial(style, name) for name in STYLE_SHEETS],
-    "SCRIPTS": [clock, script, drops, copy],
+    "SCRIPTS": [partial(script, name) for name in SCRIPTS],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",
     "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.admin.menu.navigation"},

@@ -14,6 +14,9 @@ nginx rounds both up to whole seconds. With the rendering, a page that the jury 
 A server with a crowd can add two (config/server/shared_pages.py).
 """
 
+DECORATION = ("image/", "text/css")
+"""A browser may keep these after a login, if their view says for how long."""
+
 
 def note_token(request: HttpRequest) -> None:
     """Note that the page will get a form's token after the application has answered."""
@@ -21,13 +24,16 @@ def note_token(request: HttpRequest) -> None:
 
 
 class CachePolicy:
-    """Middleware for the list of contests and their pages. It stands before all that sets cookies, so it sees them."""
+    """Middleware that decides what may be kept. It stands before all that sets cookies, so it sees them."""
 
     def __init__(self, get_response: Callable[[HttpRequest], HttpResponseBase]) -> None:
         self._get_response = get_response
 
     def __call__(self, request: HttpRequest) -> HttpResponseBase:
         response = self._get_response(request)
+        if _is_after_login(request) and not _is_decoration(response):
+            # Back shows a stored answer without asking the server, also to the next person at this computer.
+            response["Cache-Control"] = "private, no-store"
         if request.path != "/" and not request.path.startswith("/contests/"):
             return response
         # The login, the theme and a chosen language are cookies.
@@ -40,11 +46,22 @@ class CachePolicy:
         return response
 
 
+def _is_after_login(request: HttpRequest) -> bool:
+    if settings.SESSION_COOKIE_NAME in request.COOKIES:
+        return True
+    # A page that newcomers share is rendered without a cookie.
+    return hasattr(request, "user") and request.user.is_authenticated
+
+
+def _is_decoration(response: HttpResponseBase) -> bool:
+    return bool(get_max_age(response)) and response.get("Content-Type", "").startswith(DECORATION)
+
+
 def _is_public(request: HttpRequest, response: HttpResponseBase) -> bool:
     """Return True if everybody with this language and theme gets the same answer, and may have it."""
     if request.method not in ("GET", "HEAD") or response.status_code not in (HTTPStatus.OK, HTTPStatus.NOT_MODIFIED):
         return False
-    if settings.SESSION_COOKIE_NAME in request.COOKIES or request.user.is_authenticated:
+    if _is_after_login(request):
         return False
     if response.cookies or request.META.get("assize.has_token"):
         return False

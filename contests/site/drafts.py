@@ -13,7 +13,7 @@ from contests.site.viewer import viewer_of
 def key(request: HttpRequest, slug: str) -> JsonResponse:
     """Return the team's key, which is the same at each login. Raises LoginNeeded, and Http404 for a reader who takes no part.
 
-    No page carries the key, because a browser keeps pages on its disk and shows them again after a logout.
+    No page carries the key, so a page that was saved or left in a cache opens no draft.
     """
     team = viewer_of(request, slug).team
     if team is None:

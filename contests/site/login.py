@@ -71,7 +71,7 @@ class Logout(views.LogoutView):
     next_page = "/"
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Log out, and let the browser forget the pages: whoever uses it next could go back to them."""
+        """Log out. Over HTTPS, the browser also forgets the pictures that it was allowed to keep (contests/site/caching.py)."""
         response = super().post(request, *args, **kwargs)
         response["Clear-Site-Data"] = '"cache"'
         return response

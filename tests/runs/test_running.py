@@ -64,7 +64,9 @@ def test_a_run_uses_no_try_and_waits_behind_every_submission(lesson):
     poll = Poll()
     waiting = lesson.browser.get(address, headers=FETCH, **{"asgi.scope": {"assize.poll": poll}})
     assert texts(waiting, "[data-again]") == ["Waiting for a free computer"]
-    assert may_wait({"method": "GET", "query_string": address.partition("?")[2].encode()})
+    # The script is answered at once, and decides itself whether it lets its next request be held.
+    [again] = attributes(waiting, "[data-again]", "data-again")
+    assert [may_wait({"method": "GET", "query_string": one.partition("?")[2].encode()}) for one in (address, again)] == [False, True]
     assert (poll.found_nothing, poll.awaiting) == (True, Run.objects.get().pk)
 
     submit(lesson.browser)

@@ -38,6 +38,36 @@ def test_no_page_is_public_after_a_login(cup, role):
 
 
 @pytest.mark.slow
+def test_a_browser_may_store_nothing_that_it_got_after_a_login_but_pictures_and_styles(cup):
+    cup.at("running")
+    sent = cup.sent(cup.ravens)
+    own = [f"/contests/cup/submissions/{sent.id}{end}" for end in ("", "/source")]
+    of_both = [*PAGES, "/contests/cup/problems/A/samples.zip", "/account/password", f"/api/v1/activities/cup/submissions/{sent.id}"]
+    of_the_jury = ["/admin/contest/cup/", "/admin/contest/cup/teams/", f"/admin/judging/submission/{sent.id}/change/"]
+    team, jury = cup.browser(Role.TEAM), cup.browser(Role.JURY)
+
+    for browser, paths in ((team, [*own, *of_both]), (jury, [*of_both, *of_the_jury])):
+        for path in paths:
+            answer = browser.get(path, follow=True)
+            answer.getvalue()
+
+            assert (answer.status_code, answer["Cache-Control"]) == (200, "private, no-store"), path
+            if "html" in answer["Content-Type"]:
+                assert "judging/logout." in answer.text, path
+    assert team.get("/contests/cup/colors.css")["Cache-Control"] == "private, max-age=60"
+
+
+@pytest.mark.slow
+def test_a_page_that_newcomers_share_is_not_stored_either(cup):
+    cup.at("running")
+
+    page = shared_page(cup.browser(Role.TEAM), "/problems/A")
+
+    assert dict(page.headers)[b"cache-control"] == b"private, no-store"
+    assert b"judging/logout." in page.body
+
+
+@pytest.mark.slow
 def test_neither_a_refusal_nor_a_form_is_public(cup):
     cup.at("before")
     paths = ["/login", "/contests/cup/problems/A", "/contests/cup/colors.css", "/contests/unknown"]

@@ -142,4 +142,4 @@ def test_a_board_that_passes_the_databases_time_limit_asks_to_come_again(cup, mo
     answer = cup.browser(Role.TEAM).get(BOARD)
 
     assert (answer.status_code, answer["Retry-After"]) == (503, "5")
-    assert "Please load the page again." in words(answer)
+    assert "The site is busy." in words(answer)

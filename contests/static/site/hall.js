@@ -4,14 +4,17 @@
   const TURN = 20000;
   // The number of teams can change while the page is open.
   const pages = () => document.getElementById("standings").dataset;
+  const RETRY = 2500;
+  const backOff = new polls.BackOff();
   // Nobody reloads a wall: while the server does not answer, the last page stays.
   async function go(from) {
     // The rest of the query, such as the group, stays.
     const address = new URL(location.href);
     address.searchParams.set("from", from);
-    const answer = await fetch(address).catch(() => null);
-    if (answer?.ok) location.replace(address);
-    else setTimeout(go, 5000, answer?.status === 404 ? 0 : from);
+    const answer = await polls.get(address);
+    if (answer?.ok) return location.replace(address);
+    backOff.fail(RETRY, answer?.headers.get("Retry-After"));
+    setTimeout(go, backOff.left, answer?.status === 404 ? 0 : from);
   }
   function turn() {
     const shown = new URLSearchParams(location.search).get("from") ?? "0";

@@ -1,6 +1,8 @@
 "use strict";
 // Keep the parts with `data-live` fresh. A stream of events (contests/site/live/) brings most of them, and says when the page must
 // fetch its own address for the others. Without a stream, the page fetches that address now and then.
+// A page that may not hold a stream (windows.js) takes a brief one now and then, which ends after its first events.
+// tests/benchmarks/scripted_page.py repeats these rules.
 (() => {
   const page = document.getElementById("stream")?.dataset;
   if (!page || !document.querySelector("[data-live]")) return;
@@ -11,16 +13,21 @@
   const isTeam = Boolean(document.getElementById("notice"));
   const POLL = (isBoard ? 10 : 15) * SECOND;
   const WAITING_POLL = 2 * SECOND;
-  const LONGEST_PAUSE = 60 * SECOND;
+  const LONGEST_PAUSE = 40 * SECOND;
   // A proxy that collects the stream lets nothing through. Later, the server sends a ping every 15 seconds.
   const FIRST_SILENCE = 10 * SECOND;
   const SILENCE = 40 * SECOND;
 
   const tell = (name, detail) => document.dispatchEvent(new CustomEvent(`assize:${name}`, { detail }));
   const pollPause = () => (document.querySelector("[data-waiting]") ? WAITING_POLL : POLL);
-  const backOff = (failures) => Math.min(SECOND * 2 ** failures, LONGEST_PAUSE);
+  const backOff = (failures) => Math.min(SECOND * 3 ** failures, LONGEST_PAUSE);
+  const contest = page.address.split("?")[0];
 
+  const place = new windows.Place(() => (place.isGranted ? connect() : giveUpStream()));
   let source = null;
+  let isBrief = false;
+  // Another window has heard of a change since this one last asked.
+  let isBehind = false;
   // What the stream has told; null while there is none, or while it has told nothing.
   let told = null;
   // The fingerprints of what the page has fetched.
@@ -29,7 +36,9 @@
   let spread = SECOND;
   let heardAt = new Date();
   let streamFailures = 0;
-  let fetchFailures = 0;
+  // Fetched pages in a row that differed from what the stream has told.
+  let mismatches = 0;
+  const fetchBackOff = new polls.BackOff();
   let etag = "";
 
   // One timer for each purpose.
@@ -59,10 +68,13 @@
 
   function connect() {
     close();
-    // Over HTTP/1.1 a browser has six connections for all its tabs. So a hidden tab only takes a first event, and without rows.
+    // A hidden tab needs only a team's news, and no rows.
     if (document.hidden && !isTeam) return;
     const address = new URL(page.address, location.href);
     if (document.hidden && isBoard) address.searchParams.set("kind", "other");
+    isBrief = !place.isGranted;
+    isBehind = false;
+    if (isBrief) address.searchParams.set("brief", "1");
     source = new EventSource(address);
     source.addEventListener("page", ({ data }) => receivePage(JSON.parse(data)));
     source.addEventListener("rows", ({ data }) => receiveRows(JSON.parse(data)));
@@ -72,11 +84,12 @@
       alive();
       // The page does not reload while somebody is typing, so it is told again.
       if (told.stage !== page.stage) tell("stage");
-      if (document.hidden) pause();
+      if (isBrief) pause();
     });
     // The browser's own reconnection would bring all readers back in the same second.
     source.addEventListener("error", lost);
-    after(FIRST_SILENCE, lost);
+    // A slow server must not lose the work that it has done for this stream again and again.
+    after(isBrief || !streamFailures ? FIRST_SILENCE : SILENCE, lost);
   }
 
   function close() {
@@ -88,7 +101,19 @@
 
   function pause() {
     close();
-    after(pollPause() * (1 + Math.random()), connect);
+    after((isBehind ? SECOND : pollPause()) * (1 + Math.random()), connect);
+  }
+
+  function giveUpStream() {
+    if (!source || isBrief) return;
+    if (told) pause();
+    else connect();
+  }
+
+  function takePlace() {
+    const hadPlace = place.isGranted;
+    place.take();
+    if (!hadPlace) connect();
   }
 
   function alive() {
@@ -99,7 +124,8 @@
 
   function lost() {
     close();
-    const wait = backOff(streamFailures++) / 2 + Math.random() * spread;
+    const half = backOff(streamFailures++) / 2;
+    const wait = half + Math.random() * Math.max(half, spread);
     after(wait, connect);
     // After a restart the stream is back before the poll is due. A team that waits for a verdict does not wait for that.
     const isWaiting = pollPause() === WAITING_POLL;
@@ -108,17 +134,21 @@
   }
 
   function receivePage({ whole, parts = {}, clock, ...facts }) {
-    const ownBefore = told?.fingerprints?.own;
+    const own = () => told?.fingerprints?.own ?? told?.sent;
+    const ownBefore = own();
     if (whole) told = { parts: {}, board: told?.board };
+    else windows.tell("changed-elsewhere", contest);
+    // The server takes new streams again, so it is no longer busy.
+    if (whole && !isBrief) fetchBackOff.reset();
     Object.assign(told, facts);
     Object.assign(told.parts, parts);
     etag = "";
     alive();
     if (told.stage !== page.stage) tell("stage");
     show(clock ? { ...parts, [CLOCK]: clock } : parts);
-    const isOwnNew = told.fingerprints?.own !== ownBefore;
+    const isOwnNew = own() !== ownBefore;
     // The last fetched page may have been ahead of the stream. That must not delay the verdict.
-    if (isOwnNew) fetchFailures = 0;
+    if (isOwnNew) mismatches = 0;
     if (!isBoard) fetchIfOutdated();
     if (isOwnNew) tell("own");
   }
@@ -129,6 +159,7 @@
     told.board = { head: head ?? earlier.head, ranks: resolve(ranks, "ranks"), results: resolve(results, "results") };
     alive();
     if (whole) liveParts.forgetRows();
+    else windows.tell("changed-elsewhere", contest);
     show({});
   }
 
@@ -146,12 +177,12 @@
   function fetchIfOutdated() {
     const differs = (name) => told?.fingerprints && told.fingerprints[name] !== shown[name];
     if (!fetchedParts().length) return;
-    const wait = fetchFailures ? backOff(fetchFailures) : 0;
+    const wait = Math.max(fetchBackOff.left, mismatches ? backOff(mismatches) / 2 : 0);
     if (differs("own") || differs("first")) within(wait, refresh);
     // That is so for all teams at once, and a page costs more than a stream.
     else if (differs("setup")) within(wait + Math.random() * 3 * spread, refresh);
     // A place in the queue changes with other teams' submissions.
-    else if (document.querySelector("#sent[data-waiting],#sent [data-waiting]")) within(POLL + spread, refresh);
+    else if (document.querySelector("#sent[data-waiting],#sent [data-waiting]")) within(wait + POLL + spread, refresh);
     else cancel(refresh);
   }
 
@@ -161,6 +192,7 @@
   let isFetching = false;
   async function refresh() {
     if (isFetching) return;
+    if (fetchBackOff.left) return fetchIfOutdated();
     isFetching = true;
     const wanted = JSON.stringify(told?.fingerprints);
     const first = told?.fingerprints?.first;
@@ -168,21 +200,20 @@
     if (isShown && first !== undefined) shown.first = first;
     // A page can be newer than the stream for a while, or come from a proxy's cache.
     const isSettled = isShown && shown.own === told?.fingerprints?.own && shown.setup === told?.fingerprints?.setup;
-    fetchFailures = isSettled || wanted !== JSON.stringify(told?.fingerprints) ? 0 : fetchFailures + 1;
+    mismatches = isSettled || wanted !== JSON.stringify(told?.fingerprints) ? 0 : mismatches + 1;
     fetchIfOutdated();
   }
 
   // Return true if the page now shows what its address gives.
   async function fetchParts() {
-    const headers = etag ? { "If-None-Match": etag } : {};
-    // The browser's cache would answer a 304 with the old page, and its clock would be wrong.
-    const how = { headers, cache: "no-store", signal: AbortSignal.timeout(30 * SECOND) };
-    const answer = await fetch(location.href, how).catch(() => null);
+    const answer = await polls.get(location.href, etag ? { "If-None-Match": etag } : {});
     const text = await answer?.text().catch(() => null);
     if (typeof text !== "string" || answer.status >= 500) {
-      tell("disconnected", heardAt);
+      fetchBackOff.fail(pollPause(), answer?.headers.get("Retry-After"));
+      tell("disconnected", { heardAt, isBusy: answer?.status === 503 });
       return false;
     }
+    fetchBackOff.reset();
     if (answer.status === 304) {
       heard();
       return true;
@@ -192,7 +223,7 @@
     // The login has ended, or the contest is hidden: the page keeps what it shows and what was typed.
     const isRefused = !answer.ok || now?.kind !== page.kind;
     // But a scoreboard must not look current.
-    if (isRefused && isBoard) tell("disconnected", heardAt);
+    if (isRefused && isBoard) tell("disconnected", { heardAt });
     else heard();
     if (isRefused) return false;
     if (now.stage !== page.stage) tell("stage");
@@ -218,12 +249,13 @@
   async function poll() {
     if (!document.hidden || isTeam) {
       await refresh();
-      tell("own");
+      if (!fetchBackOff.left) tell("own");
     }
-    if (!told) within(pollPause(), poll);
+    if (!told) within(fetchBackOff.left || pollPause(), poll);
   }
 
   function comeBack() {
+    fetchBackOff.reset();
     // If the stream answers first, this poll is cancelled.
     if (!told) within(SECOND, poll);
     connect();
@@ -231,21 +263,37 @@
 
   // The stream tells of a new submission by itself, unless it has broken unnoticed.
   document.addEventListener("assize:sent", ({ detail: { id } }) => {
+    fetchBackOff.reset();
+    if (!document.hidden) takePlace();
     const isListed = () => document.querySelector(`#sent [data-id="${id}"]`);
     if (told) after(SECOND, () => isListed() || refresh());
     else after(0, poll);
   });
-  document.addEventListener("visibilitychange", () => {
-    if (!document.hidden) comeBack();
-    else if (source && told) pause();
+  document.addEventListener("assize:changed-elsewhere", ({ detail }) => {
+    if (detail !== contest || place.isGranted || document.hidden) return;
+    isBehind = true;
+    if (told && !source) within(SECOND * (1 + Math.random()), connect);
   });
+  function followVisibility() {
+    if (document.hidden) {
+      place.leave();
+      giveUpStream();
+    } else {
+      place.take();
+      comeBack();
+    }
+  }
+  document.addEventListener("visibilitychange", followVisibility);
+  // The windows that were used last have the streams.
+  for (const name of ["focus", "pointerdown"]) window.addEventListener(name, () => document.hidden || takePlace());
   window.addEventListener("online", () => after(Math.random() * spread, comeBack));
   window.addEventListener("offline", () => {
     lost();
-    tell("disconnected", heardAt);
+    tell("disconnected", { heardAt });
   });
   window.addEventListener("pagehide", close);
-  window.addEventListener("pageshow", ({ persisted }) => persisted && comeBack());
+  window.addEventListener("pageshow", ({ persisted }) => persisted && followVisibility());
   after(pollPause(), poll);
+  if (!document.hidden) place.take();
   connect();
 })();

@@ -8,6 +8,7 @@
   const LONGEST_ANSWER_MS = 60000;
   // Our server holds a request until the run ends. Another one answers at once, and must not be asked without a pause.
   const SHORTEST_ROUND_MS = 500;
+  const UNHELD_ROUND_MS = 2000;
   let isRunning = false;
 
   function say(text, className) {
@@ -33,13 +34,13 @@
     // A page that came without an error is the login's.
     if (answer.ok || answer.status === 403) return panel.dataset.noLogin;
     if (answer.status === 400 || answer.status === 413) return panel.dataset.tooLarge;
-    return panel.dataset.failed;
+    return answer.status === 503 ? panel.dataset.busy : panel.dataset.failed;
   }
 
   // Shows the server's answer. Returns the address to ask next, or nothing when the run is over.
-  async function ask(address, options) {
+  async function ask(address, { signal = AbortSignal.timeout(LONGEST_ANSWER_MS), ...options } = {}) {
     const headers = { "X-Requested-With": "fetch" };
-    const answer = await fetch(address, { ...options, headers, signal: AbortSignal.timeout(LONGEST_ANSWER_MS) });
+    const answer = await fetch(address, { ...options, headers, signal });
     const text = await answer.text();
     // A run's answer is never a whole page.
     const isResult = text.includes("data-summary") && !/<html/i.test(text);
@@ -60,6 +61,34 @@
     return "";
   }
 
+  // Let the server hold the request until the run ends. If a newer request takes the place (windows.js), end it and ask the same again.
+  let holding = null;
+  const place = new windows.Place(() => place.isGranted || holding?.abort());
+  async function askHeld(address) {
+    holding = new AbortController();
+    const tooLate = setTimeout(() => holding.abort(), LONGEST_ANSWER_MS);
+    try {
+      return await ask(address, { signal: holding.signal });
+    } catch (error) {
+      if (place.isGranted) throw error;
+      return address;
+    } finally {
+      clearTimeout(tooLate);
+    }
+  }
+
+  async function waitForEnd(address) {
+    place.take();
+    let next = address;
+    while (next) {
+      const round = place.isGranted ? SHORTEST_ROUND_MS : UNHELD_ROUND_MS;
+      const pause = new Promise((resume) => setTimeout(resume, round));
+      // Only an address with its query is held.
+      next = place.isGranted ? await askHeld(next) : await ask(next.split("?")[0]);
+      if (next) await pause;
+    }
+  }
+
   async function run(button) {
     const body = new FormData(form);
     body.set("run", button.value);
@@ -74,15 +103,12 @@
     setRunning(true);
     say(panel.dataset.running, "summary");
     try {
-      let next = await ask(button.formAction, { method: "POST", body });
-      while (next) {
-        const pause = new Promise((resume) => setTimeout(resume, SHORTEST_ROUND_MS));
-        next = await ask(next);
-        if (next) await pause;
-      }
+      const next = await ask(button.formAction, { method: "POST", body });
+      if (next) await waitForEnd(next);
     } catch {
       say(panel.dataset.noConnection, "error");
     }
+    place.leave();
     setRunning(false);
     if (isFromFile) unlinkLines();
     reveal();

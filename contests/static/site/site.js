@@ -117,15 +117,38 @@
     judged();
     news();
   });
+  // The other windows on the screen tell of the verdict too.
+  const contest = document.getElementById("notice")?.dataset.contest;
+  document.addEventListener("assize:sent", ({ detail: { id } }) => windows.tell("sent-elsewhere", { id, contest }));
+  document.addEventListener("assize:sent-elsewhere", ({ detail }) => {
+    if (detail.contest !== contest || document.hidden || announced.has(detail.id)) return;
+    waiting.add(detail.id);
+    judged();
+    news();
+    askElsewhere();
+  });
+  const ASKING_PAUSE_MS = 2000;
+  const askingBackOff = new polls.BackOff();
+  let askingLater = null;
   async function askElsewhere() {
     const notice = document.getElementById("notice");
     if (!notice) return;
+    clearTimeout(askingLater);
+    if (askingBackOff.left) {
+      askingLater = setTimeout(askElsewhere, askingBackOff.left);
+      return;
+    }
     const elsewhere = [...waiting].filter((id) => !shownHere(id) && !unlisted.has(id));
     for (const id of elsewhere) await askAbout(id, notice);
   }
   async function askAbout(id, notice) {
-    const answer = await fetch(`${notice.dataset.contest}/submissions/${id}`).catch(() => null);
-    if (!answer || answer.status >= 500) return;
+    if (askingBackOff.left) return;
+    const answer = await polls.get(`${notice.dataset.contest}/submissions/${id}`);
+    if (!answer || answer.status >= 500) {
+      askingBackOff.fail(ASKING_PAUSE_MS, answer?.headers.get("Retry-After"));
+      return askElsewhere();
+    }
+    askingBackOff.reset();
     const page = new DOMParser().parseFromString(await answer.text(), "text/html");
     if (!page.querySelector(SENT)) waiting.delete(id); // it is another team's, or was deleted
     judged(page);
@@ -197,10 +220,11 @@
   });
   // While the server cannot be reached, the page says since when it is old.
   document.addEventListener("assize:connected", () => document.getElementById("offline")?.toggleAttribute("hidden", true));
-  document.addEventListener("assize:disconnected", ({ detail: heardAt }) => {
+  document.addEventListener("assize:disconnected", ({ detail: { heardAt, isBusy } }) => {
     const note = document.getElementById("offline");
     if (!note) return;
     note.querySelector("time").textContent = clock.format(heardAt);
+    note.querySelector("[data-busy]")?.toggleAttribute("hidden", !isBusy);
     note.hidden = false;
   });
 

@@ -5,7 +5,11 @@ document.addEventListener("DOMContentLoaded", () => {
   const FORM = "form[data-draft]";
   const TALL_ROWS = 16;
   const SECOND_PRESS_MS = 1000;
-  // Changes when somebody logs out, or opens a form, in any tab of this browser.
+  // From the server, or from a proxy that did not reach it in time.
+  const BUSY = [502, 503, 504];
+  const MOST_REPEATS = 3;
+  const REPEAT_MS = 500;
+  // Changes when somebody opens a form in any tab of this browser.
   const PRESENT = "assize-present";
 
   function remember(name, value) {
@@ -15,10 +19,6 @@ document.addEventListener("DOMContentLoaded", () => {
       // The storage is full. The form works without it.
     }
   }
-
-  document.addEventListener("submit", ({ target }) => {
-    if (target.getAttribute("action")?.endsWith("/logout")) remember(PRESENT, "");
-  });
 
   const form = document.querySelector(FORM);
   if (!form) return;
@@ -241,16 +241,26 @@ document.addEventListener("DOMContentLoaded", () => {
     form.dataset.sent = "1";
     button.textContent = button.dataset.sending;
     button.disabled = true;
-    const headers = { "X-Requested-With": "fetch" };
-    const how = { method: "POST", body, headers, redirect: "manual", signal: AbortSignal.timeout(60000) };
-    const answer = await fetch(form.action, how).catch(() => null);
+    const answer = await post(body);
     const text = await answer?.text().catch(() => null);
     if (typeof text !== "string") tell("connection");
     else if (answer.status === 201) showSent(JSON.parse(text), sent);
     else if (answer.status === 422) showRefusal(formIn(text));
+    else if (BUSY.includes(answer.status)) tell("time");
     else if (answer.status !== 403) form.submit();
     else if (mayRenew && (await renewToken())) send({ mayRenew: false });
     else tell("login");
+  }
+
+  // Return the answer, or null if there is none. A busy server is asked again a few times.
+  async function post(body) {
+    const how = { method: "POST", body, headers: { "X-Requested-With": "fetch" }, redirect: "manual", priority: "high" };
+    for (let repeats = 0; ; repeats += 1) {
+      const answer = await fetch(form.action, { ...how, signal: AbortSignal.timeout(60000) }).catch(() => null);
+      if (!BUSY.includes(answer?.status) || repeats === MOST_REPEATS) return answer;
+      // Sooner than Retry-After says: the contest may be about to end.
+      await new Promise((resume) => setTimeout(resume, REPEAT_MS * 2 ** repeats * (1 + Math.random())));
+    }
   }
 
   // The page stays open if it is the one that lists the submission. live.js then brings the list, and site.js tells of it.
@@ -389,16 +399,13 @@ document.addEventListener("DOMContentLoaded", () => {
     if (wasLost && !form.dataset.sent) tell("nothing");
     if (isUnkept) keepDraft();
   });
-  window.addEventListener("pageshow", ({ persisted }) => {
-    allowSending();
-    if (persisted && drafts) showAgain();
-  });
+  window.addEventListener("pageshow", allowSending);
   window.addEventListener("beforeunload", (event) => {
     if (isUnkept && !form.dataset.sent) event.preventDefault();
   });
   for (const name of ["focus", "pointerdown"]) window.addEventListener(name, () => form.hidden && showAgain());
   window.addEventListener("storage", ({ key, newValue }) => {
-    // A tab that was left open must not show the code after a logout, or to another team.
+    // A tab that was left open must not show the code to another team. After a logout, logout.js hides the whole page.
     if (key === PRESENT) form.hidden = newValue !== teamTag;
     if (key === drafts?.storedName(ownDraft)) showDraft();
   });

@@ -1,0 +1,53 @@
+"use strict";
+// Requests that a page makes by itself. A busy server refuses them first (config/server/admission.py), and they must then come less often.
+const polls = (() => {
+  const HEADERS = { "X-Requested-With": "poll" };
+  const LONGEST_PAUSE_MS = 60000;
+
+  // The pause after failures in a row. It doubles with each, and is never shorter than the server asks.
+  class BackOff {
+    failures = 0;
+    until = 0;
+
+    get left() {
+      return Math.max(0, this.until - Date.now());
+    }
+
+    fail(usualPause, retryAfter) {
+      this.failures += 1;
+      const asked = (Number(retryAfter) || 0) * 1000;
+      const doubled = usualPause * 2 ** this.failures;
+      const longest = Math.min(Math.max(doubled, 2 * asked), LONGEST_PAUSE_MS);
+      // Pages that failed together must not come back together.
+      this.until = Date.now() + Math.max(asked, (longest * (1 + Math.random())) / 2);
+    }
+
+    reset() {
+      this.failures = 0;
+      this.until = 0;
+    }
+  }
+
+  // Return the answer, or null if there is none. The browser gives a free connection to a person's request first.
+  function get(address, headers = {}) {
+    // The browser's cache would answer a 304 with the old page, and its clock would be wrong.
+    const how = { headers: { ...HEADERS, ...headers }, cache: "no-store", priority: "low", signal: AbortSignal.timeout(30000) };
+    return fetch(address, how).catch(() => null);
+  }
+
+  // The parts that htmx fetches "every" few seconds.
+  const ofParts = new BackOff();
+  const isPoll = ({ elt }) => elt.getAttribute("hx-trigger")?.startsWith("every");
+  document.addEventListener("htmx:configRequest", (event) => {
+    if (!isPoll(event.detail)) return;
+    Object.assign(event.detail.headers, HEADERS);
+    if (ofParts.left) event.preventDefault();
+  });
+  document.addEventListener("htmx:afterRequest", ({ detail }) => {
+    if (!isPoll(detail)) return;
+    if (detail.xhr.status === 503) ofParts.fail(1000, detail.xhr.getResponseHeader("Retry-After"));
+    else ofParts.reset();
+  });
+
+  return { BackOff, get };
+})();

@@ -1,0 +1,68 @@
+"""What open pages do when the server says that it is busy."""
+
+import pytest
+from playwright.sync_api import expect
+
+from tests.support.browser import PHONE, contest, log_in
+from tests.support.site import cup
+
+__all__ = ["contest", "cup"]
+pytestmark = pytest.mark.browser
+
+BUSY = {"status": 503, "headers": {"Retry-After": "5"}}
+PAUSES = """(random) => {
+    const [usual, now, backOff] = [Math.random, Date.now, new polls.BackOff()];
+    Math.random = () => random;
+    Date.now = () => 0;
+    const pauses = Array.from({ length: 6 }, () => (backOff.fail(2000, "5"), backOff.left / 1000));
+    backOff.reset();
+    pauses.push(backOff.left);
+    [Math.random, Date.now] = [usual, now];
+    return pauses;
+}"""
+
+
+@pytest.fixture
+def page(visit, contest):
+    contest.at("running")
+    opened = visit(PHONE, refused="503")
+    log_in(opened)
+    opened.wait_for_url("**/contests/cup")
+    return opened
+
+
+def test_a_refused_page_says_that_the_site_is_busy_and_polls_ever_less_often(page, shoot):
+    polls = []
+
+    def refuse(route):
+        polls.append(route.request.headers["x-requested-with"])
+        route.fulfill(**BUSY)
+
+    page.route("**/contests/cup", refuse)
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+
+    expect(page.locator("#offline").get_by_text("The site is busy.")).to_be_visible(timeout=60_000)
+    shoot(page, "busy-phone")
+    assert polls == ["poll"]
+    assert page.evaluate(PAUSES, 0) == [5, 5, 8, 16, 30, 30, 0]
+    assert page.evaluate(PAUSES, 1) == [10, 10, 16, 32, 60, 60, 0]
+
+    page.unroute("**/contests/cup")
+    page.evaluate("document.dispatchEvent(new Event('visibilitychange'))")
+    expect(page.locator("#offline")).to_be_hidden(timeout=60_000)
+
+
+def test_a_refused_submission_is_sent_again_and_counts_once(page, contest):
+    def lose_the_answer(route):
+        route.fetch()
+        route.fulfill(**BUSY)
+
+    page.route("**/submit", lose_the_answer, times=1)
+    page.locator("#id_file").set_input_files({"name": "A.py", "mimeType": "text/plain", "buffer": b""})
+    page.get_by_role("button", name="Paste code instead").click()
+    page.evaluate("codeEditor.setText(document.getElementById('id_code'), 'print(1)')")
+
+    page.get_by_role("button", name="Submit to A").click()
+
+    expect(page.locator("#spoken")).to_have_text("Received: A", timeout=60_000)
+    assert contest.activity.submissions.count() == 1
