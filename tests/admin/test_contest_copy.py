@@ -40,7 +40,7 @@ COPIED = {
     },
     ContestOptions: set(OPTIONS),
     Round: {"position", "title", "opens_at", "closes_at", "pools", "Assignment", "WindowLength", "LatePeriod"},
-    Assignment: {*PROBLEM_SETTINGS, "problem_id", "version_id", "slug", "position", "StatementPdf", "AssignmentProfile"},
+    Assignment: {*PROBLEM_SETTINGS, "problem_id", "version_id", "slug", "position", "HiddenOutput", "StatementPdf", "AssignmentProfile"},
 }
 NEW_OR_LEFT_BEHIND = {
     *("id", "slug", "title", "created_at", "activity_id", "round_id", "lane_id", "joining_code", "sheet_made_at"),

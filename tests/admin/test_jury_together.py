@@ -156,7 +156,7 @@ def test_minutes_that_cannot_be_are_refused_and_a_reason_goes_with_its_minutes(c
     jury.post(dialog, said | {"penalty_minutes": "0"})
 
     after = Participant.objects.get(id=cup.ravens.id)
-    assert refused == [200, 200]
+    assert refused == [422, 422]
     assert (before.ranked, before.penalty_minutes) == (True, 0)
     assert (after.ranked, after.penalty_minutes, after.penalty_reason) == (False, 0, "")
 

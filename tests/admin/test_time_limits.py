@@ -94,7 +94,7 @@ def test_a_proposal_that_was_not_seen_is_not_accepted(client, judge):
     client.post(f"{PAGE}measure")
     judge(fast=20, fair=2000, slow=9000)
 
-    after = words(client.post(f"{PAGE}accept-limits", seen, follow=True))
+    after = words(client.post(f"{PAGE}accept-limits", seen, follow=True, headers={"Accept": "text/html"}))
 
     assert after.count("needs a time limit") == after.count("has changed meanwhile") == 2
 
