@@ -48,6 +48,7 @@ def test_nothing_passes_from_one_test_to_the_next_with_an_unprivileged_agent(any
     assert json.loads(done.stdout) == {name: [] for name in leftovers.LEFTOVERS}
 
 
+@pytest.mark.each_user
 def test_the_second_run_of_a_program_builds_boxes_for_the_next_and_each_gets_its_own_input(box):
     box.discard_prepared()
     until(lambda: waiting(box) == 0)
@@ -63,6 +64,7 @@ def test_the_second_run_of_a_program_builds_boxes_for_the_next_and_each_gets_its
     until(lambda: waiting(box) == 0)
 
 
+@pytest.mark.each_user
 def test_a_box_that_waits_for_another_program_is_not_used(box):
     one, other = Blob.of(b"#!/bin/sh\necho one"), Blob.of(b"#!/bin/sh\necho other")
     with holding(one, other):
@@ -71,6 +73,7 @@ def test_a_box_that_waits_for_another_program_is_not_used(box):
     assert said == ["one\n", "one\n", "one\n", "other\n", "one\n", "other\n", "other\n", "one\n"]
 
 
+@pytest.mark.each_user
 def test_a_dialogue_is_built_ahead_too(box):
     limits = Limits(1000, 64 << 20, 1 << 20)
     answers = Command(("/bin/sh", "-c", "read a; echo $((a + 1))"), limits)
@@ -84,6 +87,7 @@ def test_a_dialogue_is_built_ahead_too(box):
         assert (first.status, second.status) == (number + 1, 0)
 
 
+@pytest.mark.each_user
 def test_a_box_that_cannot_be_built_beside_a_program_is_built_after_it(box, monkeypatch):
     for _ in range(2):
         ran(box, ECHO)
@@ -98,6 +102,7 @@ def refused(*_):
     raise InfrastructureFailure("no room")
 
 
+@pytest.mark.each_user
 def test_when_the_process_that_starts_boxes_is_killed_its_runs_have_no_verdict_and_the_next_are_judged(box):
     ran(box, ECHO, stdin=b"1")
     # Other tests of this process may have left boxes with starters of their own.
@@ -140,6 +145,7 @@ print(len({outside, first, second, fourth, fifth}), third == first)
 """
 
 
+@pytest.mark.each_user
 def test_a_network_is_used_again_after_its_box_unless_a_process_or_a_socket_may_be_left():
     command = ["unshare", "--user", "--map-root-user", sys.executable, "-c", NETWORKS]
     done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, timeout=30, check=False)

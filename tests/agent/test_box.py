@@ -49,16 +49,19 @@ def run_c(box):
     return compiled
 
 
+@pytest.mark.each_user
 def test_a_program_reads_its_input_and_its_output_is_taken(run):
     outcome = run("print(input()[::-1]); raise SystemExit(3)", stdin=b"hello\n")
 
     assert (outcome.text, outcome.status, outcome.ended) == ("olleh\n", 3, Ended.EXITED)
 
 
+@pytest.mark.each_user
 def test_a_death_by_signal_is_told_as_a_shell_tells_it(run):
     assert run("import os; os.kill(os.getpid(), 11)").status == 128 + signal.SIGSEGV
 
 
+@pytest.mark.each_user
 def test_a_busy_loop_is_stopped_at_its_limit(run):
     outcome = run("while True: pass", cpu_ms=300)
 
@@ -116,12 +119,14 @@ while True: pass"""
     assert run(code, cpu_ms=200).ended is Ended.CPU
 
 
+@pytest.mark.each_user
 def test_a_memory_bomb_is_killed_for_memory(run):
     outcome = run("x = []\nwhile True: x.append(bytearray(1 << 20))")
 
     assert outcome.ended is Ended.MEMORY
 
 
+@pytest.mark.each_user
 def test_a_memory_bomb_in_a_child_ends_the_whole_run(run):
     code = """import os, time
 if not os.fork():
@@ -134,18 +139,21 @@ time.sleep(600)"""
     assert outcome.wall_ms < LONG_MS
 
 
+@pytest.mark.each_user
 def test_a_program_that_stays_within_its_memory_is_not_killed_for_pages_it_only_reads(run):
     outcome = run("for n in range(4):\n  open('/box/f', 'wb').write(bytes(6 << 20))\nprint('fine')", memory=48 << 20, output=8 << 20)
 
     assert outcome.text == "fine\n"
 
 
+@pytest.mark.each_user
 def test_a_fork_bomb_ends_at_the_process_limit(run):
     outcome = run("import os\nwhile True:\n  try: os.fork()\n  except OSError: pass", cpu_ms=300)
 
     assert outcome.ended in {Ended.CPU, Ended.MEMORY}
 
 
+@pytest.mark.each_user
 def test_a_thread_bomb_ends_at_the_process_limit(run):
     code = """import threading, time
 n = 0
@@ -159,6 +167,7 @@ except RuntimeError:
     assert 100 <= int(outcome.text) < 128
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize("where", ["stdout", "stderr"])
 def test_an_output_flood_is_stopped_at_the_limit(run, where):
     outcome = run(f"import sys\nwhile True: sys.{where}.write('x' * 10000)", output=1 << 20)
@@ -167,21 +176,25 @@ def test_an_output_flood_is_stopped_at_the_limit(run, where):
     assert outcome.bytes <= 1 << 20
 
 
+@pytest.mark.each_user
 def test_a_program_need_not_wait_for_the_agent_to_read_a_megabyte_of_output(run):
     assert run(f"import fcntl\nprint(fcntl.fcntl(1, {fcntl.F_GETPIPE_SZ}))").text == f"{1 << 20}\n"
 
 
+@pytest.mark.each_user
 def test_exactly_the_allowed_output_passes_and_one_byte_more_does_not(run):
     assert run("print('x' * 99999)", output=100_000).ended is Ended.EXITED
     assert run("print('x' * 100000)", output=100_000).ended is Ended.OUTPUT
 
 
+@pytest.mark.each_user
 def test_files_count_as_output(run):
     many = "for n in range(1000): open(f'/box/{n}', 'w').write('x' * 8000)"
     assert run(many, output=1 << 20).ended is Ended.OUTPUT
     assert run("f = open('/box/f', 'w')\nwhile True: f.write('x' * 100000)", output=1 << 20).ended is Ended.OUTPUT
 
 
+@pytest.mark.each_user
 def test_a_daemon_that_left_its_session_dies_with_the_run(run):
     code = """import os, time
 if not os.fork():
@@ -196,6 +209,7 @@ print("gone")"""
     assert outcome.wall_ms < LONG_MS
 
 
+@pytest.mark.each_user
 def test_a_daemon_that_keeps_the_output_open_holds_nothing_up(run):
     code = "import os, time\nif os.fork(): print('done', flush=True); os._exit(0)\nwhile True: time.sleep(1)"
     outcome = run(code, cpu_ms=LONG_MS)
@@ -204,6 +218,7 @@ def test_a_daemon_that_keeps_the_output_open_holds_nothing_up(run):
     assert outcome.wall_ms < LONG_MS
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize("family", ["AF_INET", "AF_INET6", "AF_NETLINK", "AF_PACKET", "AF_VSOCK", "AF_ALG"])
 def test_no_socket_but_unix_can_be_made(run, family):
     code = f"import socket\ntry: socket.socket(socket.{family}, socket.SOCK_DGRAM)\nexcept PermissionError: print('refused')"
@@ -212,6 +227,7 @@ def test_no_socket_but_unix_can_be_made(run, family):
     assert run(code).text == "refused\n"
 
 
+@pytest.mark.each_user
 def test_unix_sockets_work_inside_and_reach_nothing_outside(run, tmp_path):
     name = f"\0assize-{os.getpid()}"
     with socket.socket(socket.AF_UNIX) as outside:
@@ -246,6 +262,7 @@ SYSTEM_CALLS = {
 }
 
 
+@pytest.mark.each_user
 @pytest.mark.skipif(os.uname().machine != "x86_64", reason="the numbers are of x86-64")
 def test_dangerous_system_calls_are_refused(run):
     code = f"""import ctypes, errno
@@ -258,6 +275,7 @@ print(call(435, 0, 0), ctypes.get_errno() == errno.ENOSYS)"""
     assert run(code).text == "-1 True\n"
 
 
+@pytest.mark.each_user
 @pytest.mark.skipif(os.uname().machine != "x86_64", reason="the gate is of x86-64")
 def test_system_calls_of_another_architecture_kill(run_c):
     outcome = run_c('int main(void) { int r; __asm__ volatile("int $0x80" : "=a"(r) : "a"(20)); return r > 0 ? 0 : 1; }')
@@ -265,6 +283,7 @@ def test_system_calls_of_another_architecture_kill(run_c):
     assert outcome.status == 128 + signal.SIGSYS
 
 
+@pytest.mark.each_user
 def test_a_new_namespace_cannot_be_made_by_clone(run_c):
     source = """#define _GNU_SOURCE
 #include <sched.h>
@@ -277,10 +296,12 @@ int main(void) { printf("%d\\n", clone(child, stack + 65536, CLONE_NEWUSER | SIG
     assert run_c(source).text == "1\n"
 
 
+@pytest.mark.each_user
 def test_the_environment_is_empty(run):
     assert run("import os; print(sorted(os.environ))").text in {"['PWD']\n", "['LC_CTYPE', 'PWD']\n"}
 
 
+@pytest.mark.each_user
 def test_nothing_of_the_agents_environment_can_be_read_at_process_1(run, monkeypatch):
     monkeypatch.setenv("ASSIZE_SECRET", "top-secret")
     code = "print(open('/proc/1/environ').read() + open('/proc/1/cmdline').read())"
@@ -288,10 +309,12 @@ def test_nothing_of_the_agents_environment_can_be_read_at_process_1(run, monkeyp
     assert "secret" not in run(code).text
 
 
+@pytest.mark.each_user
 def test_only_three_descriptors_are_open(run):
     assert run("import os; print(sorted(os.listdir('/proc/self/fd'))[:-1])").text == "['0', '1', '2']\n"
 
 
+@pytest.mark.each_user
 def test_stdin_cannot_be_changed_even_when_opened_again(run):
     code = """import os
 for how in ('r+b', 'wb', 'ab'):
@@ -304,6 +327,7 @@ print(input())"""
     assert run(code, stdin=b"original\n").text == "original\n"
 
 
+@pytest.mark.each_user
 def test_no_test_and_no_answer_is_anywhere_to_be_found(run, tmp_path):
     (tmp_path / "1a.out").write_text("the answer")
     code = f"""import os
@@ -323,11 +347,13 @@ for place in ('root', 'cwd', 'fd'):
 UNSEEN = ["/etc/shadow", "/etc/passwd", "/root", "/home", "/var", "/sys", "/dev/mem", "/dev/kmsg", "/dev/vda", "/dev/fuse"]
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize("path", UNSEEN)
 def test_what_a_program_has_no_business_with_is_not_there(run, path):
     assert run(f"import os; print(os.access({path!r}, os.R_OK))").text == "False\n"
 
 
+@pytest.mark.each_user
 def test_nothing_outside_the_own_directory_can_be_written(run):
     code = """import os
 places = ['/', '/usr', '/usr/lib', '/etc', '/dev', '/proc', '/proc/sys/kernel/core_pattern', '/bin']
@@ -336,6 +362,7 @@ open('/box/mine', 'w').write('x'); open('/tmp/too', 'w').write('x'); print(sorte
     assert run(code).text == "[]\n['mine', 'too']\n"
 
 
+@pytest.mark.each_user
 def test_no_capability_is_held_and_none_can_be_gained(run):
     status = dict(line.split(":\t", 1) for line in run("print(open('/proc/self/status').read())").text.splitlines() if ":\t" in line)
 
@@ -345,10 +372,12 @@ def test_no_capability_is_held_and_none_can_be_gained(run):
     assert status["Uid"].split()[0] != "0"
 
 
+@pytest.mark.each_user
 def test_a_core_is_never_dumped(run):
     assert run("import resource; print(resource.getrlimit(resource.RLIMIT_CORE) == (1, 1))").text == "True\n"
 
 
+@pytest.mark.each_user
 def test_files_of_the_program_cannot_be_replaced(run):
     blob = Blob.of(b"x")
     code = """import os
@@ -359,6 +388,7 @@ for act in (lambda: os.unlink('main'), lambda: open('main', 'w'), lambda: os.ren
     blob.close()
 
 
+@pytest.mark.each_user
 def test_data_is_readable_under_its_name_and_cannot_be_changed(run):
     blob = Blob.of(b"the input")
     code = "print(open('input').read())\ntry: open('input', 'r+').write('x'); print('wrote')\nexcept OSError: pass"
@@ -387,11 +417,13 @@ def test_an_artefact_that_is_no_plain_file_is_not_taken(box, leave, why):
         ran(box, (needs.PYTHON, "-c", f"import os\n{leave}"), output=32 << 20, keep="main", keep_bytes=1 << 20)
 
 
+@pytest.mark.each_user
 def test_a_folder_of_artefacts_is_taken_with_its_names(run):
     code = "import os\nos.makedirs('out/a')\nopen('out/x', 'w').write('1')\nopen('out/a/y', 'w').write('2')"
     assert run(code, keep="out").kept == {"out/a/y": b"2", "out/x": b"1"}
 
 
+@pytest.mark.each_user
 def test_a_tree_that_resists_deletion_leaves_nothing(run):
     code = """import os
 for _ in range(1500): os.mkdir('d' * 200); os.chdir('d' * 200)
@@ -400,6 +432,7 @@ print('made')"""
     assert run(code, cpu_ms=5000, memory=128 << 20).text == "made\n"
 
 
+@pytest.mark.each_user
 def test_a_run_is_killed_at_once_when_the_judging_is_cancelled(box):
     began = time.monotonic()
     with pytest.raises(Interrupted):
@@ -420,6 +453,7 @@ def test_a_run_that_takes_long_to_clean_up_after_is_charged_for_it_and_is_no_fau
     assert outcome.cpu_ms > 1500
 
 
+@pytest.mark.each_user
 def test_the_agent_needs_none_of_the_watches_that_a_program_can_use_up(run, monkeypatch):
     def used_up(*_):
         raise OSError(errno.ENOSPC, "no space left on device")
@@ -428,6 +462,7 @@ def test_the_agent_needs_none_of_the_watches_that_a_program_can_use_up(run, monk
     assert run("print('fine')").text == "fine\n"
 
 
+@pytest.mark.each_user
 def test_a_program_that_cannot_be_started_says_so(box):
     outcome = ran(box, ("./missing",))
 
@@ -525,6 +560,7 @@ def test_a_program_cannot_take_the_signals_that_another_one_needs(box):
     assert outcome.text == "0\n"
 
 
+@pytest.mark.each_user
 def test_two_programs_talk_to_each_other_through_their_pipes(box):
     limits = Limits(1000, 64 << 20, 1 << 20)
     one = Command((needs.PYTHON, "-c", "print(1, flush=True); a = int(input()); print(a + 1, flush=True); exit(7)"), limits)
@@ -537,6 +573,7 @@ def test_two_programs_talk_to_each_other_through_their_pipes(box):
     second.close()
 
 
+@pytest.mark.each_user
 def test_in_a_dialogue_nobody_can_take_the_right_to_open_the_pipes_and_elsewhere_a_program_may_change_rights(box, run):
     change = "import os\nopen('x', 'w')\ntry: os.chmod('x', 0); os.fchmod(1, 0)\nexcept PermissionError: exit(9)"
     limits = Limits(1000, 64 << 20, 1 << 20)
@@ -550,6 +587,7 @@ def test_in_a_dialogue_nobody_can_take_the_right_to_open_the_pipes_and_elsewhere
     assert run("import os\nopen('x', 'w')\nos.chmod('x', 0)").status == 0
 
 
+@pytest.mark.each_user
 def test_copies_can_be_changed_and_folders_filled_and_both_are_brought_out_after_the_exit_codes_asked_for(run):
     blob = Blob.of(b"first\n")
     code = "open('f/log', 'a').write('second\\n'); open('g/new', 'w').write('x'); raise SystemExit({})"
@@ -562,6 +600,7 @@ def test_copies_can_be_changed_and_folders_filled_and_both_are_brought_out_after
     blob.close()
 
 
+@pytest.mark.each_user
 def test_a_program_larger_than_what_it_may_write_is_run(run):
     large = Blob.of(bytes(8 << 20))
     outcome = run("import os; print(os.stat('main').st_size)", files={"main": large}, output=1 << 20)
@@ -604,6 +643,7 @@ def test_what_is_written_to_a_program_that_is_not_there_breaks_no_pipe(box, sile
     assert (silent_one.status, writer.status, other_writer.status) == (0, 42, 42)
 
 
+@pytest.mark.each_user
 def test_a_program_that_writes_to_one_that_has_ended_for_ever_is_stopped(box):
     (_, writer), _ = talk(box, "pass", "while True:\n  try: print('x' * 10000, flush=True)\n  except OSError: pass")
 
@@ -621,6 +661,7 @@ def test_a_program_that_closes_its_output_is_heard_to_the_end_while_it_lives(box
     assert [one.status for one in talk(box, answers, asks)[0]] == [0, 3]
 
 
+@pytest.mark.each_user
 def test_standard_streams_can_be_opened_by_name(box, run):
     copies = "open('/dev/stdout', 'w').write(open('/dev/stdin').readline()); open('/dev/stderr', 'w').write('e')"
     outcome = run(copies, stdin=b"hello\n")

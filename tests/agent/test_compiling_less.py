@@ -65,6 +65,7 @@ def has_file(compiler):
     return any(compiler.cache.root.glob("entries/precompiled-*"))
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_rejudge_does_not_compile_again(judge, package, box, monkeypatch):
     folder, source = package(), '#warning careful\nint main() { int a, b; scanf("%d %d", &a, &b); printf("%d", a + b); }'
@@ -76,6 +77,7 @@ def test_a_rejudge_does_not_compile_again(judge, package, box, monkeypatch):
     assert "careful" in first.compiler_log == again.compiler_log
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_path, monkeypatch):
     monkeypatch.setattr(compiler_module, "INSTALLED", [tmp_path / "libraries"])
@@ -97,6 +99,7 @@ def test_any_change_of_what_a_program_follows_from_compiles_again(scripted, tmp_
     assert compiled(scripted)[2] == 1
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted, tmp_path, monkeypatch):
     def runs_after_a_restart():
@@ -113,12 +116,14 @@ def test_a_restarted_runner_compiles_again_only_if_a_library_was_edited(scripted
     assert runs_after_a_restart() == 1
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("text", ["exit 1", "echo __TIME__ > main"])
 def test_failures_and_programs_that_hold_the_time_are_not_kept(scripted, text):
     assert [compiled(scripted, text)[2] for _ in range(2)] == [1, 1]
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_damaged_files_only_cost_a_compilation(scripted):
     scripted.precompile(SCRIPTED, GO_CACHE, never)
@@ -142,6 +147,7 @@ def test_kept_programs_stay_within_their_capacity_and_the_least_used_go(tmp_path
     assert {path.name for path in tmp_path.glob("*/*")} == {keys[0], keys[2]}
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_what_one_compilation_writes_reaches_no_other(scripted):
     scripted.precompile(SCRIPTED, GO_CACHE, never)
@@ -154,6 +160,7 @@ def test_what_one_compilation_writes_reaches_no_other(scripted):
     assert compiled(scripted, "cp .cache/go-build/library main") == (b"ours\n", "", 1)
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
     scripted.precompile(SCRIPTED, GO_CACHE, never)
@@ -163,6 +170,7 @@ def test_a_precompiled_file_is_read_from_the_disk_once(scripted, monkeypatch):
     assert compiled(scripted, "cp .cache/go-build/library main") == (b"ours\n", "", 1)
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_packages_own_time_holds_for_the_compiler_whatever_is_precompiled(scripted):
     scripted.precompile(SCRIPTED, GO_CACHE, never)
@@ -172,6 +180,7 @@ def test_a_packages_own_time_holds_for_the_compiler_whatever_is_precompiled(scri
     assert [Source("a", {}, asked=RunLimits(ms, 0)).limits.cpu_ms for ms in (0, 90_000)] == [60_000, 90_000]
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_no_file_is_made_for_the_jurys_programs(scripted):
     compiled(scripted, how="build")
@@ -179,6 +188,7 @@ def test_no_file_is_made_for_the_jurys_programs(scripted):
     assert not scripted.missed
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_file_is_made_after_a_submission_lacked_it_and_in_a_pause(scripted):
     places = Places()
@@ -192,6 +202,7 @@ def test_a_file_is_made_after_a_submission_lacked_it_and_in_a_pause(scripted):
     assert has_file(scripted)
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("cores", [1, 2])
 def test_a_runner_without_a_pause_makes_it_on_a_spare_core(scripted, monkeypatch, cores):
@@ -203,6 +214,7 @@ def test_a_runner_without_a_pause_makes_it_on_a_spare_core(scripted, monkeypatch
     assert has_file(scripted) == (cores == 2)
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_nobody_waits_for_a_file_that_is_being_made(scripted):
     meanwhile = []
@@ -211,6 +223,7 @@ def test_nobody_waits_for_a_file_that_is_being_made(scripted):
     assert meanwhile == [(b"one\n", "careful\n", 1)]
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_file_that_cannot_be_made_is_tried_once(scripted, monkeypatch):
     monkeypatch.setattr(GO_CACHE, "sample", "exit 1")

@@ -57,7 +57,6 @@ DRAFT = NEW.replace("2025-09", "2023-07-draft")
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_package_of_2023_07_draft_is_judged(judge):
     source = "import sys\nprint(sum(map(int, input().split())) if sys.argv[1:] in ([], ['-n', '3']) else 0)\n"
     files = new(**{"data/secret/1.args": "-n 3\n", "data/sample/statement/9.in": "no test\n", "data/sample/statement/9.ans": "\n"})
@@ -71,7 +70,6 @@ def test_a_package_of_2023_07_draft_is_judged(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_package_with_samples_only_is_judged_by_them(judge):
     files = {name: text for name, text in legacy().items() if not name.startswith("data/secret")}
 
@@ -79,7 +77,6 @@ def test_a_package_with_samples_only_is_judged_by_them(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_constants_stand_in_programs_and_settings_but_not_in_tests(judge):
     check = "import sys\nassert sys.argv[4:] == ['7']\nsys.exit(42 if int(sys.stdin.read()) <= {{most}} and '{{odd}}'[0] == '{' else 43)\n"
     files = new("constants: {most: 7}\n", **{"output_validator/v.py": check, "include/python3/limits.py": "MOST = {{most}}\n"})
@@ -104,7 +101,6 @@ OWN = {
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_packages_own_grader_decides_of_its_folder(judge):
     one_wrong = "a, b = map(int, input().split())\nprint(0 if a == 5 else a + b)"
     points, plain = scoring(OWN), legacy() | OWN
@@ -116,7 +112,6 @@ def test_a_packages_own_grader_decides_of_its_folder(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_flags_of_the_default_grader_count_in_pass_fail_problems_too(judge):
     files = legacy() | {"data/secret/testdata.yaml": "on_reject: continue\ngrader_flags: accept_if_any_accepted\n"}
     crashes_and_fails = "a, b = map(int, input().split())\nprint(a + b if a == 1 else 0)\nexit(a == 5)"
@@ -154,7 +149,6 @@ def test_answers_to_a_submit_answer_problem_are_compared(judge, name, files, ver
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_one_answer_needs_no_archive_and_a_validator_may_read_it(judge):
     check = "import sys\nsys.exit(42 if sys.stdin.read().strip() == open(sys.argv[2]).read().strip() else 43)\n"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("data/secret/2")} | {"output_validator/v.py": check}
@@ -173,7 +167,6 @@ sys.exit(42 if len(open(entry).read()) <= int(most[0]) else 43)
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_static_validator_reads_the_sources(judge):
     files = new(
         **{
@@ -189,7 +182,6 @@ def test_a_static_validator_reads_the_sources(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_answers_that_a_package_brings_along_are_verified(tmp_path):
     folder = tmp_path / "package"
     files = {name: text for name, text in ANSWERS.items() if not name.startswith("submissions/")}

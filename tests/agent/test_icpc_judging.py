@@ -165,7 +165,6 @@ HOLDS = "import sys\nsys.exit(42 if sys.stdin.read().split() == open(sys.argv[2]
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("import sys\nfor _ in range(200): sys.stdout.write('12 ' * 100_000)", "Wrong answer")],
@@ -187,7 +186,6 @@ sys.exit(42 if said.split() == wanted.split() else 43)
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("print(4)", "Wrong answer"), ("import sys; sys.stdout.write(chr(1) * (8 << 20))", "Wrong answer")],
@@ -219,7 +217,6 @@ def test_a_validator_may_bring_its_own_build_script(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_validator_of_several_cpp_files_is_compiled_together(judge):
     files = new(
@@ -296,7 +293,6 @@ def test_a_dialogue_is_decided_as_the_format_says(judge, source, verdict):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize("guess", [500, 501])
 def test_a_validator_that_fails_in_a_dialogue_is_the_jurys_fault_whatever_the_submission_does(judge, guess):
     for rest in ("input()", "while True: pass"):
@@ -325,7 +321,6 @@ def test_nobody_escapes_a_verdict_by_leaving_a_validator_that_cannot_bear_it(jud
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("source", "verdict"), [("input(); print(2)", "Accepted"), ("import os\nwhile True: os.write(1, b'x' * 65536)", "Wrong answer")]
 )
@@ -362,7 +357,6 @@ def test_another_pass_follows_while_the_validator_asks_for_it_and_feedback_stays
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_pass_that_fails_is_the_tests_verdict(judge):
     assert judge(COUNTED, "n = int(input())\nprint(n - 1 if n > 1 else 5)").verdict == "Wrong answer"
     assert judge(COUNTED, "n = int(input())\nexit(1) if n == 2 else print(n - 1)").verdict == "Runtime error"
@@ -467,7 +461,6 @@ def test_a_validator_may_be_of_cpp_20_or_of_17(judge, code):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.memfd.MOST_IN_MEMORY", 1)
     validator = "import os, sys\nsys.exit(42 if int(input()) == os.fstat(os.open(sys.argv[1], os.O_RDONLY)).st_size else 43)"
@@ -481,7 +474,6 @@ def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize("most", ["100", "unbounded"])
 def test_a_failed_sample_that_is_required_gives_the_verdict(judge, most):
     files = {"data/secret/test_group.yaml": f"max_score: {most}\nrequire_pass: sample\n", "output_validator/v.py": "exit(43)"}

@@ -45,7 +45,6 @@ def judge(request, box, toolchains, tmp_path, monkeypatch):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_shared_test_runs_once(judge):
     assert judge(SHARED, ADD) == (100, {"g1/a", "g1/b", "g2/c"})
 
@@ -58,7 +57,6 @@ def test_a_shared_test_fails_all_its_subtasks(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_copy_runs_if_the_first_was_skipped(judge):
     points, ran = judge(SHARED, WRONG_FOR.format(1))
 
@@ -67,7 +65,6 @@ def test_a_copy_runs_if_the_first_was_skipped(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("change", "points"),
     [
@@ -84,7 +81,6 @@ def test_a_test_that_differs_is_run(judge, change, points):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_test_that_one_subtask_has_twice_runs_twice(judge):
     twice = {"data/secret/g2/d.in": "2 1\n", "data/secret/g2/d.ans": "3\n"}
 
@@ -92,7 +88,6 @@ def test_a_test_that_one_subtask_has_twice_runs_twice(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_every_dialogue_is_run(judge):
     files = {"problem.yaml": "type: scoring\nvalidation: custom interactive\n", "output_validators/v.py": "input()\nraise SystemExit(42)"}
 

@@ -212,7 +212,6 @@ def test_a_submission_gets_the_points_of_the_groups_it_wins(judge, source, verdi
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_told_to_run_all_tests_the_points_are_the_same(judge):
     source = READ + "print(a + b if a not in (1, 200) else 0)"
     short, whole = (judge(package(SUBTASKS), source, config) for config in ({}, {"allTests": True}))
@@ -247,7 +246,6 @@ def test_without_a_score_from_the_validator_the_folders_counts(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("points", "said"),
     [("'much'", "no number"), ("'nan'", "no number"), ("'inf'", "no number"), ("''", "no number"), ("'101'", "outside of its range")],

@@ -240,7 +240,6 @@ SUBTRACT = "a, b = map(int, input().split())\nprint(b - a)\n"
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 def test_a_package_that_keeps_its_promises_is_verified_and_its_time_limit_found(verified):
     files = legacy(
@@ -259,7 +258,6 @@ def test_a_package_that_keeps_its_promises_is_verified_and_its_time_limit_found(
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 def test_every_promise_not_kept_is_named_and_every_bad_input(verified):
     files = new(**{"submissions/accepted/b.py": SUBTRACT, "submissions/wrong_answer/c.py": ADD, "data/secret/2.in": "5 5 5\n"})
@@ -332,7 +330,6 @@ def test_submissions_too_close_to_the_time_limit_are_reported(tmp_path):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 def test_an_input_validator_sees_the_files_of_a_test(tmp_path):
     validator = "import os, sys\nsys.exit(42 if os.path.exists('d.txt') == (input() == '5 5') else 43)"

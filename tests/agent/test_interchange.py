@@ -62,7 +62,6 @@ def test_every_key_of_the_published_format_is_known(published):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("said", "verdict", "score"),
@@ -75,7 +74,6 @@ def test_a_checker_says_its_judgement_in_words(published, judge, said, verdict, 
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "why"), [("fails", "ended with 3"), ("much", "'101' as a percentage")])
 def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge, said, why):
@@ -84,14 +82,12 @@ def test_a_checker_that_fails_after_its_word_has_judged_nothing(published, judge
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 def test_a_submission_is_compiled_with_the_packages_files(published, judge):
     assert judge(published, "cpp", "a.cpp", FILES["solutions/model.cpp"]).verdict == "Accepted"
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, judge):
     library = "int secret() { return 7; }\n"
@@ -123,7 +119,6 @@ open(word, 'w').write({'right': 'OK\\n', 'half': 'OK\\n\\n50\\n'}.get(said, 'WRO
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(("said", "verdict", "score"), [("right", "Accepted", 10), ("half", "Partial", 5), ("x", "Wrong answer", 0)])
 def test_an_interactor_writes_its_judgement_to_a_file_and_needs_no_tests_of_the_package(package, judge, said, verdict, score):

@@ -54,6 +54,7 @@ def test_every_word_in_cpp(package, judge, verdict):
     assert judgement.score == (100 if verdict is Verdict.ACCEPTED else 0)
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize("verdict", PYTHON)
 def test_every_word_in_python(package, judge, verdict):
     assert judge(package(LIMITS + "groups: [{group: 1, points: 1}]"), "python3", "a.py", PYTHON[verdict]).verdict == verdict
@@ -67,6 +68,7 @@ def test_java_is_judged(package, judge):
     assert (judgement.verdict, judgement.score) == ("Accepted", 100)
 
 
+@pytest.mark.each_user
 def test_a_python_program_may_use_several_processes(package, judge):
     source = """from multiprocessing import Lock, Pool, Queue, Value
 if __name__ == '__main__':
@@ -92,6 +94,7 @@ def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, m
     assert judgement.tests[0].reason.startswith("idle")
 
 
+@pytest.mark.each_user
 def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, judge):
     source = "a, b = map(int, input().split())\nprint(0 if a == 1 else a + b)"
     judgement = judge(package(GROUPS, TWO), "python3", "a.py", source)
@@ -100,6 +103,7 @@ def test_a_failed_test_costs_its_group_and_the_rest_of_it_is_skipped(package, ju
     assert [one.status for one in judgement.tests] == ["Wrong answer", "Skipped", "Accepted"]
 
 
+@pytest.mark.each_user
 def test_the_details_tell_all_but_the_answer(package, judge):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "271828182\n")})
     judgement = judge(root, "python3", "a.py", "print(7)")
@@ -115,6 +119,7 @@ def test_the_details_tell_all_but_the_answer(package, judge):
     assert set(document["tests"][0]) == {"no", "group", "status", "timeMs", "memoryBytes", "score", "maxScore", "note", "reason"}
 
 
+@pytest.mark.each_user
 def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
     judgement = judge(package(), "python3", "a.py", "print(1)", {"languages": ["cpp"]})
 
@@ -122,11 +127,13 @@ def test_a_language_the_assignment_excludes_is_a_verdict(package, judge):
     assert judgement.tests == ()
 
 
+@pytest.mark.each_user
 def test_an_unknown_language_is_nobodys_verdict(package, judge):
     with pytest.raises(Unjudgeable, match="The language 'cobol' is not known here"):
         judge(package(), "cobol", "a.cob", "")
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize("name", ["a.py", "a.txt", "a"])
 def test_an_extension_the_toolchain_does_not_take_is_a_compilation_error(package, judge, name):
     assert judge(package(), "cpp", name, CPP[Verdict.ACCEPTED]).verdict == "Compilation error"
@@ -214,6 +221,7 @@ def checked(package):
     return package(CHECKED, {"1a": ("1", "3.0"), "1b": ("2", "3.0")}, {"checker/check.cpp": CHECKER})
 
 
+@pytest.mark.each_user
 @pytest.mark.parametrize(
     ("output", "verdict", "score"),
     [("3.0000001", "Accepted", 100), ("4", "Wrong answer", 0), ("words", "Wrong answer", 0), ("50", "Partial", 50)],
@@ -264,6 +272,7 @@ def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
         judge(root, "python3", "a.py", "print(3)")
 
 
+@pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_does_not_compile_is_an_infrastructure_failure(package, judge):
     root = package(CHECKED, SUM, {"checker/check.cpp": "int main( {"})
@@ -431,6 +440,7 @@ def test_nobody_escapes_a_verdict_by_what_he_says_to_the_interactor(package, jud
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
+@pytest.mark.each_user
 def test_an_interactor_that_fails_is_never_a_participants_verdict(package, judge):
     config = PLAIN + "interactor: {source: i.py, language: python3}\n"
     root = package(config, {"1a": ("77", None)}, {"interactor/i.py": INTERACTOR})
@@ -438,6 +448,7 @@ def test_an_interactor_that_fails_is_never_a_participants_verdict(package, judge
         judge(root, "python3", "a.py", "print(999, flush=True); input()")
 
 
+@pytest.mark.each_user
 def test_the_jury_gets_the_data_of_failed_tests_and_participants_do_not(package, evidence):
     root = package(GROUPS, {"1a": ("1 2\n", "314159265\n"), "2a": ("1 1\n", "2\n")})
     source = "import sys\nprint('thinking', file=sys.stderr)\na, b = map(int, input().split())\nprint(a + b)"
@@ -452,6 +463,7 @@ def test_the_jury_gets_the_data_of_failed_tests_and_participants_do_not(package,
     assert test["message"]
 
 
+@pytest.mark.each_user
 def test_only_the_beginning_of_long_data_is_sent_with_its_true_size(package, evidence):
     root = package(PLAIN, {"1a": ("1 2\n", "3\n")})
     kept = evidence(root, "print('x' * 200_000)")

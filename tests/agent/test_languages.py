@@ -97,6 +97,7 @@ def test_languages_are_known_by_the_names_that_clients_use(name, language):
     assert find_language(name) == TABLE[language]
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_submission_and_a_configuration_may_use_any_of_the_names(package, judge):
     config = {"languages": ["cpython"], "overrideLimits": {"py": {"timeMs": 5000}}}
@@ -208,12 +209,14 @@ def test_an_operators_file_adds_and_changes_languages(own):
     assert {**found, "python3": None, "posix": None} == {**TABLE, "python3": None, "posix": None}
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_submissions_in_an_operators_own_language_are_judged(judged):
     assert judged(OWN, "sh", "a.sh", "read a b; echo $((a + b))") == "Accepted"
     assert judged(OWN, "sh", "a.sh", "if") == "Compilation error"
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
     with pytest.raises(InfrastructureFailure, match="cannot compile posix"):

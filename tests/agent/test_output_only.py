@@ -74,7 +74,6 @@ def test_an_answer_as_large_as_allowed_passes_and_one_byte_more_does_not(judge):
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 def test_a_bomb_is_only_unpacked_as_far_as_the_limit(judge):
     assert judge(packed(RIGHT | {"1a.out": "0" * (80 << 20)})).verdict == "Output limit exceeded"
 

@@ -90,6 +90,7 @@ def ended(process):
     return process.wait(60)
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package):
     server.submit(package, ACCEPTED)
@@ -369,6 +370,7 @@ def test_the_doctor_finds_this_machine_fit(tmp_path):
     assert "ms a start" in done.stdout
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("program", "said"),

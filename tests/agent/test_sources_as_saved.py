@@ -40,7 +40,6 @@ def test_a_declared_encoding_is_left_to_the_language():
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
     ("name", "encoding"), [("a.py", "cp1252"), ("a.cpp", "utf-16"), slow("A.java", "utf-8-sig"), slow("A.java", "cp1252")]
@@ -60,7 +59,6 @@ NAMED = {
 
 
 @pytest.mark.slow
-@pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("name", ["queue.py", "big.C", slow("a_test.go"), slow("math.pas")])
 def test_the_name_does_not_change_the_verdict(accepted, name):

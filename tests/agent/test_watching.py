@@ -151,6 +151,7 @@ def test_a_machine_where_bubblewrap_does_nothing_is_refused(tmp_path):
         selftest.prove(BwrapBox(str(broken), None, "x", None))
 
 
+@pytest.mark.each_user
 @pytest.mark.box
 def test_a_slow_machine_is_told_that_it_is_slow(box, monkeypatch):
     monkeypatch.setattr(selftest, "PROBE", Limits(cpu_ms=1, memory_bytes=1 << 30, output_bytes=1 << 30))

@@ -27,10 +27,19 @@ PROBE = Path("tests", "test_probe.py")
 PROBE_SOURCE = """
 import os, pathlib, subprocess, sys, tempfile
 from django.conf import settings
+from django.core.files.base import ContentFile
+from django.core.files.storage import default_storage
 from tests.support import scene
 
-def test_storing(transactional_db, tmp_path):
+def test_a_contest(transactional_db, tmp_path):
     scene.play()
+    report(tmp_path)
+
+def test_only_a_file(tmp_path):
+    default_storage.save("probe", ContentFile(b"probe"))
+    report(tmp_path)
+
+def report(tmp_path):
     assert any((settings.DATA_DIR / "files").iterdir())
     assert not settings.SENDS_MAIL and not settings.OPENID and not settings.DEMO
 
@@ -42,7 +51,10 @@ def test_storing(transactional_db, tmp_path):
     if os.environ.get("WAIT"):
         sys.stdin.read()
 """
-"""A test that stores files, and reports the folders in which it and its programs may write."""
+"""Tests that store files, and report the folders in which they and their programs may write."""
+WITH_TABLES = f"{PROBE}::test_a_contest"
+WITHOUT_TABLES = f"{PROBE}::test_only_a_file"
+"""This one starts the database too, but saves its migration."""
 
 
 @pytest.fixture(scope="module")
@@ -74,7 +86,7 @@ def run_tests(checkout, command, **variables):
     report = checkout.parent / "report"
     env = environment(report, **variables)
     report.unlink(missing_ok=True)
-    done = subprocess.run([*command, PROBE], cwd=checkout, env=env, capture_output=True, text=True, check=False)
+    done = subprocess.run([*command, WITH_TABLES], cwd=checkout, env=env, capture_output=True, text=True, check=False)
 
     assert done.returncode == 0, done.stdout + done.stderr
     assert remains(report) == []
@@ -85,10 +97,10 @@ def remains(report):
 
 
 @contextmanager
-def waiting_run(checkout, report, **variables):
+def waiting_run(checkout, report, probe, **variables):
     """Yield a run that has stored files and waits in its test until the block ends."""
     env = environment(report, WAIT="1", **variables)
-    with subprocess.Popen([*MANAGE, "-s", PROBE], cwd=checkout, env=env, stdin=subprocess.PIPE) as process:
+    with subprocess.Popen([*MANAGE, "-s", probe], cwd=checkout, env=env, stdin=subprocess.PIPE) as process:
         until(lambda: report.exists() or process.poll() is not None, 200)
         yield process
 
@@ -161,8 +173,8 @@ def test_the_variables_of_a_site_lead_no_test_to_it(checkout):
 @pytest.mark.slow
 def test_a_run_removes_the_remains_of_a_killed_one_and_spares_a_living_one(checkout):
     living_report, killed_report = checkout.parent / "living", checkout.parent / "killed"
-    with waiting_run(checkout, living_report) as living:
-        with waiting_run(checkout, killed_report) as killed:
+    with waiting_run(checkout, living_report, WITHOUT_TABLES) as living:
+        with waiting_run(checkout, killed_report, WITHOUT_TABLES) as killed:
             database = remains(killed_report)[0].with_name("postgres")
             assert dev_postgres.running(database)
             killed.kill()
@@ -182,7 +194,7 @@ def test_a_server_of_ones_own_is_left_as_it_was(checkout):
     report = checkout.parent / "waiting"
     with empty_database() as address, psycopg.connect(address, autocommit=True) as named:
         tables = named.execute("SELECT count(*) FROM pg_tables").fetchone()
-        with waiting_run(checkout, report, ASSIZE_TEST_DATABASE_URL=address) as run:
+        with waiting_run(checkout, report, WITH_TABLES, ASSIZE_TEST_DATABASE_URL=address) as run:
             run_id = remains(report)[0].parent.name.rpartition("-")[2]
             of_the_run = f"SELECT datname FROM pg_database WHERE datname ~ '{run_id}'"
             assert named.execute(of_the_run).fetchall()

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 import os
-import shutil
 import signal
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass, field
@@ -25,8 +25,10 @@ from tests.support.patience import until
 SETTINGS = {"listen_addresses": "127.0.0.1", "fsync": "off", "shared_buffers": "32MB", "max_connections": "60", "wal_level": "replica"}
 
 PREPARE = """
+import gc
 import json
 import django
+gc.disable()
 django.setup()
 from django.core.management import call_command
 call_command("migrate", verbosity=0)
@@ -105,30 +107,60 @@ class Server:
             return False
 
 
+@dataclass
+class Filled:
+    """A stopped server that holds the demo's contest, with its stored files. `bearer` has the headers of a runner."""
+
+    folder: Path
+    bearer: dict[str, str]
+
+
 @contextmanager
-def prepared(folder: Path) -> Iterator[tuple[Server, Server, dict[str, str]]]:
-    """A primary that holds the demo's contest, its standby, which must have each write, and the headers of a runner."""
-    account = account_for(folder)
-    programs = binaries.find(account).folder
-    primary, standby = (Server(folder / name, account, programs) for name in ("primary", "standby"))
-    if account.switch:
-        os.chown(folder, account.uid, account.gid)
-    try:
-        primary.run("initdb", "-D", primary.folder, "-U", "assize", "-E", "UTF8", "--locale=C", "--auth=trust", "--no-sync")
+def _folder_for_servers() -> Iterator[tuple[Path, Account, Path]]:
+    """Yield a new folder, the account that runs PostgreSQL there, and the folder of its programs."""
+    with tempfile.TemporaryDirectory(prefix="assize-standby-", ignore_cleanup_errors=True) as name:
+        folder = Path(name)
+        folder.chmod(0o755)
+        account = account_for(folder)
+        if account.switch:
+            os.chown(folder, account.uid, account.gid)
+        yield folder, account, binaries.find(account).folder
+
+
+@contextmanager
+def filled() -> Iterator[Filled]:
+    """Migrating and filling take longer than a test, so the tests work on copies of this."""
+    with _folder_for_servers() as (folder, account, programs):
+        server = Server(folder / "primary", account, programs)
+        server.run("initdb", "-D", server.folder, "-U", "assize", "-E", "UTF8", "--locale=C", "--auth=trust", "--no-sync")
+        try:
+            server.start()
+            server.ask("CREATE DATABASE assize")
+            bearer = _fill(f"postgresql://assize@{server.address}/assize", folder)
+            assert server.process is not None
+            server.process.send_signal(signal.SIGINT)
+            server.process.wait(60)
+        finally:
+            server.end()
+        yield Filled(folder, bearer)
+
+
+@contextmanager
+def prepared(original: Filled) -> Iterator[tuple[Server, Server, Path]]:
+    """Yield a primary with a copy of the contest, its standby, which must have each write, and the site's data folder."""
+    with _folder_for_servers() as (folder, account, programs), ExitStack() as servers:
+        subprocess.run(["cp", "--archive", *original.folder.iterdir(), folder], check=True)
+        primary, standby = (Server(folder / name, account, programs) for name in ("primary", "standby"))
+        servers.callback(primary.end)
+        servers.callback(standby.end)
         primary.start()
-        primary.ask("CREATE DATABASE assize")
-        bearer = _fill(f"postgresql://assize@{primary.address}/assize", folder)
         source = f"host=127.0.0.1 port={primary.port} user=assize application_name=standby"
         standby.run("pg_basebackup", "-D", standby.folder, "-R", "-c", "fast", "--no-sync", "-d", source)
         standby.start()
         primary.ask("ALTER SYSTEM SET synchronous_standby_names = 'standby'")
         primary.ask("SELECT pg_reload_conf()")
         until(lambda: primary.ask("SELECT sync_state FROM pg_stat_replication") == "sync", 60)
-        yield primary, standby, bearer
-    finally:
-        for server in (standby, primary):
-            server.end()
-        shutil.rmtree(folder, ignore_errors=True)
+        yield primary, standby, folder / "data"
 
 
 def _fill(address: str, folder: Path) -> dict[str, str]:

@@ -7,7 +7,6 @@ import shutil
 import signal
 import subprocess
 import sys
-import tempfile
 import threading
 import time
 from collections.abc import Callable, Iterator
@@ -24,7 +23,7 @@ import pytest
 
 from config import launch
 from contests.demo.seed import ACTIVITY, STUDENTS
-from tests.kill.standby import Server, prepared
+from tests.kill.standby import Filled, Server, filled, prepared
 from tests.support.channel import serving
 from tests.support.patience import until
 from tests.support.streams import OpenStream, stream_address
@@ -58,12 +57,17 @@ class Site:
         return [row["id"] for row in self.student.get(SUBMISSIONS).json()["submissions"]]
 
 
+@pytest.fixture(scope="module")
+def original() -> Iterator[Filled]:
+    with filled() as made:
+        yield made
+
+
 @pytest.fixture
-def site() -> Iterator[Site]:
-    folder = Path(tempfile.mkdtemp(prefix="assize-standby-"))
-    folder.chmod(0o755)
-    with prepared(folder) as (primary, standby, bearer):
-        address, data = f"postgresql://assize@{primary.address},{standby.address}/assize", folder / "data"
+def site(original) -> Iterator[Site]:
+    bearer = original.bearer
+    with prepared(original) as (primary, standby, data):
+        address = f"postgresql://assize@{primary.address},{standby.address}/assize"
         with serving(DATABASE_URL=address, ASSIZE_DATA=str(data)) as served:
             base = served.http("/api/v1/")
             with httpx.Client(base_url=base, timeout=20) as student, httpx.Client(base_url=base, timeout=20, headers=bearer) as runner:
