@@ -28,6 +28,7 @@ class ContestsConfig(AppConfig):
         sql.FOLDERS.append(SQL)
         sweep_steps.STEPS.append(_follow_generating)
         sweep_steps.STEPS.append(_cancel_waiting_runs)
+        sweep_steps.STEPS.append(_prune_some_runs)
         sweep_steps.STEPS.append(delete_old_logins)
         post_migrate.connect(_install_functions, sender=self)
 
@@ -39,6 +40,10 @@ def _follow_generating() -> bool:
 
 def _cancel_waiting_runs() -> bool:
     return bool(import_string("contests.runs.upkeep.cancel_waiting")())
+
+
+def _prune_some_runs() -> bool:
+    return bool(import_string("contests.runs.upkeep.prune_some_runs")())
 
 
 def _install_functions(*, using: str, **_: Any) -> None:

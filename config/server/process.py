@@ -43,7 +43,7 @@ UPKEEP = (
     "contests.problems.statements.upkeep.prepare_statements",
     # That also reads the packages that an upgrade could not, and their facts can change points.
     "contests.publishing.corrections.compare_points",
-    "contests.admin.submissions.background_export.remove_old_exports",
+    "contests.submissions.export_files.remove_old_exports",
 )
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 

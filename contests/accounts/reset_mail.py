@@ -14,9 +14,14 @@ from django.utils.http import urlsafe_base64_encode
 from django.utils.translation import gettext as _
 
 from contests.tasks import Queue, TryAgain, task
+from contests.tasks.library import rows
 
 MAX_ACCOUNTS = 100
 """The links in one mail: a teacher's address may stand for a whole class."""
+_FORGET = """
+DELETE FROM procrastinate_jobs
+WHERE task_name = %s AND lower(args->>'address') = lower(%s) AND (status = 'failed' OR status = 'todo' AND %s) RETURNING id
+"""
 
 
 def can_reset(account: User) -> bool:
@@ -27,6 +32,12 @@ def can_reset(account: User) -> bool:
 def send_links(address: str) -> None:
     """Have one mail sent for the accounts with this address, if there are any."""
     mail_links.defer(address=address, language=translation.get_language())
+
+
+def forget_requests(account: User) -> None:
+    """Delete the tasks that have an account's address. One that still waits stays if another account has that address too."""
+    is_shared = User.objects.filter(email__iexact=account.email).exclude(pk=account.pk).exists()
+    rows(_FORGET, mail_links.name, account.email, not is_shared)
 
 
 @task(Queue.MAIL)

@@ -56,7 +56,8 @@ class Submissions(PeopleView):
         submit.admit(participant, assignment, key=key, at=arrived)
         program = sent(request)
         submit.admit_language(participant, assignment, props=program.props, key=key)
-        receipt = submit.submit(participant, assignment, files=store_sources(program.sources), props=program.props, key=key, at=arrived)
+        stored = store_sources(program.sources, team=participant.id)
+        receipt = submit.submit(participant, assignment, files=stored, props=program.props, key=key, at=arrived)
         mine = submissions_in(participant.activity, author=participant.id, evidence=False)
         return Response(
             _told(one_of(mine, receipt.submission), evidence=False),

@@ -5,13 +5,13 @@ from django.db import models
 
 from contests.models.contests import Activity
 from contests.models.corrections import PointsCorrection
-from contests.standings.published import VERSION_WITHOUT_LATE_WORK
+from contests.standings.published import VERSION
 from runners.keys import new_id
 
 
 def present_version() -> int:
-    """Return the oldest version of the documents that this release writes."""
-    return VERSION_WITHOUT_LATE_WORK
+    """Return the version of the documents that this release writes."""
+    return VERSION
 
 
 class Override(models.TextChoices):

@@ -17,6 +17,8 @@ class Disqualification(models.Model):
     reason = models.TextField()
     by = models.CharField(max_length=100)
     at = models.DateTimeField()
+    salts = models.JSONField(default=dict, db_default={}, editable=False)
+    """By column, the salts of the ledger's digests. Only a trigger writes them (contests/sql/renew_salts.sql)."""
 
     class Meta:
         default_permissions = ()

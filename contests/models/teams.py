@@ -28,6 +28,8 @@ class Participant(models.Model):
     )
     seat = models.CharField(max_length=64, blank=True, default="", help_text="Where balloons and printouts go.")
     joined_at = models.DateTimeField(db_default=Now(), editable=False)
+    salts = models.JSONField(default=dict, db_default={}, editable=False)
+    """By column, the salts of the ledger's digests. Only a trigger writes them (contests/sql/renew_salts.sql)."""
 
     class Meta:
         ordering = ["activity", "name"]

@@ -24,8 +24,9 @@ from contests.publishing.publish import held_rejudgings
 from contests.standings.reports import needed_reports
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.json_documents import read_object
-from judging.ledger.records import Record
+from judging.ledger.records import DOCUMENTS, Record
 from judging.ledger.replay.export_file import LEDGER, REPORT, SealedFile, record_line
+from judging.ledger.salts import public_documents
 from judging.models import Job, LedgerRecord, Result
 from judging.rules.states import JobState
 
@@ -140,10 +141,12 @@ def _quotes_compiler(report: dict[str, str]) -> bool:
 
 
 def reports_of(jobs: list[str]) -> dict[str, dict[str, str]]:
-    """Return what runners reported of these jobs besides verdict and score. The ledger has the digest of each."""
+    """Return what runners reported of these jobs besides verdict and score. The ledger has the digest of each.
+
+    Of a result with a salt, only the points of subtasks are readable.
+    """
     found = Result.objects.filter(job__in=[UUID(job) for job in jobs]).order_by("job")
-    rows = found.values("job", "failure_reason", "runner_version", "extra", "props")
-    return {str(row["job"]): {name: str(text) for name, text in row.items() if name != "job"} for row in rows}
+    return {str(row.job_id): dict(zip(DOCUMENTS, public_documents(row.documents, row.salt), strict=True)) for row in found}
 
 
 def _recorded_at(publication: Publication) -> datetime:

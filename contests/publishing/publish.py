@@ -17,7 +17,7 @@ from contests.models import AFTER_THE_END, Activity, Clarification, ContestSubmi
 from contests.publishing.anchor import write_anchor
 from contests.publishing.medals import medals_of
 from contests.publishing.results import results
-from contests.publishing.standings import basis_of, digest
+from contests.publishing.standings import basis_of, digest, salts_of
 from contests.standings.awards import Medals
 from contests.standings.members import FORMAT
 from contests.standings.published import awards_of, table_of
@@ -197,6 +197,7 @@ def _document(activity: Activity, basis: Basis, ready: Readiness, *, number: int
         "auditedAt": instant(ready.proof.at) if ready.proof else None,
         "despite": [str(each) for each in ready.unfinished],
         **basis,
+        "salts": salts_of(activity),
         "standings": table_of(basis),
         "awards": awards_of(basis),
     }

@@ -92,7 +92,8 @@ def _is_unchanged(publication: Publication) -> bool:
         verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
-    if digest(basis) == publication.results_sha256:
+    # Versions 3 to 5 have the same basis but for their number.
+    if digest(basis | {"version": publication.document_version}) == publication.results_sha256:
         return True
     version_2 = as_version_2(basis)
     if ranking.medals is None:

@@ -12,10 +12,10 @@ from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
-from contests.standings.on_record import version_member
+from contests.standings.on_record import SHOWN_TEXTS, version_member
 from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
-from contests.standings.published import VERSION, VERSION_WITHOUT_LATE_WORK, problem_of, subtasks_in
+from contests.standings.published import VERSION, problem_of, subtasks_in
 from judging.json_documents import read_object
 from judging.ledger.records import canonical
 from judging.models import Result
@@ -24,15 +24,20 @@ from judging.text import instant
 
 def basis_of(activity: Activity, rows: Rows) -> dict[str, Any]:
     """Return the members of a document that its standings follow from."""
-    rules = _rules(activity)
     return {
-        "version": VERSION if "late" in rules else VERSION_WITHOUT_LATE_WORK,
+        "version": VERSION,
         "results": rows,
-        "rules": rules,
+        "rules": _rules(activity),
         "problems": _problems(activity, rows),
         "teams": [_team(team) for team in Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")],
         "subtasks": _subtasks(rows) if activity.scoring == Scoring.SUBTASKS else {},
     }
+
+
+def salts_of(activity: Activity) -> dict[str, dict[str, str]]:
+    """Return by team the salts of the texts that results show. The others stay secret, so that nobody can guess a seat or a reason."""
+    teams = Participant.objects.filter(activity=activity).values_list("id", "salts")
+    return {str(team): {column: salts.get(column, "") for column in SHOWN_TEXTS} for team, salts in teams}
 
 
 def as_version_2(basis: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,25 +1,35 @@
-"""Withdraw runs, and delete their output."""
+"""Withdraw the runs of teams, and delete their programs, inputs and outputs."""
 
 from collections.abc import Iterable
+from contextlib import suppress
 from uuid import UUID
 
-from django.db.models import Q
+from django.db.models import QuerySet
 
 from contests.models.runs import Run
 from contests.runs.start import thread_prefix
 from judging import queue
-from judging.models import Attachment, Submission
+from judging.errors import NotFound
+from judging.models import Submission, Thread
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE
 
 
+def threads_of_runs(team: UUID) -> QuerySet[Thread]:
+    """Return the threads of a team's runs. They outlive the runs and the team."""
+    return Thread.objects.filter(lane__problem_type=RUN_TYPE, key__startswith=thread_prefix(team))
+
+
 def erase_runs(teams: Iterable[UUID], *, by: str, reason: str) -> None:
-    """Erase these teams' runs. They are found by their threads, so this also works after the teams are gone."""
+    """Erase these teams' runs. Their empty jobs stay until they expire, so that a runner is told of a lost lease as usual.
+
+    Raises StorageUnavailable.
+    """
     for team in teams:
-        of_team = Q(thread__lane__problem_type=RUN_TYPE, thread__key__startswith=thread_prefix(team))
-        runs = Submission.objects.filter(of_team).values_list("id", flat=True)
-        for run in list(runs.filter(deleted_at=None)):
-            queue.delete_submission(run, by=by, reason=reason)
+        runs = Submission.objects.filter(thread__in=threads_of_runs(team))
+        for run in list(runs.filter(deleted_at=None).values_list("id", flat=True)):
+            with suppress(NotFound):  # it has just expired
+                queue.delete_submission(run, by=by, reason=reason)
+        queue.erase_content(runs, by=by)
         with one_transaction():
-            Attachment.objects.filter(delivery__job__submission__in=runs).delete()
             Run.objects.filter(team=team).delete()

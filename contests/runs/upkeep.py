@@ -1,20 +1,23 @@
-"""Cancel the runs that no runner will take soon, and remove the output of old ones."""
+"""Cancel the runs that no runner will take soon, and remove expired ones."""
 
 from datetime import timedelta
 
 from django.conf import settings
-from django.db.models import Q
+from django.db.models import OuterRef, Q, Subquery
 
 from judging import queue
-from judging.models import Job, Lane
+from judging.models import Job, Lane, Submission
 from judging.queue.batches import each_safely, ended
 from judging.rules.states import JobState
 from judging.transactions import one_read
 from runners.agent.running import RUN_TYPE
-from runners.database import Clock, database_now
+from runners.database import Clock
 
 NOT_TAKEN = "no runner took the run in time"
 KEPT = timedelta(hours=25)
+"""Longer than a day, because the daily limit counts the runs that are stored."""
+IN_A_SWEEP = 20
+"""So few that the next sweep is not late for a lease."""
 
 
 def cancel_waiting() -> bool:
@@ -28,7 +31,19 @@ def cancel_waiting() -> bool:
     return each_safely(jobs, lambda job: ended(job, by="system", reason=NOT_TAKEN), of="runs") > 0
 
 
-def prune_runs() -> int:
-    """Remove the jobs of old runs with their output, and return their number. The ledger keeps the programs."""
-    lanes = Lane.objects.filter(problem_type=RUN_TYPE).values_list("id", flat=True)
-    return queue.prune(before=database_now() - KEPT, lanes=list(lanes))
+def prune_runs(*, most: int | None = None) -> int:
+    """Remove expired runs with their programs, inputs and outputs, and return their number. Raises StorageUnavailable."""
+    # Lane by lane, so that a sweep without work reads one index entry for each, and never the old submissions of contests.
+    first = Submission.objects.filter(lane=OuterRef("id")).order_by("created_at").values("created_at")[:1]
+    of_runs = Lane.objects.filter(problem_type=RUN_TYPE).annotate(oldest=Subquery(first))
+    with one_read():
+        lanes = list(of_runs.filter(oldest__lt=Clock() - KEPT).values_list("id", flat=True))
+    if not lanes:
+        return 0
+    expired = Submission.objects.filter(lane__in=lanes, created_at__lt=Clock() - KEPT)
+    return queue.erase_whole(expired, by="system", most=most)
+
+
+def prune_some_runs() -> bool:
+    """Do a sweep's share of `prune_runs`, and return True if there were any."""
+    return prune_runs(most=IN_A_SWEEP) > 0

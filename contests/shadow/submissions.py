@@ -115,7 +115,7 @@ class SubmissionFollower:
         new = NewSubmission(
             lane=target.task.lane_id,
             version=version.id,
-            files=store_sources(sources),
+            files=store_sources(sources, team=target.team),
             organization=self.shadow.activity.organization_id,
             author=target.team,
             props=json.dumps({"type": target.task.problem.problem_type, "language": target.language}, separators=(",", ":")),

@@ -255,7 +255,8 @@ def submit_form(viewer: Viewer, given: dict[str, Any], *, at: datetime) -> Recei
     task, tool = given["task"], given["tool"]
     if not viewer.access.problems:
         raise ActivityClosed
-    stored = store_sources([Source(source.name or _pasted_name(source, tool), source.content) for source in given["sources"]])
-    props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
     assert viewer.team is not None
+    named = [Source(source.name or _pasted_name(source, tool), source.content) for source in given["sources"]]
+    stored = store_sources(named, team=viewer.team.id)
+    props = json.dumps({"type": task.problem.problem_type, "language": tool.id}, separators=(",", ":"))
     return submit(viewer.team, task, files=stored, props=props, key=given["key"], at=at)

@@ -1,8 +1,8 @@
 -- Record every change of what a contest's results are computed from, in the contest's own thread of the ledger.
 --
 -- The triggers say what the ledger calls the table, the column with the id of what the row belongs to, and the columns of which only
--- the SHA-256 is recorded: people's names, which can be erased later, and whole documents. contests/audited.py reads the same for
--- an audit.
+-- the SHA-256 is recorded: whole documents, and people's texts, each after its salt (renew_salts.sql). The salts are never recorded.
+-- contests/audited.py reads the same for an audit.
 CREATE OR REPLACE FUNCTION contest_record_row() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT SET timezone TO 'UTC' AS $$
 DECLARE
@@ -11,6 +11,7 @@ DECLARE
     subject uuid := coalesce(was, now)->>'id';
     parent uuid := coalesce(was, now)->>TG_ARGV[1];
     digested text;
+    version integer := CASE WHEN coalesce(now, was)->'salts' <> '{}' THEN 2 ELSE 1 END;
     moved boolean := was->>TG_ARGV[1] <> now->>TG_ARGV[1];
 BEGIN
     -- A problem may move to another part of its contest.
@@ -22,13 +23,15 @@ BEGIN
         RAISE EXCEPTION 'a % keeps its id and its place: %', TG_ARGV[0], subject USING ERRCODE = 'AZ003';
     END IF;
     FOREACH digested IN ARRAY TG_ARGV[2:] LOOP
-        was := jsonb_set(was, ARRAY[digested], to_jsonb(encode(sha256(convert_to(was->>digested, 'UTF8')), 'hex')));
-        now := jsonb_set(now, ARRAY[digested], to_jsonb(encode(sha256(convert_to(now->>digested, 'UTF8')), 'hex')));
+        was := jsonb_set(was, ARRAY[digested],
+            to_jsonb(encode(sha256(convert_to(concat(was->'salts'->>digested, was->>digested), 'UTF8')), 'hex')));
+        now := jsonb_set(now, ARRAY[digested],
+            to_jsonb(encode(sha256(convert_to(concat(now->'salts'->>digested, now->>digested), 'UTF8')), 'hex')));
     END LOOP;
     -- A round has records in its contest's thread already, so its problems follow it there, as a withdrawal follows its publication.
     PERFORM judge_record_change(
         coalesce((SELECT r.thread FROM judging_ledgerrecord r WHERE r.job = parent ORDER BY r.n DESC LIMIT 1), parent),
-        TG_ARGV[0], subject, was, now);
+        TG_ARGV[0], subject, was - 'salts', now - 'salts', version);
     RETURN NULL;
 END
 $$;

@@ -11,7 +11,11 @@ OF_FIRST_RELEASE = ("format", "version", "activity", "title", "number", "at", "a
 _OF_VERDICT = ("job", "verdict", "score", "maxScore")
 _OF_SENDING = ("submission", "participant", "name", "round", "problem", "sentAt", "counts", "late", "state", "attempt")
 ADDED: dict[str, dict[int, tuple[str, ...]]] = {
-    "the results": {1: (*OF_FIRST_RELEASE, "despite", "rules", "problems", "teams", "subtasks", "standings"), 2: ("medals", "awards")},
+    "the results": {
+        1: (*OF_FIRST_RELEASE, "despite", "rules", "problems", "teams", "subtasks", "standings"),
+        2: ("medals", "awards"),
+        5: ("salts",),
+    },
     "the rules": {1: ("scoring", "startsAt", "endsAt", "penaltyMinutes", "compileErrorsCost", "removed"), 2: ("personal",), 4: ("late",)},
     "a problem": {1: ("id", "title", "points"), 3: ("version", "versions")},
     "a team": {1: ("id", "name", "groups", "ranked", "penaltyMinutes"), 2: ("affiliation", "disqualified")},

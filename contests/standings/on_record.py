@@ -2,6 +2,7 @@
 
 import hashlib
 import json
+import re
 from collections.abc import Iterator, Mapping
 from typing import Any
 
@@ -15,6 +16,9 @@ FactRows = Mapping[str, Mapping[str, Mapping[str, Any]]]
 """The facts of versions, by problem and version."""
 Fact = tuple[str, object, object]
 """A difference: its subject, the published value and the ledger's value."""
+SHOWN_TEXTS = ("affiliation", "name")
+"""The texts of a team that results show, and whose salts they therefore give out."""
+SALT = re.compile("(?:[0-9a-f]{32})?")
 
 
 def facts_of_contest(document: Document, rows: Rows) -> Iterator[Fact]:
@@ -36,8 +40,10 @@ def facts_of_contest(document: Document, rows: Rows) -> Iterator[Fact]:
     yield "the list of teams", sorted(team["id"] for team in document["teams"]), sorted(known)
     disqualified = sorted(row["team_id"] for row in rows.get("disqualification", {}).values())
     yield "the list of disqualified teams", sorted(key for key, team in teams.items() if team.get("disqualified")), disqualified
+    salts = document.get("salts", dict.fromkeys(teams, dict.fromkeys(SHOWN_TEXTS, "")))
+    yield "the list of teams with salts", sorted(salts), sorted(teams)
     for key, team in teams.items():
-        for name, said, true in _facts_of_team(team, known[key], version=document["version"]):
+        for name, said, true in _facts_of_team(team, known[key], salts[key], version=document["version"]):
             yield f"{name} of {team['name']}", said, true
 
 
@@ -123,13 +129,21 @@ def _problems(rows: Rows) -> dict[str, Mapping[str, Any]]:
     return {f"{rows['round'][task['round_id']]['position']}/{task['slug']}": task for task in rows.get("assignment", {}).values()}
 
 
-def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any], *, version: int) -> Iterator[Fact]:
-    yield "the name", hashlib.sha256(team["name"].encode()).hexdigest(), row["name"]
+def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any], salts: Mapping[str, str], *, version: int) -> Iterator[Fact]:
+    yield "the list of salts", sorted(salts), list(SHOWN_TEXTS)
+    yield "the name", _salted_digest(team["name"], salts["name"]), row["name"]
     if version > 1:
-        yield "the affiliation", hashlib.sha256(team.get("affiliation", "").encode()).hexdigest(), row["affiliation"]
+        yield "the affiliation", _salted_digest(team.get("affiliation", ""), salts["affiliation"]), row["affiliation"]
     yield "the groups", team["groups"], sorted(json.loads(row["groups"]))
     yield "whether it is ranked", team["ranked"], row["ranked"] == "true"
     yield "the jury's penalty", team["penaltyMinutes"], int(row["penalty_minutes"])
+
+
+def _salted_digest(text: str, salt: str) -> str:
+    """Return a text as the ledger has it. A longer salt could swallow the beginning of the text, so it gives no digest."""
+    if not SALT.fullmatch(salt):
+        return "a text with a malformed salt"
+    return hashlib.sha256(f"{salt}{text}".encode()).hexdigest()
 
 
 def _moment(text: str | None) -> object:

@@ -19,15 +19,15 @@ from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, Version
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 4
+VERSION = 5
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
 
 Version 4 adds the rule `late`.
+
+Version 5 adds `salts`: those of the names and affiliations that it shows.
 """
-VERSION_WITHOUT_LATE_WORK = 3
-"""A contest that takes no late work is published in this version, so that the checkers of earlier releases still read it."""
 
 
 def table_of(document: Document) -> list[dict[str, object]]:

@@ -4,53 +4,106 @@ Both lock a row that every submission locks too (contests.submissions.submit): t
 out until it is done.
 """
 
+from collections.abc import Collection
 from uuid import UUID
 
-from django.db.models import Q
+from django.conf import settings
+from django.contrib.admin.models import LogEntry
+from django.contrib.auth.models import User
+from django.db.models import Q, QuerySet
 
+from contests.accounts.erasing import end_logins, why_account_stays
 from contests.errors import NotATrialRun
-from contests.models import Activity, Clarification, FeedObject, Participant, Shadow
+from contests.models import Activity, Clarification, Participant, Shadow, TeamProfile
 from contests.models.comments import LineComment
 from contests.models.runs import Run
 from contests.runs.erase import erase_runs
+from contests.submissions import traces
+from contests.submissions.export_files import remove_exports
+from contests.submissions.remains import proving_jobs
 from judging import queue
-from judging.errors import NotFound
-from judging.models import Lane
+from judging.errors import NotFound, StorageBusy, StorageUnavailable
+from judging.files import remove_unattached
+from judging.models import Lane, StoredFile, Submission, SubmissionFile
 
 
-def erase_participant(participant: UUID, *, by: str, reason: str) -> int:
-    """Withdraw everything a participant sent, to the practice contest too, and remove the participant; return how many submissions.
+def with_practice(team: Participant) -> QuerySet[Participant]:
+    """Return a team, and the same team in its contest's practice session."""
+    practice = Q(activity__practice_for=team.activity_id, user=team.user_id)
+    return Participant.objects.filter(Q(id=team.id) | practice).select_related("user")
 
-    The account stays: it may take part elsewhere. May be said again after a crash. Raises NotFound.
+
+def erase_participant(participant: UUID, *, by: str, reason: str, with_account: bool = False, only: UUID | None = None) -> int:
+    """Erase a participant with everything that it sent, to the practice contest too. Return how many submissions were withdrawn.
+
+    `with_account` also deletes its account, if an operator who is limited to the organization `only` may. The ledger keeps `reason`.
+    May be said again after a crash; once the participant is gone, `finish_erasing` does the rest. Raises NotFound, StorageUnavailable.
     """
     place = Participant.objects.filter(id=participant).first()
     if place is None:
         raise NotFound
-    practice = Q(activity__practice_for=place.activity_id, user=place.user_id)
-    found = Participant.objects.filter(Q(id=participant) | practice)
-    authors = list(found.values_list("id", flat=True))
+    teams = list(with_practice(place))
+    authors = [team.id for team in teams]
+    logos = list(TeamProfile.objects.filter(team__in=authors, logo__isnull=False).values_list("logo", flat=True))
 
     def remove() -> None:
-        # The other teams go on reading what the jury answered to all: it stays, as an announcement.
-        Clarification.objects.filter(team__in=authors, to_all=True).update(team=None)
-        # Event feeds have copies of the team's name and questions. Their next update writes again what still exists.
-        copies = FeedObject.objects.filter(feed__activity__participants__in=authors, source__in=("setup", "clarifications"))
-        copies.exclude(data="null").update(data="")
-        if not found.delete()[0]:
-            raise NotFound
+        account = User.objects.select_for_update().filter(id=place.user_id).first()
+        _delete_teams(with_practice(place))
+        if with_account and account and not why_account_stays(account, Participant.objects.none(), only=only):
+            traces.blank_history_of([account])
+            end_logins(account)
+            account.delete()
 
     erase_runs(authors, by=by, reason=reason)
     withdrawn = queue.delete_work_of(authors=authors, by=by, reason=reason, lock_out=remove)
-    # Once more, for a run that was started meanwhile. None can follow now.
-    erase_runs(authors, by=by, reason=reason)
+    try:
+        # Once more, for a run that was started meanwhile. None can follow now.
+        erase_runs(authors, by=by, reason=reason)
+        _erase_content(Submission.objects.filter(author__in=authors), [team.activity_id for team in teams], by=by)
+        # A refused or repeated submission leaves files that nothing refers to.
+        for file in [*logos, *StoredFile.objects.filter(uploaded_by__in=authors).values_list("id", flat=True)]:
+            remove_unattached(file)
+        remove_exports()
+    except (StorageBusy, StorageUnavailable) as error:
+        words = f"The team is gone, but the storage failed and still has some of its files. `{settings.COMMAND} prune` deletes them"
+        raise StorageUnavailable(f"{words} once they are a day old.") from error
     return withdrawn
 
 
+def _delete_teams(found: QuerySet[Participant]) -> None:
+    """Delete teams with every row that depends on them. Raises NotFound."""
+    # The lock waits for a question or a comment that is being stored.
+    teams = list(found.select_for_update(of=["self"]).order_by("id"))
+    if not teams:
+        raise NotFound
+    traces.remove_traces(teams)
+    # The other teams go on reading what the jury answered to all: it stays, as an announcement.
+    Clarification.objects.filter(team__in=teams, to_all=True).update(team=None, question="")
+    found.delete()
+
+
+def _erase_content(submissions: QuerySet[Submission], contests: Collection[UUID], *, by: str) -> int:
+    return queue.erase_content(submissions, by=by, proving=proving_jobs(contests))
+
+
+def finish_erasing() -> int:
+    """Erase what is left of teams that are gone, and return the number of submissions. Releases up to 0.3.1 only withdrew them."""
+    teams = Participant.objects.values("id")
+    left = Submission.objects.filter(id__in=SubmissionFile.objects.values("submission"), deleted_at__isnull=False)
+    left = left.filter(author__isnull=False, lane__assignment__isnull=False).exclude(author__in=teams)
+    contests = set(left.values_list("lane__assignment__round__activity", flat=True))
+    # Those releases left the name in the operators' history too. Only the sentence tells an erased team from a deleted one.
+    erasings = LogEntry.objects.filter(content_type__model="participant", change_message__contains=" was erased, with ")
+    named = erasings.exclude(object_repr=traces.ERASED_TEAM).values_list("object_id", flat=True)
+    traces.blank(traces.history_of(Participant, named))
+    return _erase_content(left, contests, by="system")
+
+
 def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
-    """Withdraw everything that was sent to a trial run, its idempotency keys too; return how many submissions.
+    """Erase everything that was sent to a trial run, its idempotency keys too; return how many submissions.
 
     Runners that hold any of it are fenced off at once; what is sent from now on is clean. May be said again after a crash.
-    Raises NotFound, NotATrialRun.
+    Raises NotFound, NotATrialRun, StorageUnavailable.
     """
     found = Activity.objects.filter(id=activity)
     row = found.first()
@@ -66,4 +119,7 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
         found.select_for_update().get().personal_times.update(started_at=None)
         LineComment.objects.filter(team__activity=activity).delete()
 
-    return queue.delete_work_of(lanes=lanes, by=by, reason=reason, forget_keys=True, lock_out=reset_windows)
+    withdrawn = queue.delete_work_of(lanes=lanes, by=by, reason=reason, forget_keys=True, lock_out=reset_windows)
+    _erase_content(Submission.objects.filter(lane__in=lanes), [activity], by=by)
+    remove_exports()
+    return withdrawn

@@ -5,6 +5,7 @@ import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import PurePath
+from uuid import UUID
 
 from django.conf import settings
 
@@ -54,10 +55,16 @@ def _imported_words(text: str) -> Iterator[str]:
         yield from (word[0] for word in re.finditer(r"\w+", line[0]))
 
 
-def store_sources(sources: Sequence[Source]) -> tuple[SourceFile, ...]:
-    """Store the bytes unchanged. Raises ChecksumMismatch, StorageUnavailable."""
+def store_sources(sources: Sequence[Source], *, team: UUID) -> tuple[SourceFile, ...]:
+    """Store the bytes unchanged. Erasing finds them by their team, also after a refusal. Raises ChecksumMismatch, StorageUnavailable."""
     stored = []
     for place, source in enumerate(sources):
-        kept = files.store(io.BytesIO(source.content), name=source.name, sha256=source.sha256, most_bytes=settings.LIMITS.submission_bytes)
+        kept = files.store(
+            io.BytesIO(source.content),
+            name=source.name,
+            uploaded_by=team,
+            sha256=source.sha256,
+            most_bytes=settings.LIMITS.submission_bytes,
+        )
         stored.append(SourceFile(f"{BESIDE}{place}" if place else "source", source.name, kept.id, kept.sha256))
     return tuple(stored)

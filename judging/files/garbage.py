@@ -9,6 +9,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, ForeignObjectRel, OuterRef, ProtectedError, QuerySet
 
+from judging.errors import StorageUnavailable
 from judging.files.blobs import remove_unless_referred_to
 from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
@@ -51,7 +52,13 @@ def remove_unattached(file: UUID) -> bool:
             row.delete()
         except ProtectedError:
             return False
-    remove_unless_referred_to(row.sha256)
+    try:
+        remove_unless_referred_to(row.sha256)
+    except StorageUnavailable:
+        # Only a row leads the next collection to this content.
+        row.id = file
+        row.save(force_insert=True)
+        raise
     return True
 
 

@@ -74,14 +74,21 @@ def columns_form(columns: Mapping[str, str]) -> str:
 
 
 def row_form(row: str, *, digested: Sequence[str] = ()) -> str:
-    """Return SQL for the form of a whole row, every column as text; of `digested` ones only the SHA-256."""
+    """Return SQL for the form of a whole row, every column as text. Of `digested` ones it has the SHA-256, with the row's `salts`."""
     names = ", ".join(f"'{name}'" for name in digested)
-    value = f"CASE WHEN c.key = ANY (ARRAY[{names}]::text[]) THEN {DIGEST.format('c.value')} ELSE c.value END"
-    return f"(SELECT json_object_agg(c.key, {value}) FROM jsonb_each_text(to_jsonb({row})) c)::text"
+    digest = DIGEST.format(f"coalesce(to_jsonb({row})->'salts'->>c.key, '') || c.value")
+    value = f"CASE WHEN c.key = ANY (ARRAY[{names}]::text[]) THEN {digest} ELSE c.value END"
+    return f"(SELECT json_object_agg(c.key, {value}) FROM jsonb_each_text(to_jsonb({row}) - 'salts') c)::text"
 
 
-_FILES = """
-(SELECT coalesce(json_agg(json_build_array(f.name, f.file_name, f.file_id, d.sha256) ORDER BY f.position), '[]')
+def _salted(column: str) -> str:
+    """Return SQL for a text of a submission as the ledger has it: its salted digest, or itself if the submission has no salt."""
+    return f"CASE s.salt WHEN '' THEN {column} ELSE {DIGEST.format(f's.salt || {column}')} END"
+
+
+_FILE = f"json_build_array({_salted('f.name')}, {_salted('f.file_name')}, f.file_id, {_salted('d.sha256')})"
+_FILES = f"""
+(SELECT coalesce(json_agg({_FILE} ORDER BY f.position), '[]')
 FROM judging_submissionfile f LEFT JOIN judging_storedfile d ON d.id = f.file_id WHERE f.submission_id = s.id)
 """
 SUBMISSION = Covered(
@@ -102,7 +109,7 @@ SUBMISSION = Covered(
             "late": "s.late",
             "number": "s.number",
             "organization": "s.organization",
-            "props": DIGEST.format("s.props"),
+            "props": DIGEST.format("s.salt || s.props"),
             "version": "s.version_id",
         }
     ),
@@ -114,10 +121,10 @@ TICKET = Covered(
     key="k.submission_id",
     form=columns_form(
         {
-            "content": "k.content",
+            "content": _salted("k.content"),
             "created_at": INSTANT.format("k.created_at"),
             "job": "k.job",
-            "key": "k.key",
+            "key": _salted("k.key"),
             "organization": "k.organization",
             "scope": "k.scope",
         }

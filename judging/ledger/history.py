@@ -82,6 +82,7 @@ _PLAIN: dict[str, str] = {
     RecordType.EXCLUDED: "The submission was taken out of the count.",
     RecordType.INCLUDED: "The submission counts again.",
     RecordType.WITHDRAWN: "The submission was deleted for ever: it does not count and is never judged again.",
+    RecordType.ERASED: "Its files were erased, with all that runners wrote about them.",
     RecordType.BASELINE: "The row as it stood when the audit log began.",
     RecordType.UPGRADED: "The submission as it stood when Assize was upgraded.",
     RecordType.RENEWED: "The lease was renewed.",

@@ -22,6 +22,10 @@ VERSION = max(ADDED, default=1)
 """Of the records that are written in Python. It says which columns of the job's row `after` is taken over, for ever."""
 NO_ROW = bytes(32)
 """The value of `after` when the record leaves no row (`reclaimed`)."""
+DOCUMENTS = ("failure_reason", "runner_version", "extra", "props")
+"""The columns of a result besides verdict and scores."""
+BLANK_DOCUMENTS = ("Erased.", "", "", "")
+"""What erasing leaves in those columns of a result that has no salt."""
 
 
 _ENCODED = json.JSONEncoder(sort_keys=True, separators=(",", ":"), ensure_ascii=False, allow_nan=False).encode

@@ -200,6 +200,8 @@ class Result(models.Model):
     runner_version = models.CharField(max_length=64, blank=True, default="")
     extra = models.TextField(blank=True, default="")
     props = models.TextField(blank=True, default="")
+    salt = models.CharField(max_length=32, default="", db_default="", editable=False)
+    """judging/ledger/salts.py explains it."""
     created_at = models.DateTimeField()
 
     class Meta:
@@ -214,6 +216,11 @@ class Result(models.Model):
 
     def __str__(self) -> str:
         return self.verdict or "given up"
+
+    @property
+    def documents(self) -> tuple[str, str, str, str]:
+        """Return what it holds besides verdict and scores."""
+        return self.failure_reason, self.runner_version, self.extra, self.props
 
     @property
     def slowest_ms(self) -> int | None:

@@ -13,7 +13,7 @@ from runners.keys import new_id
 class StoredFile(models.Model):
     """One reference to content; the bytes live once per SHA-256.
 
-    `uploaded_by` is the runner that uploaded it, or None for what a person uploaded.
+    `uploaded_by` is the runner or the team that uploaded it, or None for what an operator uploaded.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

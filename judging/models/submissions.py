@@ -115,6 +115,8 @@ class Submission(models.Model):
     organization = models.UUIDField(null=True, editable=False)
     author = models.UUIDField(null=True, editable=False)
     props = models.TextField(blank=True, default="")
+    salt = models.CharField(max_length=32, default="", db_default="", editable=False)
+    """judging/ledger/salts.py explains it."""
     number = models.BigIntegerField(
         unique=True, editable=False, db_default=models.Func(models.Value("judging_submission_numbers"), function="nextval")
     )

@@ -24,6 +24,7 @@ Operators
   prioritise              move an open job to another priority
   void                    let a result no longer count
   delete_submission, delete_work_of                         withdraw submissions
+  erase_content, erase_whole                                remove what was sent, and what runners wrote about it
   approve, pause_runner, resume_runner, revoke, retag, forget    decide what a runner may judge
   add_channel_runner, replace_channel_key                   give a runner its key for the channel
   reroute, pause, resume  change the pools of lanes, stop them and let them go on
@@ -47,6 +48,7 @@ from judging.queue.channel_key import add_channel_runner, replace_channel_key
 from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, finish, lose, start, take_up
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
+from judging.queue.erase import erase_content, erase_whole
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.prioritise import prioritise
 from judging.queue.process_outcome import process

@@ -190,7 +190,7 @@ def fail(job: UUID, *, runner: UUID, token: UUID | None, output: bytes, error: s
             _keep(word, OutcomeKind.FAILED, output, error)
             reason = cut(storable(error), ERROR_BYTES) or "no reason given"
             word.locked.move(job, RecordType.FAILED, actor=f"runner:{runner}", token=str(word.token), reason=reason)
-        elif word.lost and not Outcome.objects.filter(token=word.token).exists():
+        elif word.lost and is_live(word.row.submission) and not Outcome.objects.filter(token=word.token).exists():
             _keep(word, OutcomeKind.FAILED, output, error)
 
 

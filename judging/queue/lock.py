@@ -33,6 +33,9 @@ SELECT {COLUMNS} FROM unnest(%s::uuid[]) WITH ORDINALITY each (job, place), LATE
 FINISHED_BEFORE = f"""
 SELECT {", ".join(_JOB)} FROM judging_job WHERE thread_id = %s AND finished_at < %s ORDER BY finished_at, id
 """
+JOBS_OF = f"""
+SELECT {", ".join(_JOB)} FROM judging_job WHERE thread_id = %s AND submission_id = ANY (%s) ORDER BY created_at, id
+"""
 _STATE = _JOB.index("state")
 
 
@@ -73,7 +76,7 @@ class LockedThread:
         move = Move(RecordType.BASELINE, row.id, self.at, told, self.thread.n + len(self.changes) + 1)
         self.changes.append(Change(move, actor, row, apply(None, move)))
 
-    def tell(self, submission: UUID, kind: RecordType, *, actor: str, **data: Scalar) -> None:
+    def tell(self, submission: UUID, kind: RecordType, *, actor: str, **data: Any) -> None:
         """Record what happened to a submission and to none of its jobs. The caller has changed the submission's row."""
         move = Move(kind, submission, self.at, data, self.thread.n + len(self.changes) + 1)
         self.changes.append(Change(move, actor, None, None))
@@ -82,6 +85,12 @@ class LockedThread:
         """The thread's jobs that finished before a moment, oldest first."""
         with connection.cursor() as cursor:
             cursor.execute(FINISHED_BEFORE, [self.thread.id, moment])
+            return [_job(row) for row in cursor.fetchall()]
+
+    def jobs_of(self, submissions: Sequence[UUID]) -> list[JobRow]:
+        """The jobs of these submissions of the thread, oldest first."""
+        with connection.cursor() as cursor:
+            cursor.execute(JOBS_OF, [self.thread.id, list(submissions)])
             return [_job(row) for row in cursor.fetchall()]
 
     def returned(self, job: UUID, *, actor: str) -> JobRow:

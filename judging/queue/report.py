@@ -9,6 +9,7 @@ from django.db import connection
 
 from judging.errors import LeaseMalformed, LeaseStale, Refusal, VerdictMissing, VerdictTooLong
 from judging.ledger.records import canonical, documents_digest
+from judging.ledger.salts import new_salt, public_documents
 from judging.models import Result
 from judging.notify import Judged, Work, announce
 from judging.queue.attach import attach_held
@@ -61,7 +62,7 @@ class Report(metaclass=_EitherOrder):
         return not self.infrastructure_failure
 
 
-def data_of(said: Report, *, token: UUID, result: UUID, verdict: str, judged: bool, reason: str | None) -> dict[str, Scalar]:
+def data_of(said: Report, *, token: UUID, result: UUID, salt: str, verdict: str, judged: bool, reason: str | None) -> dict[str, Scalar]:
     """Return what the record says; it carries the result's digest, so that no result can be altered unseen."""
     data: dict[str, Scalar] = {
         "token": str(token),
@@ -71,7 +72,7 @@ def data_of(said: Report, *, token: UUID, result: UUID, verdict: str, judged: bo
         "verdict": verdict,
         "score": _written(said.score) if judged else None,
         "max_score": _written(said.max_score) if judged else None,
-        "documents": documents_digest(*documents_of(said)),
+        "documents": documents_digest(*public_documents(documents_of(said), salt)),
     }
     return data | {"unjudgeable": True} if said.unjudgeable else data
 
@@ -111,6 +112,7 @@ def result_of(locked: LockedThread, row: JobRow, said: Report, *, verdict: str) 
         runner_version=runner_version,
         extra=extra,
         props=props,
+        salt=new_salt(),
         created_at=locked.at,
     )
 
@@ -120,7 +122,7 @@ def store(locked: LockedThread, result: Result) -> None:
     locked.also_run(STORE, [getattr(result, field.attname) for field in _FIELDS])
 
 
-AT_ONCE = f"SELECT * FROM judge_report({', '.join(['%s'] * 12)})"
+AT_ONCE = f"SELECT * FROM judge_report({', '.join(['%s'] * 13)})"
 """The gate, the result, its record and the thread's next head: one statement, which is its own transaction."""
 COUNT = "UPDATE runners_runner SET jobs_done = jobs_done + 1 WHERE id = %s"
 
@@ -182,10 +184,10 @@ def _at_once(job: UUID, said: Report, *, token: UUID | None, runner: UUID) -> Re
         verdict = _verdict(said)
     except Refusal:
         return None
-    result, documents = new_id(), documents_of(said)
-    data = data_of(said, token=token, result=result, verdict=verdict, judged=True, reason=None)
+    result, documents, salt = new_id(), documents_of(said), new_salt()
+    data = data_of(said, token=token, result=result, salt=salt, verdict=verdict, judged=True, reason=None)
     scores = stored_score(said.score), stored_score(said.max_score)
-    values = [job, token, runner, result, verdict, *scores, *documents, canonical(data).decode()]
+    values = [job, token, runner, result, verdict, *scores, *documents, salt, canonical(data).decode()]
     with one_statement(), prepared_cursor() as cursor:
         cursor.execute(AT_ONCE, values)
         answer, submission, fresh, problem_type, external, pools = cursor.fetchone()
@@ -289,7 +291,7 @@ def _fail(locked: LockedThread, row: JobRow, said: Report) -> Reported:
 def _finish(locked: LockedThread, row: JobRow, result: Result, said: Report, *, judged: bool, reason: str | None) -> JobRow:
     """The record that ends the job."""
     assert row.token is not None
-    data = data_of(said, token=row.token, result=result.id, verdict=result.verdict, judged=judged, reason=reason)
+    data = data_of(said, token=row.token, result=result.id, salt=result.salt, verdict=result.verdict, judged=judged, reason=reason)
     return locked.move(row.id, RecordType.REPORTED, actor=f"runner:{row.runner}", **data)
 
 

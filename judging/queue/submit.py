@@ -12,6 +12,7 @@ from django.db import IntegrityError, connection
 from judging.errors import KeyReused, SubmissionBusy
 from judging.ledger.covered import SUBMISSION, TICKET
 from judging.ledger.records import canonical
+from judging.ledger.salts import new_salt
 from judging.models import Lane, ProblemVersion, Submission, SubmissionFile, Thread, Ticket, present_versions
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
@@ -239,6 +240,7 @@ def _store(locked: LockedThread, new: NewSubmission) -> Submission:
         organization=new.organization,
         author=new.author,
         props=new.props,
+        salt=new_salt(),
         created_at=min(new.arrived_at or locked.at, locked.at),
         late=new.late,
         excluded_at=locked.at if new.late else None,

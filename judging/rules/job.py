@@ -67,10 +67,10 @@ class JobRow(NamedTuple):
         return self.deliveries > 0 or self.admitted
 
 
-ADDED: dict[int, tuple[str, ...]] = {}
+ADDED: dict[int, tuple[str, ...]] = {2: ()}
 """The columns that came later, by the version of the ledger's records that covers them first. Records of version 1 cover all others.
 
-docs/develop/contributing.md says how to add one.
+Version 2 adds none: it salts the digests of people's texts. docs/develop/contributing.md says how to add a column.
 """
 
 _PLACES = {name: place for place, name in enumerate(JobRow._fields)}

@@ -95,6 +95,8 @@ class RecordType(StrEnum):
     """An excluded submission counts again."""
     WITHDRAWN = "withdrawn"
     """A submission was deleted: it does not count, and is never judged again."""
+    ERASED = "erased"
+    """The content of a withdrawn submission was removed, or all rows of one without an author."""
     CHANGED = "changed"
     """A row that results are computed from was added, changed or removed: a contest's times, a team, a result on hold."""
     RECLAIMED = "reclaimed"
@@ -107,7 +109,7 @@ class RecordType(StrEnum):
     """A submission of the first release as it stood at the upgrade, and the places that its jobs got."""
 
 
-OF_SUBMISSIONS = frozenset({RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN, RecordType.UPGRADED})
+OF_SUBMISSIONS = frozenset({RecordType.EXCLUDED, RecordType.INCLUDED, RecordType.WITHDRAWN, RecordType.ERASED, RecordType.UPGRADED})
 """These records tell of a submission and not of one of its jobs: their `job` is the submission's id."""
 OF_ROWS = OF_SUBMISSIONS | {RecordType.CHANGED}
 """These records tell of another row than a job's: their `job` is that row's id."""

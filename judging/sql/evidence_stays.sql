@@ -1,4 +1,5 @@
--- Refuse every change of what verdicts rest on: what was sent, what runners reported, and the packages they judged by.
+-- Refuse every change of what verdicts rest on: who sent what and when, and the packages that judged it.
+-- erased_only.sql guards the content and the results.
 --
 -- A trigger that names columns runs only for statements that set one of them, so claims, reports and renewals pay nothing.
 CREATE OR REPLACE FUNCTION judge_evidence_stays() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -6,13 +7,9 @@ BEGIN
     RAISE EXCEPTION 'a % stays as it is: % is refused', TG_ARGV[0], TG_OP USING ERRCODE = 'AZ002';
 END
 $$;
-CREATE OR REPLACE TRIGGER results_stay BEFORE UPDATE OR DELETE ON judging_result
-    FOR EACH ROW EXECUTE FUNCTION judge_evidence_stays('result');
 CREATE OR REPLACE TRIGGER submissions_stay
-    BEFORE UPDATE OF id, thread_id, lane_id, version_id, organization, author, props, number, created_at, late OR DELETE ON judging_submission
+    BEFORE UPDATE OF id, thread_id, lane_id, version_id, organization, author, number, created_at, late ON judging_submission
     FOR EACH ROW EXECUTE FUNCTION judge_evidence_stays('submission');
-CREATE OR REPLACE TRIGGER submission_files_stay BEFORE UPDATE OR DELETE ON judging_submissionfile
-    FOR EACH ROW EXECUTE FUNCTION judge_evidence_stays('file of a submission');
 CREATE OR REPLACE TRIGGER tickets_stay BEFORE UPDATE ON judging_ticket
     FOR EACH ROW EXECUTE FUNCTION judge_evidence_stays('receipt');
 CREATE OR REPLACE TRIGGER threads_stay BEFORE UPDATE OF id, organization, key, lane_id ON judging_thread

@@ -4,8 +4,9 @@
 -- to the end of the transaction: the lock on the thread is then the last one taken, and nobody waits for another crosswise.
 --
 -- p_was and p_now are the row before and after, NULL when there is none. The record holds the columns that differ, each as text.
--- The actor is the one that `signed` in judging/transactions.py names, else `system`.
-CREATE OR REPLACE FUNCTION judge_record_change(p_thread uuid, p_table text, p_row uuid, p_was jsonb, p_now jsonb) RETURNS void
+-- The actor is the one that `signed` in judging/transactions.py names, else `system`. p_version is 2 if it has salted digests.
+CREATE OR REPLACE FUNCTION judge_record_change(
+    p_thread uuid, p_table text, p_row uuid, p_was jsonb, p_now jsonb, p_version integer DEFAULT 1) RETURNS void
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     held judging_threadtail;
@@ -33,10 +34,11 @@ BEGIN
     SELECT t.* INTO held FROM judging_threadtail t WHERE t.thread = p_thread FOR NO KEY UPDATE;
     moment := greatest(judge_now(), (SELECT r.at FROM judging_ledgerrecord r WHERE r.thread = p_thread AND r.n = held.n));
     chained := sha256(held.tail || convert_to(format(
-        '{"actor":%s,"after":"%s","at":"%s","data":%s,"job":"%s","n":%s,"thread":"%s","type":"changed","v":1}',
-        to_json(who), after, to_char(moment AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), data, p_row, held.n + 1, p_thread), 'UTF8'));
+        '{"actor":%s,"after":"%s","at":"%s","data":%s,"job":"%s","n":%s,"thread":"%s","type":"changed","v":%s}',
+        to_json(who), after, to_char(moment AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"Z"'), data, p_row, held.n + 1, p_thread,
+        p_version), 'UTF8'));
     INSERT INTO judging_ledgerrecord (thread, n, at, v, type, job, actor, data, after, hash)
-        VALUES (p_thread, held.n + 1, moment, 1, 'changed', p_row, who, data::jsonb, decode(after, 'hex'), chained);
+        VALUES (p_thread, held.n + 1, moment, p_version, 'changed', p_row, who, data::jsonb, decode(after, 'hex'), chained);
     UPDATE judging_threadtail t SET n = held.n + 1, tail = chained WHERE t.thread = p_thread;
 END
 $$;

@@ -9,7 +9,7 @@ from judging import queue
 from judging.channel import messages
 from judging.errors import JobStateWrong
 from judging.files import run_outputs
-from judging.models import Job, LedgerRecord, Outcome, Problem, Result
+from judging.models import Job, LedgerRecord, Outcome, Problem, Result, Submission
 from judging.rules.job import Illegal, JobRow, Move, Scalar
 from judging.rules.run_output import Iteration
 from judging.rules.states import MOVES, JobState, RecordType
@@ -168,6 +168,20 @@ def test_deleting_a_submission_drops_an_outcome_that_waits(box):
 
     assert Job.objects.get(id=row.id).state == "cancelled"
     assert not Result.objects.exists()
+
+
+def test_erasing_removes_an_output_and_takes_no_later_one(box, clock):
+    done = claimed(box)
+    finished(box, done)
+    silent = lost(box, clock)
+    for row in (done, silent):
+        queue.delete_submission(row.submission, by="user:1", reason="withdrawn")
+
+    assert queue.erase_content(Submission.objects.all(), by="user:1") == 2
+    queue.fail(silent.id, runner=box, token=None, output=NOTHING, error="It quotes the program.")
+
+    assert not Outcome.objects.exists()
+    assert [run_outputs.read(problem.id, done.id) for problem in Problem.objects.all()] == [None, None]
 
 
 def test_what_a_run_left_behind_leaves_with_its_job(box, clock):

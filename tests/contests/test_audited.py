@@ -59,6 +59,8 @@ NOT_COMPUTED_FROM = re.compile(
     # Of a version only its place among the problem's versions and the points in its facts decide. A lane's id only joins.
     r"|judging_problemversion\.(?!(id|number|problem_id)$)|judging_versionfacts\.(?!(version_id|max_score|subtasks)$)"
     r"|judging_storedfile\.|judging_lane\.id$"
+    # Only the members for digested columns mean something, and `another` adds one. tests/erasing/ changes those.
+    r"|contests_\w+\.salts$"
 )
 """Columns that a publication reads for something else."""
 

@@ -454,6 +454,32 @@ def _(log):
     log.submit()
 
 
+@refused("erased an unknown submission")
+def _(log):
+    waiting(log)
+    log.tell(T.ERASED, OTHER_SUBMISSION, whole=False, blanked=[])
+
+
+@refused("erased a submission that was not withdrawn")
+def _(log):
+    judged(log)
+    log.tell(T.ERASED, whole=False, blanked=[])
+
+
+@refused("erased whole before its jobs were reclaimed")
+def _(log):
+    judged(log)
+    log.tell(T.ERASED, whole=True, blanked=[])
+
+
+@refused("erased the whole of a submission that has an author")
+def _(log):
+    log.submit(sent=sent() | {"author": str(OTHER_SUBMISSION)})
+    log.write(T.CANCELLED, job(1), reason="no longer wanted")
+    log.forge(T.RECLAIMED, job(1))
+    log.tell(T.ERASED, whole=True, blanked=[])
+
+
 def changed(log, was, now):
     log.tell(T.CHANGED, OTHER_SUBMISSION, table="team", was=was, now=now)
 

@@ -76,7 +76,7 @@ def test_a_pupil_reads_the_rule_before_and_the_deduction_after(cup, jury, clock,
 
 
 def test_the_checker_finds_another_penalty_than_the_ledger_has(cup, jury, clock, tmp_path):
-    assert publish(cup.activity)["version"] == 3
+    assert "late" not in publish(cup.activity)["rules"]
     change_part(cup, jury, late_days=3, late_percent=10)
     clock.forward(hours=2)
     solved(cup, cup.ravens)

@@ -7,7 +7,7 @@ from threading import Event
 from unittest.mock import patch
 
 import pytest
-from django.db import connections, transaction
+from django.db import connection, connections, transaction
 
 from contests import publishing
 from contests.models import Activity, Assignment, Override, Participant, Publication
@@ -87,7 +87,7 @@ def test_results_that_agree_with_their_own_earlier_date_and_anchor_are_outdated_
 def test_a_document_cannot_have_an_older_version_than_its_release_writes(olympiad, tmp_path, older):
     document = publish_altered(olympiad.activity, lambda it: it.update(older(it)))
 
-    assert "the release that published them writes version 3" in checked(document, tmp_path)
+    assert "the release that published them writes version 5" in checked(document, tmp_path)
 
 
 def without_the_recorded_version(line):
@@ -101,7 +101,16 @@ def without_the_recorded_version(line):
 
 
 def checked_as_of_release_3(cup, folder, older=as_version_2) -> str:
-    document = publish_altered(cup.activity, lambda it: it.update(older(it)))
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE contests_participant DISABLE TRIGGER salts_are_renewed")
+        cursor.execute("UPDATE contests_participant SET salts = '{}'")
+        cursor.execute("ALTER TABLE contests_participant ENABLE TRIGGER salts_are_renewed")
+
+    def without_salts(document):
+        document.update(older(document))
+        del document["salts"]
+
+    document = publish_altered(cup.activity, without_salts)
     return checked(document, folder, keep=without_the_recorded_version)
 
 

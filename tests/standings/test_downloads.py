@@ -1,6 +1,7 @@
 """A reader of the results downloads the ledger and the checker, and runs the page's command with nothing but Python."""
 
 import io
+import json
 import shlex
 import subprocess
 import sys
@@ -54,6 +55,12 @@ def over(cup, clock):
     return cup
 
 
+@pytest.fixture
+def old_reports(monkeypatch):
+    """Reports are stored without a salt, as by 0.3.1."""
+    monkeypatch.setattr(sys.modules["judging.queue.report"], "new_salt", str)
+
+
 def saved_name(answer) -> str:
     return answer["Content-Disposition"].partition("filename=")[2].strip('"')
 
@@ -104,16 +111,17 @@ def test_the_ledger_has_only_the_needed_reports_and_nothing_of_other_contests_or
 
     ledger = over.browser(Role.PUBLIC).get(LEDGER).getvalue().decode()
 
-    assert [f"warning about {points} points" in ledger for points in (0, 40, 100)] == [False, True, False]
-    secrets = ["secret-cup", "Otters", "otters", "print(1)", *(str(receipt.submission) for receipt in hidden)]
+    reports = [json.loads(line)["report"] for line in ledger.splitlines() if '"report":' in line]
+    assert [json.loads(report["props"])["groupScores"] for report in reports] == [[0, 40, 0]]
+    secrets = ["warning about", "secret-cup", "Otters", "otters", "print(1)", *(str(receipt.submission) for receipt in hidden)]
     assert [text for text in secrets if text in ledger] == []
 
 
-def test_a_problem_that_hides_its_output_gives_readers_no_message_of_the_compiler(over):
+def test_a_problem_that_hides_its_output_gives_readers_no_message_of_the_compiler(old_reports, over):
     publish(over.activity)
     reader = over.browser(Role.PUBLIC)
     # The file of this download is kept, and must not be given out again.
-    reader.get(LEDGER).getvalue()
+    assert b"warning" in reader.get(LEDGER).getvalue()
 
     hidden_output.mark(Assignment.objects.get())
 

@@ -25,8 +25,8 @@ def release(request, tmp_path_factory):
     return SimpleNamespace(name=name, folder=folder, from_backup=bool(from_backup), **facts)
 
 
-def as_site_of(release):
-    storage = settings.STORAGES["default"] | {"OPTIONS": {"location": release.folder / "files"}}
+def as_site_of(release, files=None):
+    storage = settings.STORAGES["default"] | {"OPTIONS": {"location": files or release.folder / "files"}}
     return override_settings(SECRET_KEY=release.secret_key, STORAGES=settings.STORAGES | {"default": storage})
 
 
@@ -55,9 +55,10 @@ def upgraded(release, django_db_setup, django_db_blocker):
 
 
 @pytest.fixture
-def upgraded_site(upgraded, release, transactional_db):
-    """Lets Django work on a copy of the upgraded database, and on the release's files."""
-    with as_site_of(release), new_database(upgraded) as name, using(name):
+def upgraded_site(upgraded, release, transactional_db, tmp_path_factory):
+    """Lets Django work on copies of the upgraded database and of the release's files."""
+    files = shutil.copytree(release.folder / "files", tmp_path_factory.mktemp("site") / "files")
+    with as_site_of(release, files), new_database(upgraded) as name, using(name):
         yield
 
 

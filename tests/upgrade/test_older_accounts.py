@@ -74,7 +74,11 @@ def test_having_added_an_account_later_does_not_make_an_organizer_its_owner():
         call_command("migrate", verbosity=0)
         of_the_release = set(User.objects.values_list("username", flat=True))
         call_command("migrate", "contests", BEFORE_OWNERS, verbosity=0)
-        store_accounts_of_every_origin()
+        with connection.cursor() as cursor:
+            # The factories write today's columns.
+            cursor.execute("ALTER TABLE contests_participant ADD COLUMN salts jsonb")
+            store_accounts_of_every_origin()
+            cursor.execute("ALTER TABLE contests_participant DROP COLUMN salts")
         for login in ("anna", "Anna"):
             UserFactory(username=login, password=f"password of {login}")
 

@@ -192,7 +192,8 @@ class SubmissionPages(WithJuryPage, Downloads):
     @act(
         "Delete for ever",
         permission="judging.delete_submission",
-        text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. This cannot be undone.",
+        text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. "
+        "The jury can still read its program. This cannot be undone.",
         submit="Delete it for ever",
         form=Reason,
         icon="delete",

@@ -8,7 +8,6 @@ import hashlib
 import shutil
 import time
 from collections.abc import Callable, Iterable, Iterator
-from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
 from pathlib import Path
@@ -26,6 +25,7 @@ from django.utils.module_loading import import_string
 from contests.admin.shared.page import Answer
 from contests.admin.submissions.download_zip import Member, as_zip_download, streamed_zip, zip_pieces
 from contests.models import Activity
+from contests.submissions.export_files import FOLDER, KEPT_FOR, remove_old_exports
 from contests.tasks import Queue, scratch, task, why_tasks_wait
 from judging.errors import NotFound
 from judging.files.blobs import local_path, storage
@@ -33,8 +33,6 @@ from judging.text import many
 
 STEP = "background"
 """The query parameter. Its values are start, show and download."""
-FOLDER = "exports"
-KEPT_FOR = timedelta(hours=6)
 DIRECT_SUBMISSIONS = 1000
 DIRECT_BYTES = 50 * 1024 * 1024
 """An export within both limits is sent at once. The bytes are those of its packages."""
@@ -173,11 +171,3 @@ def _keep(draft: Path, path: str) -> None:
         draft.chmod(0o600)  # it can hold the secret tests
         local.parent.mkdir(parents=True, exist_ok=True)
         shutil.move(draft, local)
-
-
-def remove_old_exports() -> None:
-    before = timezone.now() - KEPT_FOR
-    with storage(), suppress(FileNotFoundError):
-        for name in default_storage.listdir(FOLDER)[1]:
-            if default_storage.get_modified_time(f"{FOLDER}/{name}") < before:
-                default_storage.delete(f"{FOLDER}/{name}")

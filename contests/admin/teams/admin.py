@@ -17,13 +17,14 @@ from contests.admin.shared.actions import Done, Reason, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.teams.changing_team import PROFILE_FIELDS, Changing, refuse_control_characters
-from contests.admin.teams.erasing import Erasing
+from contests.admin.teams.erasing import ERASED, ErasingTeam
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
 from contests.admin.teams.team_sheet import Renewing, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
 from contests.schedule.store import require_no_overtime
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
+from contests.submissions.traces import ERASED_TEAM, without_names
 from judging.errors import NotFound, StillUsed
 from judging.text import many
 from judging.transactions import one_transaction, remove_unused
@@ -80,6 +81,13 @@ class ParticipantPages(WithJuryPage):
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave to *Change* what needs a reason once the contest has started."""
         return ["number", "groups"] if obj else self.fields
+
+    def log_change(self, request: HttpRequest, obj: Any, message: Any) -> Any:
+        """Note an erasing without the names that it has removed."""
+        if obj.id and not Participant.objects.filter(id=obj.id).exists():
+            message = without_names(message, {obj.name, *obj.name.split(), obj.user.get_username()})
+            obj = Participant(id=obj.id, name=ERASED_TEAM)
+        return super().log_change(request, obj, message)
 
     account = column("Account", lambda row: row.user.get_username())
     team = column("Team", lambda row: row.called)
@@ -185,15 +193,16 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Erase",
         permission="contests.delete_participant",
-        text="The team leaves the contest, and everything it sent is deleted for ever, also what arrives at this moment. "
-        "The account stays. This cannot be undone.",
+        text="The team's name, programs, runs, comments, questions and printouts are deleted for ever, also what arrives at this moment. "
+        "This cannot be undone.",
         submit="Erase the team",
-        form=Erasing,
+        form=ErasingTeam,
         icon="person_remove",
         variant=ActionVariant.DANGER,
         then="changelist",
     )
     def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
         require_no_overtime(row)
-        withdrawn = erase_participant(row.id, by=actor(request), reason=said["reason"])
+        with_account = said.get("with_account", False)
+        withdrawn = erase_participant(row.id, by=actor(request), reason=ERASED, with_account=with_account, only=self.organization(request))
         return f"{row.name} was erased, with {many(withdrawn, 'submission')}."

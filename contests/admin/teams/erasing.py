@@ -1,14 +1,24 @@
-"""The dialogs that erase what was sent, with how much it is."""
+"""The dialogs that erase what was sent: how much goes, and what stays."""
 
 from collections.abc import Iterator
+from typing import Any
 
+from django import forms
+from django.contrib import admin
 from django.db.models import Count
+from unfold.widgets import UnfoldBooleanWidget
 
 from contests import publishing
+from contests.accounts.erasing import why_account_stays
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Sworn
-from contests.models import Activity
+from contests.models import Activity, Clarification
+from contests.submissions.erase import with_practice
+from contests.submissions.remains import Remains, remains_of
 from judging.text import many
+
+ERASED = "The team was erased."
+"""The ledger's reason. It is public and never changes, so it must not be the operator's, who may name the person."""
 
 
 class Erasing(Sworn):
@@ -21,6 +31,47 @@ class Erasing(Sworn):
         published = publishing.newest(self.row if isinstance(self.row, Activity) else self.row.activity)
         if published is not None and count:
             yield f"The final results, number {published.number}, are superseded by this."
+
+
+class ErasingTeam(Erasing):
+    """Also offers to delete the account. A request without that field keeps it, as in earlier releases."""
+
+    readers = "Only operators read this. It is kept, so leave the name out."
+    with_account = forms.BooleanField(required=False, initial=True, widget=UnfoldBooleanWidget)
+    field_order = ["with_account"]
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        site: Any = admin.site
+        self.teams = with_practice(self.row)
+        self.account_stays = why_account_stays(self.row.user, self.teams, only=site.organization(self.request))
+        self.fields["with_account"].label = f"Also delete the account {self.row.user.get_username()}"
+        if self.account_stays:
+            del self.fields["with_account"]
+
+    def effects(self) -> Iterator[object]:
+        yield from super().effects()
+        if self.account_stays:
+            yield f"The account {self.row.user.get_username()} stays, because {self.account_stays}."
+        if answers := Clarification.objects.filter(team__in=self.teams, to_all=True).count():
+            yield f"What stays: {many(answers, 'answer')} to everybody, without the question."
+        for remainder in _in_words(remains_of(list(self.teams))):
+            yield f"What stays: {remainder}."
+
+
+def _in_words(remains: Remains) -> Iterator[str]:
+    if remains.publications:
+        yield f"the name and the results in the published final results, number {', '.join(map(str, remains.publications))}"
+    if remains.old_reports:
+        yield f"{many(remains.old_reports, 'report')} that those results need. A compiler's message in one can quote the program"
+    if remains.old_submissions:
+        sent = many(remains.old_submissions, "program")
+        yield f"in the audit log, the file names of {sent} from before Assize 0.4.0, and digests that confirm a guess at the content"
+    if remains.has_old_name:
+        yield "in the audit log, digests from before Assize 0.4.0 that confirm a guess at the name, affiliation, seat or a penalty's reason"
+    if remains.reasons:
+        yield f"in the audit log, {many(remains.reasons, 'reason')} that operators or runners gave about its submissions"
+    yield "its times and verdicts in the audit log, under numbers, and all that is in earlier backups and downloads"
 
 
 class Removing(Reason):

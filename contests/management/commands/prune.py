@@ -7,12 +7,14 @@ from typing import Any
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
 
-from contests.admin.submissions.background_export import remove_old_exports
 from contests.importing.drops.states import forget_old_drops
 from contests.problems.statements.upkeep import remove_unused_statements
 from contests.runs.upkeep import prune_runs
 from contests.submissions import retention
+from contests.submissions.erase import finish_erasing
+from contests.submissions.export_files import remove_old_exports
 from judging.files import collect_unattached
+from judging.text import many
 from runners.authentication import drop_expired
 
 MOST_DAYS = 500_000
@@ -22,7 +24,7 @@ MOST_DAYS = 500_000
 class Command(BaseCommand):
     """One pass of retention; any number may run at once."""
 
-    help = "Remove expired secrets, unused uploads and old runs' output. Contests stay whole unless you ask to delete their evidence."
+    help = "Remove expired secrets, unused uploads and expired runs. Contests stay whole unless you ask to delete their evidence."
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument(
@@ -44,6 +46,7 @@ class Command(BaseCommand):
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
         jobs += prune_runs()
+        erased = finish_erasing()
         forget_old_drops()
         remove_unused_statements()
         remove_old_exports()
@@ -53,5 +56,7 @@ class Command(BaseCommand):
             self.stdout.write(f"{evidence} files of evidence deleted")
         elif keep is not None:
             self.stdout.write("All evidence was kept: --keep-days applies only with --delete-evidence.")
+        if erased:
+            self.stdout.write(f"The files of {many(erased, 'submission')} of erased teams were deleted")
         if restored := retention.restore_pruned():
             self.stdout.write(f"{restored} pruned jobs restored from the audit log")

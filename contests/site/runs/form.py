@@ -86,8 +86,8 @@ class RunForm(SubmitForm):
         language, own_input = given["tool"], given["own_input"]
         require_allowance(self.team)
         named = [Source(source.name or pasted_name(source.content, language), source.content) for source in given["sources"]]
-        stored = list(store_sources(named))
+        stored = list(store_sources(named, team=self.team.id))
         if own_input:
-            kept = files.store(io.BytesIO(own_input), name=INPUT_ROLE, most_bytes=len(own_input))
+            kept = files.store(io.BytesIO(own_input), name=INPUT_ROLE, uploaded_by=self.team.id, most_bytes=len(own_input))
             stored.append(SourceFile(INPUT_ROLE, INPUT_ROLE, kept.id, kept.sha256))
         return start_run(self.team, given["runnable"], files=stored, language=language.id, own_input=own_input is not None)

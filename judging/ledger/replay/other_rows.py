@@ -1,5 +1,6 @@
 """PURE: what a thread's records say of rows besides its jobs: submissions, the tickets that keep their idempotency keys, contests."""
 
+import hashlib
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
@@ -37,6 +38,8 @@ def follow(rows: OtherRows, record: Record, kind: RecordType) -> None:
             _change(rows, record, deleted_at=instant(record.at))
             if record.data["forget_keys"]:
                 rows.pop((TICKET, id_text(record.job)), None)
+        case RecordType.ERASED:
+            _erase(rows, record)
         case RecordType.RECLAIMED:
             _remove_ticket(rows, id_text(record.job))
         case RecordType.CHANGED:
@@ -71,6 +74,22 @@ def _change(rows: OtherRows, record: Record, *, excluded: bool | None = None, **
     if excluded is not None and excluded is not (known.columns["excluded_at"] is not None):
         raise Illegal(f"{record.type} twice")
     rows[key] = OtherRow(record.n, {**known.columns, **columns})
+
+
+def _erase(rows: OtherRows, record: Record) -> None:
+    """Empty a submission, or remove it. Raises Illegal for one that could count: erasing must not change a result."""
+    key = (SUBMISSION, id_text(record.job))
+    known = rows.pop(key, None)
+    if known is None:
+        raise Illegal("erased an unknown submission")
+    rows.pop((TICKET, key[1]), None)
+    if record.data["whole"]:
+        if known.columns["author"] is not None:
+            raise Illegal("erased the whole of a submission that has an author")
+        return
+    if known.columns["deleted_at"] is None:
+        raise Illegal("erased a submission that was not withdrawn")
+    rows[key] = OtherRow(record.n, {**known.columns, "files": [], "props": hashlib.sha256().hexdigest()})
 
 
 def _replace(rows: OtherRows, record: Record) -> None:

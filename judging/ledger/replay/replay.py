@@ -7,7 +7,7 @@ from types import MappingProxyType
 from typing import Any
 from uuid import UUID
 
-from judging.ledger.records import NO_ROW, VERSION, Record, RowText, row_digest
+from judging.ledger.records import BLANK_DOCUMENTS, NO_ROW, VERSION, Record, RowText, documents_digest, row_digest
 from judging.ledger.replay import format_1, other_rows, thread_rules
 from judging.ledger.replay.state import Delivery, Difference, Divergence, Judgement, Kind, Place, State, Tale
 from judging.rules import transitions
@@ -21,6 +21,7 @@ UNREADABLE = (ArithmeticError, AssertionError, AttributeError, LookupError, Type
 # A member asked of its enumeration is looked up through the class every time: here that is done millions of times.
 _BASELINE, _LEASED, _RECLAIMED, _RESTORED = RecordType.BASELINE, RecordType.LEASED, RecordType.RECLAIMED, RecordType.RESTORED
 _REPORTED, _SUPERSEDED, _UPGRADED = RecordType.REPORTED, RecordType.SUPERSEDED, RecordType.UPGRADED
+_ERASED = RecordType.ERASED
 _KNOWN = {kind.value: kind for kind in RecordType}
 _TELLS_OTHERS = OF_ROWS | {_BASELINE, _RECLAIMED, RecordType.SUBMITTED}
 
@@ -158,6 +159,8 @@ class Reading:
             return
         if kind is _UPGRADED:
             self._upgrade(record)
+        elif kind is _ERASED:
+            self._erase_results(record)
         if not self.skipped:
             other_rows.follow(self.others, record, kind)
 
@@ -168,6 +171,20 @@ class Reading:
         placed = format_1.placed(record, self.tales)
         self.tales |= placed
         self.open |= {job: tale.row for job, tale in placed.items() if tale.row and job in self.open}
+
+    def _erase_results(self, record: Record) -> None:
+        """Expect the results of an erased submission to be gone with it, or blank where the record says so."""
+        data: Mapping[str, Any] = record.data
+        for job, tale in self.tales.items():
+            row = tale.row or tale.removed
+            if row is None or row.submission != record.job:
+                continue
+            if data["whole"] and tale.row is not None:
+                raise Illegal("erased whole before its jobs were reclaimed")
+            if data["whole"]:
+                self.tales[job] = tale._replace(judgement=None, removed=None)
+            elif tale.judgement and str(job) in data["blanked"]:
+                self.tales[job] = tale._replace(judgement=tale.judgement._replace(documents=documents_digest(*BLANK_DOCUMENTS)))
 
     def _require_opening(self, record: Record, kind: RecordType, after: JobRow) -> None:
         if after.thread != self.thread:

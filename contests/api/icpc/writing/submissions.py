@@ -77,7 +77,7 @@ def post_submission(view: View, reader: Reader, request: Request) -> Document:
     props = json.dumps({"type": task.problem.problem_type, "language": program.language}, separators=(",", ":"))
     admit(team, task, key=None, at=at)
     admit_language(team, task, props=props, key=None)
-    receipt = submit(team, task, files=store_sources(sources), props=props, key=None, at=at)
+    receipt = submit(team, task, files=store_sources(sources, team=team.id), props=props, key=None, at=at)
     return submission(view, ContestSubmission.objects.get(id=receipt.submission))
 
 

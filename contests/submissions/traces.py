@@ -1,0 +1,92 @@
+"""Take an erased team out of the texts that no foreign key leads to: the operators' history, and copies for other systems."""
+
+import re
+from collections.abc import Collection, Iterable
+from functools import reduce
+from operator import or_
+from typing import Any
+
+from django.contrib.admin.models import LogEntry
+from django.contrib.admin.utils import NestedObjects
+from django.contrib.auth.models import User
+from django.contrib.contenttypes.models import ContentType
+from django.db import DEFAULT_DB_ALIAS
+from django.db.models import Model, Q, QuerySet
+
+from contests.models import FeedObject, Participant, ShadowObject
+from judging.models import Audit, Job, Rejudging, Submission
+
+ERASED_TEAM = "an erased team"
+SHORTEST_NAME = 3
+"""A shorter name tells nothing about a person, and may well be a problem's letter."""
+
+
+def without_names(text: str, names: Collection[str]) -> str:
+    """Return a text in which these names, as whole words, are replaced."""
+    longest_first = sorted((name for name in names if len(name) >= SHORTEST_NAME), key=len, reverse=True)
+    if not longest_first:
+        return text
+    any_name = "|".join(map(re.escape, longest_first))
+    return re.sub(rf"(?<!\w)(?:{any_name})(?!\w)", ERASED_TEAM, text, flags=re.IGNORECASE)
+
+
+def names_of(teams: Collection[Participant]) -> set[str]:
+    """Return the teams' logins and their names, earlier ones too."""
+    earlier = history_of(Participant, [team.id for team in teams]).values_list("object_repr", flat=True)
+    return {*earlier, *(team.name for team in teams), *(team.user.get_username() for team in teams)}
+
+
+def history_of(model: type[Model], keys: Iterable[Any]) -> QuerySet[LogEntry]:
+    return LogEntry.objects.filter(content_type=ContentType.objects.get_for_model(model), object_id__in=[str(key) for key in keys])
+
+
+def blank(history: QuerySet[LogEntry]) -> None:
+    """Keep of these entries only which operator acted, and when."""
+    history.update(object_repr=ERASED_TEAM, change_message="Erased.")
+
+
+def blank_history_of(rows: Collection[Participant] | Collection[User]) -> None:
+    """Blank the history of these rows, and of every row that will be deleted with them."""
+    going = NestedObjects(using=DEFAULT_DB_ALIAS)
+    going.collect(list(rows))
+    by_model: dict[Any, Any] = going.model_objs
+    for model, found in by_model.items():
+        if not model._meta.auto_created:
+            blank(history_of(model, [row.pk for row in found]))
+
+
+def remove_traces(teams: Collection[Participant]) -> None:
+    """Call this in the transaction that deletes the teams, before it does."""
+    names = names_of(teams)
+    sent = Submission.objects.filter(author__in=[team.id for team in teams])
+    rejudgings = Rejudging.objects.filter(items__submission__in=sent)
+    around = {
+        *(team.activity_id for team in teams),
+        *sent.values_list("id", flat=True),
+        *Job.objects.filter(submission__in=sent).values_list("id", flat=True),
+        *rejudgings.values_list("id", flat=True),
+    }
+    # A namesake in another contest keeps its name.
+    _replace(LogEntry.objects.filter(object_id__in=[str(key) for key in around]), ("object_repr", "change_message"), names)
+    _replace(rejudgings, ("chosen", "reason"), names)
+    _replace(Audit.objects.filter(diverged__gt=0), ("words",), names)
+    blank_history_of(teams)
+    _remove_copies(teams, sent)
+
+
+def _replace(rows: QuerySet[Any], columns: tuple[str, ...], names: Collection[str]) -> None:
+    mentions = reduce(or_, (Q(**{f"{column}__icontains": name}) for column in columns for name in names))
+    for row in rows.filter(mentions).distinct():
+        for column in columns:
+            length = row._meta.get_field(column).max_length
+            setattr(row, column, without_names(getattr(row, column), names)[:length])
+        row.save(update_fields=columns)
+
+
+def _remove_copies(teams: Collection[Participant], sent: QuerySet[Submission]) -> None:
+    # Event feeds have copies of the team's name and questions. Their next update writes again what still exists.
+    feeds = FeedObject.objects.filter(feed__activity__in=[team.activity_id for team in teams])
+    feeds.filter(source__in=("setup", "clarifications")).exclude(data="null").update(data="")
+    for team in ShadowObject.objects.filter(team__in=teams, type="teams"):
+        is_own = Q(data__team_id=team.external_id) | Q(data__from_team_id=team.external_id) | Q(submission__in=sent)
+        ShadowObject.objects.filter(is_own, shadow=team.shadow_id).delete()

@@ -1,0 +1,118 @@
+"""erase: what was sent leaves the tables and the storage. Its record lets the audit expect that.
+
+Files, their names, the idempotency key and all that runners wrote about the program go, and so do the salts of their digests.
+Content that another row refers to stays for that row.
+"""
+
+from collections import defaultdict
+from collections.abc import Collection
+from uuid import UUID
+
+from django.db.models import Exists, OuterRef, QuerySet
+
+from judging.files import remove_unattached, run_outputs
+from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS
+from judging.ledger.salts import public_documents
+from judging.models import Attachment, Delivery, Job, LedgerRecord, Outcome, Result, Submission, SubmissionFile, Ticket
+from judging.queue.lock import LockedThread, lock_thread
+from judging.rules.states import OPEN, RecordType
+from judging.transactions import one_read, one_transaction
+
+AT_ONCE = 100
+"""So many submissions of a thread are removed under one lock. A new one of that thread waits meanwhile."""
+
+
+def erase_content(submissions: QuerySet[Submission], *, by: str, proving: Collection[str] = ()) -> int:
+    """Erase the content of those that are withdrawn, and return their number. Their jobs and verdicts stay.
+
+    `proving` are the jobs whose reports prove published results. One without a salt proves them only whole, so it stays.
+    May be said again after a crash. Raises StorageUnavailable.
+    """
+    records = LedgerRecord.objects.filter(job=OuterRef("id"), type=RecordType.ERASED)
+    not_erased = submissions.filter(~Exists(records), deleted_at__isnull=False)
+    with one_read():
+        found = list(not_erased.values_list("id", "thread"))
+    erased = 0
+    for submission, thread in found:
+        with one_transaction():
+            locked = lock_thread(thread)
+            if not not_erased.filter(id=submission).exists():
+                continue
+            files = _erase_content(locked, submission, by=by, proving=proving)
+        _remove_all(files)
+        erased += 1
+    return erased
+
+
+def _erase_content(locked: LockedThread, submission: UUID, *, by: str, proving: Collection[str]) -> list[UUID]:
+    results = Result.objects.filter(submission=submission)
+    unsalted = [str(job) for job in results.filter(salt="").order_by("job").values_list("job", flat=True)]
+    blanked = [job for job in unsalted if job not in proving]
+    locked.tell(submission, RecordType.ERASED, actor=by, whole=False, blanked=blanked)
+    locked.write()
+    results.filter(job__in=[UUID(job) for job in blanked]).update(**dict(zip(DOCUMENTS, BLANK_DOCUMENTS, strict=True)))
+    for result in results.exclude(salt=""):
+        public = public_documents(result.documents, result.salt)
+        results.filter(id=result.id).update(salt="", **dict(zip(DOCUMENTS, public, strict=True)))
+    Submission.objects.filter(id=submission).update(props="", salt="")
+    Delivery.objects.filter(job__submission=submission).update(runs=None)
+    return _delete_files([submission])
+
+
+def erase_whole(submissions: QuerySet[Submission], *, by: str, most: int | None = None) -> int:
+    """Remove every row and file of those that have no author and no open job, the oldest first. Return their number.
+
+    May be said again after a crash. Raises StorageUnavailable.
+    """
+    is_open = Exists(Job.objects.filter(submission=OuterRef("id"), state__in=OPEN))
+    finished = submissions.filter(~is_open, author=None).order_by("created_at")
+    threads = defaultdict(list)
+    with one_read():
+        for submission, thread in finished.values_list("id", "thread")[:most]:
+            threads[thread].append(submission)
+    erased = 0
+    for thread, wanted in threads.items():
+        for start in range(0, len(wanted), AT_ONCE):
+            with one_transaction():
+                locked = lock_thread(thread)
+                ids = list(finished.filter(id__in=wanted[start : start + AT_ONCE]).values_list("id", flat=True))
+                files = _erase_whole(locked, ids, by=by)
+            _remove_all(files)
+            erased += len(ids)
+    return erased
+
+
+def _erase_whole(locked: LockedThread, submissions: list[UUID], *, by: str) -> list[UUID]:
+    for job in locked.jobs_of(submissions):
+        locked.reclaim(job, actor=by)
+    for submission in submissions:
+        locked.tell(submission, RecordType.ERASED, actor=by, whole=True, blanked=[])
+    locked.write()
+    files = _delete_files(submissions)
+    Result.objects.filter(submission__in=submissions).delete()
+    Job.objects.filter(submission__in=submissions).delete()
+    Submission.objects.filter(id__in=submissions).delete()
+    return files
+
+
+def _delete_files(submissions: list[UUID]) -> list[UUID]:
+    """Delete the rows that name these submissions' files, or hold a digest of them. Return the files, to remove after the commit."""
+    sources = SubmissionFile.objects.filter(submission__in=submissions)
+    attachments = Attachment.objects.filter(delivery__job__submission__in=submissions)
+    files = [*sources.values_list("file", flat=True), *attachments.values_list("file", flat=True)]
+    sources.delete()
+    attachments.delete()
+    Ticket.objects.filter(submission__in=submissions).delete()
+    outcomes = Outcome.objects.filter(job__in=Job.objects.filter(submission__in=submissions).values("id"))
+    # Only its row leads to an output, so that goes first.
+    for problem, job in outcomes.values_list("problem", "job"):
+        run_outputs.remove(problem, job)
+    # A job that waits for its outcome needs the row to end.
+    outcomes.exclude(processed_at=None).delete()
+    return files
+
+
+def _remove_all(files: list[UUID]) -> None:
+    """Remove files from the storage. What a crash leaves, `collect_unattached` finds."""
+    for file in files:
+        remove_unattached(file)

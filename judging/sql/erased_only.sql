@@ -1,0 +1,22 @@
+-- Refuse to change or delete what was sent, or a result, unless the ledger says that the submission is erased.
+--
+-- The triggers name the kind of row, and its column with the submission's id. The audit compares what is left with the record.
+CREATE OR REPLACE FUNCTION judge_erased_only() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+DECLARE
+    submission uuid := to_jsonb(OLD)->>TG_ARGV[1];
+BEGIN
+    IF NOT EXISTS (SELECT FROM judging_ledgerrecord r WHERE r.job = submission AND r.type = 'erased') THEN
+        RAISE EXCEPTION 'a % stays as it is: % is refused', TG_ARGV[0], TG_OP USING ERRCODE = 'AZ002';
+    END IF;
+    RETURN CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
+END
+$$;
+CREATE OR REPLACE TRIGGER results_stay BEFORE UPDATE OR DELETE ON judging_result
+    FOR EACH ROW EXECUTE FUNCTION judge_erased_only('result', 'submission_id');
+CREATE OR REPLACE TRIGGER submission_files_stay BEFORE UPDATE OR DELETE ON judging_submissionfile
+    FOR EACH ROW EXECUTE FUNCTION judge_erased_only('file of a submission', 'submission_id');
+-- The first migration runs this file too, before the salt exists.
+DO $$ BEGIN IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = 'judging_submission'::regclass AND attname = 'salt') THEN
+    CREATE OR REPLACE TRIGGER content_stays BEFORE UPDATE OF props, salt OR DELETE ON judging_submission
+        FOR EACH ROW EXECUTE FUNCTION judge_erased_only('submission', 'id');
+END IF; END $$;
