@@ -9,7 +9,7 @@ import pytest
 
 from config.dev_postgres.lifetime import PROJECT
 
-PROCESSORS = ["-n", "logical", "--dist", "loadfile"]
+PROCESSORS = ["-n", "logical", "--dist", "loadfile", "--no-loadscope-reorder"]
 
 
 @pytest.mark.parametrize(
