@@ -196,8 +196,7 @@ def test_in_an_exam_no_page_learns_of_progress_or_a_changed_verdict(cup, pages):
     ContestOptions.objects.update_or_create(activity=cup.activity, defaults={"feedback": Feedback.EXAM})
     for door in ("/scoreboard", ""):
         pages.add(door, cup.otters)
-    pages.add("/scoreboard", cup.ravens)
-    own = pages.add("", cup.ravens)
+    own = [pages.add(door, cup.ravens) for door in ("/scoreboard", "")]
     cup.sent(cup.ravens)
     box = factories.box()
     job = factories.claimed(box).row
@@ -207,7 +206,7 @@ def test_in_an_exam_no_page_learns_of_progress_or_a_changed_verdict(cup, pages):
     assert pages.poll() == []
     queue.report(job.id, Report(verdict="Accepted"), token=job.token, runner=box.id)
     # The team reads that its samples were judged.
-    assert pages.poll() == [own]
+    assert pages.poll() == own
     cup.change_verdict("Wrong answer", team=cup.ravens)
     assert pages.poll() == []
 
