@@ -159,5 +159,5 @@ def test_the_checker_proves_subtask_points_with_the_runners_reports(cup, client,
     assert "note: the points of subtasks were taken as published" in checked(document, tmp_path)
     assert checked(document, tmp_path, "--reports", reports) == "equal: 2 teams, 1 submissions\n"
     assert "published as [0, 40]; the ledger has [40, 0]" in checked(moved, tmp_path, "--reports", reports)
-    reports.write_text(reports.read_text().replace("[40, 0]", "[0, 40]"))
+    reports.write_text(reports.read_text().replace("[40,0]", "[0,40]"))
     assert "the digest of the report" in checked(moved, tmp_path, "--reports", reports)

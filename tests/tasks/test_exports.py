@@ -9,6 +9,7 @@ import pytest
 from contests.access import Role
 from contests.admin.results import everything
 from contests.admin.submissions import background_export
+from contests.submissions import export_files
 from tests.factories import StaffFactory
 from tests.support.operating import run
 from tests.support.reading import words
@@ -63,7 +64,7 @@ def test_an_export_is_only_for_the_person_who_asked_and_is_deleted_later(jury, m
 
     run("prune")
     assert files_of(jury.get(download))
-    monkeypatch.setattr(background_export, "KEPT_FOR", timedelta(0))
+    monkeypatch.setattr(export_files, "KEPT_FOR", timedelta(0))
     run("prune")
     assert "You have no such ZIP" in words(jury.get(download))
 
