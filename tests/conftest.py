@@ -1,6 +1,5 @@
 """Set up every test run: a PostgreSQL, Django on it, and a reason for each test that cannot run here."""
 
-import functools
 import gc
 import logging
 import os
@@ -13,14 +12,14 @@ import django.conf
 import hypothesis
 import pytest
 from django.core.signals import request_finished
-from django.db import OperationalError, connection, transaction
+from django.db import connection
 from django.test import TransactionTestCase
-from psycopg.errors import DeadlockDetected
 
 from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from db_backend.base import lives
 from db_backend.call import Call, begin
 from tests.support import needs, own_site
+from tests.support.emptying import empty_tables
 from tests.support.once import Once
 from tests.support.progress import Progress
 from tests.support.template_database import template
@@ -155,36 +154,14 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         needs.languages(*marker.args)
 
 
-KEPT = {"django_migrations", "django_content_type", "auth_permission", "auth_group", "auth_group_permissions", "test_clock"}
-
-
-@functools.cache
-def _tables_with_rows() -> str:
-    """Return the SQL that names them. To look costs a tenth of deleting everywhere."""
-    tables = [name for name in connection.introspection.table_names() if name not in KEPT]
-    return " UNION ALL ".join(f"SELECT '{name}' WHERE EXISTS (SELECT FROM \"{name}\")" for name in tables)
-
-
 def _empty_tables(self):
-    """Empty the tables between tests, past the triggers that forbid it, as a superuser restoring would.
-
-    Deleting from small tables is many times faster than truncating them, and what migrations filled is kept. A server
-    that outlives its test may be at its last work, and lock in another order: the loser of a deadlock tries again.
-    """
+    """Leave the next test empty tables, and a connection that works and has its usual settings."""
     _wait_as_a_command()
     if connection.connection is not None and not lives(connection.connection):
         connection.close()
-    for tries_left in reversed(range(5)):
-        try:
-            with transaction.atomic(), connection.cursor() as cursor:
-                cursor.execute("RESET ALL; SET LOCAL session_replication_role = replica")
-                written = cursor.cursor.execute(_tables_with_rows(), prepare=True).fetchall()
-                cursor.execute(";".join(f'DELETE FROM "{name}"' for (name,) in written) or "SELECT")
-        except OperationalError as error:
-            if not isinstance(error.__cause__, DeadlockDetected) or not tries_left:
-                raise
-        else:
-            return
+    with connection.cursor() as cursor:
+        cursor.execute("RESET ALL")
+    empty_tables()
 
 
 TransactionTestCase._fixture_teardown = _empty_tables  # type: ignore[attr-defined]

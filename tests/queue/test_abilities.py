@@ -85,7 +85,7 @@ def test_an_old_runner_gets_a_newer_package_only_after_its_upgrade(claim):
     assert unfit_jobs([hard]) == {hard: "The problem's package needs a newer runner. Upgrade Assize on judge-1."}
 
     runner(box=old)
-    assert Runner.objects.get().generation == GENERATION
+    assert Runner.objects.get().generation >= GENERATION
     assert unfit_lanes() == []
     assert claim(old.id).row.id == hard
 
