@@ -12,7 +12,7 @@ ASKING = frozenset({"form", "adminform", "deleted_objects"})
 """A page that has one of these in its context asks for something. The last two are Django's forms to change and to delete a row."""
 
 IS_DONE = "is_done"
-"""Put this into the context of a page that reports a success and also has a form."""
+"""Put this into the context of a page that has a form although the request got what it asked for: a new key, or a preview."""
 
 
 class NotDone:

@@ -201,7 +201,7 @@ def test_a_start_that_is_over_leaves_the_contest_s_own(client, contest):
 def test_what_is_wrong_is_said_and_nothing_is_saved(client, contest, changed, refusal):
     answer = choose(client, contest, zipped(**changed))
 
-    assert answer.status_code == 422
+    assert answer.status_code == (422 if refusal else 200)
     assert refusal in words(answer)
     assert not Participant.objects.exists()
     assert Activity.objects.get().title == "Final"

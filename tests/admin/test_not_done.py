@@ -3,13 +3,14 @@
 import io
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.core.management.base import CommandError
 from django.test import Client
 
 from contests.models import Assignment, Participant
 from tests import factories
-from tests.support.dropping import drop, drop_from_page, problem, under
+from tests.support.dropping import archive, drop, drop_from_page, problem, under
 from tests.support.reading import words
 from tests.support.tasks import run_tasks
 
@@ -60,6 +61,32 @@ def test_a_page_that_shows_a_new_secret_is_a_success(client):
     made = client.post("/admin/contest/cup/settings/api/", {"name": "resolver", "role": "analyst"})
 
     assert made.status_code == 200
+
+
+def test_the_preview_of_teams_is_a_success_and_a_refused_save_is_not(client, contest):
+    def status(table="Login, Team\nowls, Owls", **fields):
+        return client.post(f"/admin/contests/activity/{contest.id}/take-in/", {"table": table} | fields).status_code
+
+    assert status() == 200
+    assert status(table="") == 422
+    assert status(sure="on", seen="other lines") == 422
+    assert not Participant.objects.exists()
+
+
+@pytest.mark.parametrize("background", ["", "True"])
+def test_the_preview_of_a_contest_is_a_success_and_a_refused_import_is_not(client, contest, background):
+    address = f"/admin/contests/activity/{contest.id}/import-package/"
+    file = SimpleUploadedFile("cup.zip", archive({"contest.yaml": "name: Cup"}))
+
+    assert client.post(address, {"file": file, "background": background}).status_code == 200
+    assert client.post(address, {"kept": "forged"}).status_code == 422
+
+
+def test_the_question_about_ticked_rows_is_a_success_and_a_refused_answer_is_not(client):
+    ticked = {"action": "rejudge_many", "_selected_action": [factories.submission().submission]}
+
+    assert client.post("/admin/judging/submission/", ticked).status_code == 200
+    assert client.post("/admin/judging/submission/", ticked | {"confirmed": "1"}).status_code == 422
 
 
 def test_a_complaint_for_the_next_page_leads_only_a_browser_there(client, contest):

@@ -66,6 +66,10 @@ class Importing(Dialog):
         """Yield what the package holds."""
         yield from self.found
 
+    def is_preview(self) -> bool:
+        """Return True for a ZIP that came with this request, and is shown or still being read."""
+        return "file" in self.request.FILES and self.lacks_only("kept")
+
     def refusal(self) -> str:
         """Return the progress, while the ZIP is read."""
         return self.progress

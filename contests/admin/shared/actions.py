@@ -24,6 +24,7 @@ from contests.admin.shared.dialog_wording import word_fields
 from contests.admin.shared.row_contest import contest_of
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.site.not_done import IS_DONE
 from contests.site.wording import worded
 from judging.errors import Refusal
 from judging.text import REASON_LENGTH
@@ -87,6 +88,14 @@ class Dialog(forms.Form):
     def refusal(self) -> str:
         """Return why the act cannot be done, if that is known before asking. The dialog then shows only this."""
         return ""
+
+    def is_preview(self) -> bool:
+        """Return True if the request only asked what the act would do, as the first of two steps, and has no fault."""
+        return not self.is_bound
+
+    def lacks_only(self, confirmation: str) -> bool:
+        """Return True if nothing is wrong but this field. A reason can still come with the confirmation."""
+        return set(self.errors) - {"reason"} == {confirmation}
 
 
 NO_REASON = "No reason given."
@@ -159,7 +168,7 @@ class Asking:
         word_fields(form, contest)
         texts = {"title": self.title, "text": self.text, "submit": self.submit}
         dialog = {name: worded(text, contest) for name, text in texts.items()}
-        return {"dialog": {**dialog, "variant": self.variant.value}, "form": form}
+        return {"dialog": {**dialog, "variant": self.variant.value}, "form": form, IS_DONE: form.is_preview()}
 
 
 def actor(request: HttpRequest) -> str:

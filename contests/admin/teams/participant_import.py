@@ -72,6 +72,10 @@ class Roster(Reason):
         """Return what the button says: it saves only what was shown."""
         return f"Save {many(len(self.lines), 'team')}" if self.data.get("sure") and self.lines else ""
 
+    def is_preview(self) -> bool:
+        """Return True for a table without faults that was sent to be shown."""
+        return not self.request.POST.get("sure") and self.lacks_only("sure")
+
     def effects(self) -> Iterable[object]:
         if self.submit:
             yield "Nothing is saved yet. Look at the lines, then save them."
