@@ -90,7 +90,7 @@ def plan_times(package: ContestPackage, contest: Activity, *, past_start: bool =
     if plan.cancelled:
         raise PackageRefused(f"With the package's times, the contest ends before {plan.cancelled[0].after.title}. Change that part first.")
     if not plan.is_confirmed_by(AS_REQUESTED):
-        raise PackageRefused("The package's times would open later parts or change results. Set the times with Change times first.")
+        raise PackageRefused("The package's times would change results. Set the times with Change times first.")
     return plan
 
 

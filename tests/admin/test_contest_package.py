@@ -13,6 +13,7 @@ from PIL import Image
 
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Participant
+from contests.pools.routing import assign
 from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
@@ -86,6 +87,27 @@ def choose(client, contest, content):
 
 def address(contest):
     return f"/admin/contests/activity/{contest.id}/import-package/"
+
+
+def test_the_page_opens_no_later_part_by_a_past_start_but_a_program_does(client, contest):
+    now = timezone.now()
+    Activity.objects.update(opens_at=now + timedelta(days=1), closes_at=now + timedelta(days=3))
+    contest.rounds.all().delete()
+    day_2 = factories.RoundFactory(activity=contest, position=2, opens_at=now + timedelta(days=2))
+    assign(day_2, factories.ProblemFactory(), slug="Z", position=1)
+    past = CONTEST | {"start_time": (now - timedelta(hours=30)).isoformat(), "duration": "48:00:00"}
+    shown = choose(client, contest, zipped(contest=past, problems=None))
+    fields = {"kept": shown.context["form"]["kept"].value(), "past_start": "on"}
+
+    from_page = client.post(address(contest), fields | {"background": "True"})
+
+    assert from_page.status_code == 422
+    assert "would open later parts" in words(from_page)
+    assert Activity.objects.get().opens_at > now
+
+    client.post(address(contest), fields)
+
+    assert Activity.objects.get().opens_at < now
 
 
 def test_a_contest_is_shown_and_then_imported_whole(client, contest):

@@ -108,7 +108,15 @@ class Importing(Dialog):
             states.cancel_all([drop])
             raise
         self.data["kept"] = signing.dumps(str(drop.kept_id), salt=SALT)
+        if said.get("background") and said.get("past_start"):
+            self._refuse_opening_parts(reading)
         return {"drop": drop, "reading": reading, "lines": lines}
+
+    def _refuse_opening_parts(self, reading: ContestReading) -> None:
+        """The page's preview was of the contest's own start, so it has not said that later parts open. A program is obeyed."""
+        if import_contest.plan_times(reading.package, self.row, past_start=True).has_side_effects:
+            self.fields["past_start"].widget = UnfoldBooleanWidget()
+            self.add_error("past_start", "This start would open later parts. Set the times with Change times first.")
 
     def _is_unseen(self, said: dict[str, Any], reading: ContestReading, *, was_shown: bool) -> bool:
         if self.is_link or said.get("file"):
