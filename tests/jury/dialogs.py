@@ -116,7 +116,8 @@ def send(client: Client, address: str, typed: dict[str, object], *, having: str 
             promises.append(_said(parsed(f"<p>{take_messages(answer)}</p>"), "p"))
             said = " ".join(dict.fromkeys(promises))
             return Outcome(True, f"{facts} {said}", said, next_page=answer["Location"], fields=set(values_in(form)))
-        assert answer.status_code == 422, f"{address} answers {answer.status_code}"
+        is_preview = address.endswith("/take-in/") and not values.get("sure")
+        assert answer.status_code == 422 or (is_preview and answer.status_code == 200), f"{address} answers {answer.status_code}"
         form = form_with(answer.content.decode(), having)
         promises.append(_said(form, ".errornote, #consequences"))
     return Outcome(False, errors=_said(form, ".errornote, .errorlist") or text_of(form))
