@@ -37,10 +37,11 @@ def prune_runs(*, most: int | None = None) -> int:
     first = Submission.objects.filter(lane=OuterRef("id")).order_by("created_at").values("created_at")[:1]
     of_runs = Lane.objects.filter(problem_type=RUN_TYPE).annotate(oldest=Subquery(first))
     with one_read():
-        lanes = list(of_runs.filter(oldest__lt=Clock() - KEPT).values_list("id", flat=True))
-    if not lanes:
+        oldest = dict(of_runs.filter(oldest__lt=Clock() - KEPT).values_list("id", "oldest"))
+    if not oldest:
         return 0
-    expired = Submission.objects.filter(lane__in=lanes, created_at__lt=Clock() - KEPT)
+    # Without the lower bound, the search for the oldest runs can begin at the site's first submission.
+    expired = Submission.objects.filter(lane__in=list(oldest), created_at__gte=min(oldest.values()), created_at__lt=Clock() - KEPT)
     return queue.erase_whole(expired, by="system", most=most)
 
 
