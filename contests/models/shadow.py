@@ -5,6 +5,9 @@ from django.db import models
 from contests.models.contests import Activity
 from contests.models.teams import Participant
 
+ERASED_TEAMS = "erased-teams"
+"""The type of the objects that keep only the id of a team that was erased here. The primary may go on telling of that team."""
+
 
 class Shadow(models.Model):
     """A contest that follows a primary. While it `is_active`, it takes no other submissions. The primary's password is never stored."""

@@ -24,7 +24,7 @@ from contests.publishing.publish import held_rejudgings
 from contests.standings.reports import needed_reports
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.json_documents import read_object
-from judging.ledger.records import DOCUMENTS, Record
+from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS, Record
 from judging.ledger.replay.export_file import LEDGER, REPORT, SealedFile, record_line
 from judging.ledger.salts import public_documents
 from judging.models import Job, LedgerRecord, Result
@@ -143,9 +143,11 @@ def _quotes_compiler(report: dict[str, str]) -> bool:
 def reports_of(jobs: list[str]) -> dict[str, dict[str, str]]:
     """Return what runners reported of these jobs besides verdict and score. The ledger has the digest of each.
 
-    Of a result with a salt, only the points of subtasks are readable.
+    Of a result with a salt, only the points of subtasks are readable. One that erasing has blanked is left out:
+    it no longer matches that digest, so the checker would call true results different.
     """
-    found = Result.objects.filter(job__in=[UUID(job) for job in jobs]).order_by("job")
+    results = Result.objects.filter(job__in=[UUID(job) for job in jobs]).order_by("job")
+    found = [row for row in results if row.salt or row.documents != BLANK_DOCUMENTS]
     return {str(row.job_id): dict(zip(DOCUMENTS, public_documents(row.documents, row.salt), strict=True)) for row in found}
 
 

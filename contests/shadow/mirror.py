@@ -1,10 +1,11 @@
 """Keep a copy of the primary's objects. Events and the feed's position are stored together, so a restart misses nothing."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from contests.importing.documents import Record, text_of
 from contests.models import Shadow, ShadowObject
+from contests.models.shadow import ERASED_TEAMS
 from contests.shadow.errors import CannotFollow
 from contests.shadow.events import COLLECTIONS, Event
 from judging.text import many
@@ -55,6 +56,8 @@ def _store_type(shadow: Shadow, kind: str, events: list[Event]) -> bool:
     for event in events:
         after = dict.fromkeys(after) if event.is_whole else after
         after |= event.objects
+    if kind in ("teams", "submissions"):
+        after |= dict.fromkeys(_of_erased_teams(shadow, kind, after))
     if kind == "contest":
         _require_same_contest(shadow, before.get("") or {}, after.get("") or {})
     warnings = {key: event.warning for event in events for key in event.objects}
@@ -66,6 +69,14 @@ def _store_type(shadow: Shadow, kind: str, events: list[Event]) -> bool:
     unique = ["shadow", "type", "external_id"]
     ShadowObject.objects.bulk_create(rows, 1000, update_conflicts=True, unique_fields=unique, update_fields=["data", "is_pending"])
     return bool(rows)
+
+
+def _of_erased_teams(shadow: Shadow, kind: str, objects: Mapping[str, Record | None]) -> list[str]:
+    """Return the ids of those teams, or of those submissions, that must not come back."""
+    erased = set(shadow.mirror.filter(type=ERASED_TEAMS).values_list("external_id", flat=True))
+    if kind == "teams":
+        return [key for key in objects if key in erased]
+    return [key for key, data in objects.items() if data and text_of(data, "team_id") in erased]
 
 
 def _require_same_contest(shadow: Shadow, before: Record, after: Record) -> None:

@@ -14,6 +14,8 @@ from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Model, Q, QuerySet
 
 from contests.models import FeedObject, Participant, ShadowObject
+from contests.models.external_ids import GroupProfile
+from contests.models.shadow import ERASED_TEAMS
 from judging.models import Audit, Job, Rejudging, Submission
 
 ERASED_TEAM = "an erased team"
@@ -72,6 +74,7 @@ def remove_traces(teams: Collection[Participant]) -> None:
     _replace(Audit.objects.filter(diverged__gt=0), ("words",), names)
     blank_history_of(teams)
     _remove_copies(teams, sent)
+    _remove_affiliations(teams)
 
 
 def _replace(rows: QuerySet[Any], columns: tuple[str, ...], names: Collection[str]) -> None:
@@ -88,5 +91,15 @@ def _remove_copies(teams: Collection[Participant], sent: QuerySet[Submission]) -
     feeds = FeedObject.objects.filter(feed__activity__in=[team.activity_id for team in teams])
     feeds.filter(source__in=("setup", "clarifications")).exclude(data="null").update(data="")
     for team in ShadowObject.objects.filter(team__in=teams, type="teams"):
-        is_own = Q(data__team_id=team.external_id) | Q(data__from_team_id=team.external_id) | Q(submission__in=sent)
+        is_own = Q(data__team_id=team.external_id) | Q(submission__in=sent)
         ShadowObject.objects.filter(is_own, shadow=team.shadow_id).delete()
+        ShadowObject.objects.get_or_create(shadow_id=team.shadow_id, type=ERASED_TEAMS, external_id=team.external_id)
+
+
+def _remove_affiliations(teams: Collection[Participant]) -> None:
+    """Delete what was imported about an affiliation that no other team of its contest has."""
+    others = Participant.objects.exclude(id__in=[team.id for team in teams])
+    imported = GroupProfile.objects.filter(kind=GroupProfile.Kind.AFFILIATION)
+    for team in teams:
+        if not others.filter(activity=team.activity_id, affiliation=team.affiliation).exists():
+            imported.filter(activity=team.activity_id, name=team.affiliation).delete()

@@ -1,11 +1,14 @@
 -- Refuse to change or delete what was sent, or a result, unless the ledger says that the submission is erased.
 --
 -- The triggers name the kind of row, and its column with the submission's id. The audit compares what is left with the record.
+-- The site's role can insert any record. So one that names a submission that could count, or stands in another thread, opens nothing.
 CREATE OR REPLACE FUNCTION judge_erased_only() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 DECLARE
     submission uuid := to_jsonb(OLD)->>TG_ARGV[1];
 BEGIN
-    IF NOT EXISTS (SELECT FROM judging_ledgerrecord r WHERE r.job = submission AND r.type = 'erased') THEN
+    PERFORM FROM judging_submission s JOIN judging_ledgerrecord r ON r.job = s.id AND r.thread = s.thread_id
+        WHERE s.id = submission AND r.type = 'erased' AND (s.deleted_at IS NOT NULL OR s.author IS NULL);
+    IF NOT FOUND THEN
         RAISE EXCEPTION 'a % stays as it is: % is refused', TG_ARGV[0], TG_OP USING ERRCODE = 'AZ002';
     END IF;
     RETURN CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;

@@ -19,6 +19,7 @@ from contests.accounts.reset_mail import send_links
 from contests.comments import changes
 from contests.comments.threads import Place
 from contests.models import Activity, ContestOptions, Operator, Participant, Publication, TeamProfile
+from contests.models.external_ids import GroupProfile
 from contests.models.logins import LoginAddress
 from contests.onsite import printing
 from contests.publishing.proof import reports_of
@@ -84,13 +85,13 @@ def submit(browser, program=PROGRAM, name=FILE_NAME):
     return browser.post("/contests/school/submit", {"file": file, "problem": "A", "language": "python3", "key": "k"})
 
 
-def judge(lesson, quoting=PROGRAM, name=FILE_NAME):
+def judge(lesson, quoting=PROGRAM, name=FILE_NAME, points=(10, 30)):
     """Give the next submission a part of the points, with a warning and a log that quote it."""
     job, warning = lesson.runner.claim(), f"{name}: {quoting.strip()}"
     log = lesson.runner.upload(warning.encode()).json()["id"]
     lesson.runner.about(job, "files", fileId=log, name="log")
-    props = {"groupScores": [10, 30], "compilation": {"log": warning}}
-    said = {"verdict": "Wrong answer", "score": 40, "maxScore": 100, "props": props, "extra": {"log": warning}}
+    props = {"groupScores": points, "compilation": {"log": warning}}
+    said = {"verdict": "Wrong answer", "score": sum(points), "maxScore": 100, "props": props, "extra": {"log": warning}}
     assert lesson.runner.about(job, "report", **said).status_code == 200
 
 
@@ -117,6 +118,7 @@ def plant(lesson, teacher):
     pupil = ParticipantFactory(activity=lesson.contest, name=EARLIER_NAME, user__username=LOGIN, user__email=MAIL)
     teacher.post(dialog(pupil, "message"), {"text": "Welcome."})
     Participant.objects.filter(id=pupil.id).update(name=NAME, seat=SEAT, affiliation=SCHOOL, penalty_reason=PENALTY)
+    GroupProfile.objects.create(activity=lesson.contest, kind=GroupProfile.Kind.AFFILIATION, name=SCHOOL)
     TeamProfile.objects.create(team=pupil, logo=factories.stored_file(LOGO.encode()))
     LoginAddress.objects.create(team=pupil, address=ADDRESS, at=database_now())
     send_links(MAIL.upper())
@@ -149,6 +151,7 @@ def test_nothing_is_left_of_an_erased_pupil(lesson, teacher, data, tmp_path, cap
     # Both are digests of the program.
     planted = [*MARKS, *Ticket.objects.values_list("key", "content").get(submission__author=pupil.id)]
     assert sorted(marks.found(planted, marks.in_database(), marks.in_folder(data))) == sorted(planted)
+    assert "What stays: in event feeds, the ids of the team and its affiliation" in words(teacher.get(dialog(pupil)))
 
     with role_of_application() as role, connection.cursor() as cursor:
         cursor.execute(f"SET ROLE {role}")
@@ -320,6 +323,8 @@ def test_erasing_is_no_way_to_change_a_result(lesson):
         locked.write()
 
     assert diverged().words == "erased a submission that was not withdrawn"
+    with pytest.raises(DatabaseError, match="stays as it is"):
+        Result.objects.update(verdict="Accepted")
 
 
 def test_an_audit_names_a_changed_salt(lesson):
@@ -333,6 +338,8 @@ def test_a_report_without_a_salt_stays_only_where_published_results_need_it(less
     monkeypatch.setattr(sys.modules["judging.queue.report"], "new_salt", str)
     submit(lesson.browser)
     judge(lesson)
+    submit(lesson.browser, INPUT)
+    judge(lesson, INPUT, points=(0, 0))  # these need no report as their proof
     document = publish(lesson.contest)
     submit(lesson.browser, RUN)
     judge(lesson, RUN)
@@ -341,7 +348,7 @@ def test_a_report_without_a_salt_stays_only_where_published_results_need_it(less
     teacher.post(dialog(lesson.ada), SWORN)
 
     assert "What stays: 1 report that those results need." in asked
-    assert marks.found([PROGRAM, RUN], marks.in_database()) == {PROGRAM: ["judging_result.extra", "judging_result.props"]}
+    assert marks.found([PROGRAM, INPUT, RUN], marks.in_database()) == {PROGRAM: ["judging_result.extra", "judging_result.props"]}
     (tmp_path / "reports").write_text(json.dumps(reports_of(list(document["subtasks"]))))
-    assert checked(document, tmp_path, "--reports", tmp_path / "reports").endswith("\nequal: 2 teams, 1 submissions\n")
+    assert checked(document, tmp_path, "--reports", tmp_path / "reports").endswith("\nequal: 2 teams, 2 submissions\n")
     equal()

@@ -202,6 +202,19 @@ def test_a_shadow_is_never_mixed_with_another_contest(follow, cup, second, jury)
 
 
 @pytest.mark.slow
+def test_the_primary_does_not_bring_an_erased_team_back(follow, second, jury):
+    events = feed([*SETUP, sent("a"), judged("a", "AC"), sent("b", "2")])
+    follow(events)
+    erase_participant(second.participants.get(name="Owls").id, by="system", reason="They asked.")
+
+    said = follow(events + feed([sent("c")]))
+
+    assert [team.name for team in second.participants.all()] == ["Möwen"]
+    assert "1 of 1 submission taken" in said
+    assert "Owls" not in words(jury.get(PAGE)) + str(list(ShadowObject.objects.values()))
+
+
+@pytest.mark.slow
 def test_points_are_compared_as_they_count_and_written_in_full(follow, second, cup, jury):
     contest = ("contest", SETUP[0][1] | {"scoreboard_type": "score"})
     events = [contest, *SETUP[1:], sent("a"), judged("a", "AC", score=1234567), sent("b", "2"), judged("b", "WA", score=5)]

@@ -69,6 +69,8 @@ def _in_words(remains: Remains) -> Iterator[str]:
         yield f"in the audit log, the file names of {sent} from before Assize 0.4.0, and digests that confirm a guess at the content"
     if remains.has_old_name:
         yield "in the audit log, digests from before Assize 0.4.0 that confirm a guess at the name, affiliation, seat or a penalty's reason"
+    if remains.has_feed:
+        yield "in event feeds, the ids of the team and its affiliation, which can contain their names"
     if remains.reasons:
         yield f"in the audit log, {many(remains.reasons, 'reason')} that operators or runners gave about its submissions"
     yield "its times and verdicts in the audit log, under numbers, and all that is in earlier backups and downloads"
