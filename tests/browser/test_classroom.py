@@ -38,7 +38,7 @@ HOLDS_STREAM = "streams.some((stream) => stream.readyState === EventSource.OPEN 
 def school_browser(chromium):
     flags = [flag for flag in FLAGS if not flag.startswith("--host-resolver-rules")]
     browser = chromium.browser_type.launch(
-        executable_path=needs.browser(),
+        executable_path=needs.browser(whole=True),
         args=[*flags, f"--host-resolver-rules=MAP {HOST} 127.0.0.1"],
         ignore_default_args=["--disable-back-forward-cache"],
     )

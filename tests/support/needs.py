@@ -19,11 +19,16 @@ PYTHON = tool_path("python3")
 """The Python that a program in the sandbox can see."""
 
 
-def browser():
-    """Return the path of Chromium. Its headless shell renders alike, with little more than half the processor time."""
-    chosen = os.environ.get("ASSIZE_CHROMIUM")
-    path = shutil.which(chosen) if chosen else shutil.which("chromium-headless-shell") or shutil.which("chromium")
-    return path or pytest.skip("needs Chromium: apt-get install chromium-headless-shell, or set ASSIZE_CHROMIUM to its path")
+def browser(*, whole=False):
+    """Return the path of Chromium.
+
+    Its headless shell renders alike with little more than half the processor time, but has no back/forward cache.
+    """
+    names = ["chromium"] if whole else ["chromium-headless-shell", "chromium"]
+    if chosen := os.environ.get("ASSIZE_CHROMIUM"):
+        names = [chosen]
+    path = next(filter(None, map(shutil.which, names)), None)
+    return path or pytest.skip(f"needs Chromium: apt-get install {names[0]}, or set ASSIZE_CHROMIUM to its path")
 
 
 def languages(*names):
