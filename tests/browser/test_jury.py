@@ -104,11 +104,12 @@ def test_a_printout_is_opened_and_its_page_has_no_errors(visit, log_in, shoot, s
     Activity.objects.update(printing=True)
     sent = printing.send(Participant.objects.get(name="Ada"), b"print(1)", name="sum.py")
     page = visit()
+    page.clock.install()
 
     log_in(page, f"/admin/contest/finals-2026/printouts/{sent.id}/")
 
     page.get_by_text("print(1)").wait_for()
-    page.wait_for_timeout(1500)  # the page's clocks tick every second
+    page.clock.run_for(1500)  # the page's clocks tick every second
     shoot(page, "printout")
 
 
@@ -135,11 +136,12 @@ def test_the_list_shows_a_new_submission_by_itself_unless_somebody_points_at_it(
 def test_a_team_is_found_by_typing_and_enter(visit, log_in, scene):
     page = visit()
     log_in(page, "/admin/contest/finals-2026/")
-    for patience in (0, 2000):
+    for waits_for_the_list in (False, True):
         page.keyboard.press("Control+k")
         page.locator("#search-input-command:focus").wait_for()
         page.keyboard.type("grace")
-        page.wait_for_timeout(patience)
+        if waits_for_the_list:
+            page.locator("#command-results").get_by_text("Grace").first.wait_for()
         with page.expect_navigation():
             page.keyboard.press("Enter")
         page.get_by_role("heading", name="Grace").wait_for()

@@ -409,6 +409,7 @@ def test_a_file_that_is_too_large_is_refused_before_it_is_sent(visit, contest, s
 def test_other_times_reach_an_open_page_and_a_stopped_clock_stands_still(visit, shoot, contest):
     contest.at("running")
     page = visit(PHONE)
+    page.clock.install()
     log_in(page)
     page.goto("/contests/cup")
     assert page.locator(".clock b").inner_text().startswith(("4:00", "3:59"))
@@ -419,7 +420,7 @@ def test_other_times_reach_an_open_page_and_a_stopped_clock_stands_still(visit, 
     come_back_to(page)
     page.get_by_text("left, stopped until").wait_for()
     before = page.locator(".clock b").inner_text()
-    page.wait_for_timeout(2500)
+    page.clock.run_for(2500)
 
     assert before == page.locator(".clock b").inner_text()
     assert before.startswith(("1:30:00", "1:29:5"))
@@ -442,16 +443,19 @@ def test_a_start_and_an_end_reach_open_pages_and_lose_no_typed_question(visit, c
     page.get_by_role("link", name="Zebra crossing").wait_for()
 
     asking = page.context.new_page()
+    asking.clock.install()
     asking.goto("/contests/cup/clarifications")
     asking.get_by_label("Question").fill("May the sum be negative?")
     asking.evaluate("document.body.dataset.first = 1")
+    # A reload shows here at once, and not only when the next page has come.
+    asking.evaluate("navigation.addEventListener('navigate', () => delete document.body.dataset.first)")
     asking.evaluate("document.addEventListener('assize:stage', () => (document.documentElement.dataset.told = 1))")
     change_times(contest.activity.id, EndNow())
     come_back_to(page)
     come_back_to(asking)
     page.get_by_text("The contest is over.").wait_for()
     asking.locator("html[data-told]").wait_for(state="attached")
-    asking.wait_for_timeout(2500)
+    asking.clock.run_for(2500)
     assert asking.locator("body[data-first]").count() == 1
 
     asking.get_by_label("Question").fill("")
