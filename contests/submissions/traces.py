@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Collection, Iterable
-from functools import reduce
+from functools import partial, reduce
 from operator import or_
 from typing import Any
 
@@ -23,13 +23,21 @@ SHORTEST_NAME = 3
 """A shorter name tells nothing about a person, and may well be a problem's letter."""
 
 
-def without_names(text: str, names: Collection[str]) -> str:
-    """Return a text in which these names, as whole words, are replaced."""
-    longest_first = sorted((name for name in names if len(name) >= SHORTEST_NAME), key=len, reverse=True)
-    if not longest_first:
+def without_names(text: str, names: Collection[str], *, others: Collection[str] = ()) -> str:
+    """Return a text in which these names, as whole words, are replaced. A longer name among `others` stays whole."""
+    erased = {name.lower() for name in names if len(name) >= SHORTEST_NAME}
+    if not erased:
         return text
-    any_name = "|".join(map(re.escape, longest_first))
-    return re.sub(rf"(?<!\w)(?:{any_name})(?!\w)", ERASED_TEAM, text, flags=re.IGNORECASE)
+    longer = {name.lower() for name in others if any(part in name.lower() for part in erased)}
+    spared = longer - erased
+
+    def replacement(found: re.Match[str]) -> str:
+        return found[0] if found[0].lower() in spared else ERASED_TEAM
+
+    # Lower case can change a name's letters, so the pattern has the names as they are written.
+    wanted = [name for name in (*names, *others) if name.lower() in erased | spared]
+    any_name = "|".join(map(re.escape, sorted(wanted, key=len, reverse=True)))
+    return re.sub(rf"(?<!\w)(?:{any_name})(?!\w)", replacement, text, flags=re.IGNORECASE)
 
 
 def names_of(teams: Collection[Participant]) -> set[str]:
@@ -68,21 +76,27 @@ def remove_traces(teams: Collection[Participant]) -> None:
         *Job.objects.filter(submission__in=sent).values_list("id", flat=True),
         *rejudgings.values_list("id", flat=True),
     }
+    staying = Participant.objects.filter(activity__in=[team.activity_id for team in teams])
+    staying = staying.exclude(id__in=[team.id for team in teams])
+    replace = partial(_replace, names=names, others=list(staying.values_list("name", flat=True)))
+
     # A namesake in another contest keeps its name.
-    _replace(LogEntry.objects.filter(object_id__in=[str(key) for key in around]), ("object_repr", "change_message"), names)
-    _replace(rejudgings, ("chosen", "reason"), names)
-    _replace(Audit.objects.filter(diverged__gt=0), ("words",), names)
+    history = LogEntry.objects.filter(object_id__in=[str(key) for key in around])
+    replace(history, ("object_repr", "change_message"))
+    replace(rejudgings, ("chosen", "reason"))
+    replace(Audit.objects.filter(diverged__gt=0), ("words",))
     blank_history_of(teams)
     _remove_copies(teams, sent)
     _remove_affiliations(teams)
 
 
-def _replace(rows: QuerySet[Any], columns: tuple[str, ...], names: Collection[str]) -> None:
+def _replace(rows: QuerySet[Any], columns: tuple[str, ...], *, names: Collection[str], others: Collection[str]) -> None:
     mentions = reduce(or_, (Q(**{f"{column}__icontains": name}) for column in columns for name in names))
     for row in rows.filter(mentions).distinct():
         for column in columns:
             length = row._meta.get_field(column).max_length
-            setattr(row, column, without_names(getattr(row, column), names)[:length])
+            text = without_names(getattr(row, column), names, others=others)
+            setattr(row, column, text[:length])
         row.save(update_fields=columns)
 
 

@@ -5,6 +5,7 @@ import sys
 import zipfile
 
 import pytest
+from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
 from django.contrib.sessions.models import Session
 from django.core.files.base import ContentFile
@@ -221,6 +222,16 @@ def test_a_salt_cannot_hide_a_part_of_a_name(lesson, tmp_path):
     document["salts"][ada["id"]]["name"] += "A"
 
     assert "the name of da is published as a text with a malformed salt" in checked(document, tmp_path)
+
+
+def test_a_classmate_whose_name_begins_alike_keeps_it_in_the_history(lesson):
+    erased, _ = (ParticipantFactory(activity=lesson.contest, name=name) for name in ("Qwix", "Qwix Zorbel"))
+    operator = UserFactory(superuser=True)
+    LogEntry.objects.log_actions(operator.pk, [lesson.contest], CHANGE, "Extra time for Qwix and for Qwix Zorbel")
+
+    erase_participant(erased.id, **BY)
+
+    assert LogEntry.objects.get().change_message == "Extra time for an erased team and for Qwix Zorbel"
 
 
 def test_another_team_keeps_the_same_program(lesson):
