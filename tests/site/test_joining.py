@@ -130,6 +130,7 @@ def test_joining_again_with_the_same_name_and_password_logs_in(course, client):
         ({}, {"password1": "eight blue herons", "password2": "eight blue herons"}, "already exists"),
         ({}, {"code": "-"}, "This code is wrong"),
         ({}, {"name": "Otter"}, "under this name already"),
+        ({"first_name": "Another Heron"}, {}, "already exists"),
         ({"is_staff": True}, {}, "already exists"),
         ({"is_active": False}, {}, "already exists"),
     ],

@@ -112,6 +112,9 @@ class Register(RedirectURLMixin, AccountPage):
             return waiting_notice(self.request) if refusal.code == "inactive" else super().form_invalid(form)
         if not isinstance(account, User) or account.is_staff:
             return super().form_invalid(form)
+        # Where a class shares a password, another pupil can choose the same user name.
+        if account.first_name and account.first_name.casefold() != form.cleaned_data["name"].casefold():
+            return super().form_invalid(form)
         if form.contest:
             try:
                 with one_transaction():
