@@ -20,6 +20,12 @@ PAUSES = """(random) => {
     [Math.random, Date.now] = [usual, now];
     return pauses;
 }"""
+POLL_A_PART = """() => {
+    window.wasReset = false;
+    polls.BackOff.prototype.reset = () => (wasReset ||= window.event?.type === "htmx:afterRequest");
+    document.body.insertAdjacentHTML("beforeend", '<div hx-get="/part" hx-trigger="every 50ms" hx-swap="outerHTML"></div>');
+    htmx.process(document.body);
+}"""
 
 
 @pytest.fixture
@@ -66,3 +72,13 @@ def test_a_refused_submission_is_sent_again_and_counts_once(page, contest):
 
     expect(page.locator("#spoken")).to_have_text("Received: A", timeout=60_000)
     assert contest.activity.submissions.count() == 1
+
+
+def test_a_part_that_replaces_itself_forgets_its_failures_with_the_next_answer(page):
+    page.route("**/part", lambda route: route.fulfill(content_type="text/html", body="<p>Done</p>"))
+    page.add_script_tag(url="/static/unfold/js/htmx/htmx.js")
+
+    page.evaluate(POLL_A_PART)
+
+    page.get_by_text("Done", exact=True).wait_for()
+    assert page.evaluate("wasReset") is True

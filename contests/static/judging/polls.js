@@ -44,7 +44,8 @@ const polls = (() => {
     if (ofParts.left) event.preventDefault();
   });
   document.addEventListener("htmx:afterRequest", ({ detail }) => {
-    if (!isPoll(detail)) return;
+    // A part that has replaced itself is gone, and the event comes from its parent.
+    if (!isPoll(detail.requestConfig)) return;
     if (detail.xhr.status === 503) ofParts.fail(1000, detail.xhr.getResponseHeader("Retry-After"));
     else ofParts.reset();
   });
