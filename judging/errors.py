@@ -4,6 +4,7 @@ Those about runners are in `runners.errors`; APIs and pages import all of them f
 client reads it whole.
 """
 
+import random
 from http import HTTPStatus
 
 from runners.errors import (
@@ -155,6 +156,11 @@ class ServerBusy(Refusal, code="server.busy", status=HTTPStatus.SERVICE_UNAVAILA
     """The site is busy, and did not begin this request; try again."""
 
     retry_after: int = 5
+
+    @staticmethod
+    def seconds_until_reload() -> int:
+        """Return when a refused page loads itself again: nobody reloads a wall. Those refused together must not return together."""
+        return random.randint(10, 30)
 
 
 class StorageUnavailable(Refusal, code="storage.unavailable", status=HTTPStatus.SERVICE_UNAVAILABLE):

@@ -24,12 +24,16 @@ def busy_answer(scope: Scope) -> Answer:
     if "text/html" not in request.META.get("HTTP_ACCEPT", ""):
         return Answer.refusing(ServerBusy())
     request.COOKIES = parse_cookie(request.META.get("HTTP_COOKIE", ""))
-    return _page(get_language_from_request(request))
+    body = _page(get_language_from_request(request))
+    of_the_page = [
+        (b"content-type", b"text/html; charset=utf-8"),
+        (b"content-length", b"%d" % len(body)),
+        (b"refresh", b"%d" % ServerBusy.seconds_until_reload()),
+    ]
+    return Answer(ServerBusy.status, [*HEADERS, *of_the_page], body)
 
 
 @cache
-def _page(language: str) -> Answer:
+def _page(language: str) -> bytes:
     with override(language):
-        body = render_to_string("busy.html").encode()
-    of_the_body = [(b"content-type", b"text/html; charset=utf-8"), (b"content-length", b"%d" % len(body))]
-    return Answer(ServerBusy.status, [*HEADERS, *of_the_body], body)
+        return render_to_string("busy.html").encode()

@@ -46,7 +46,11 @@ def words_for_teams(refusal: Refusal) -> str:
 def _busy(request: HttpRequest) -> HttpResponse:
     # Rendered without the request, whose user would need the database.
     page = render_to_string("busy.html", {"text": _typed(request)})
-    return HttpResponse(page, status=HTTPStatus.SERVICE_UNAVAILABLE, headers={"Retry-After": str(ServerBusy.retry_after)})
+    headers = {"Retry-After": str(ServerBusy.retry_after)}
+    # The answer to a form must stay: it has what was typed.
+    if request.method == "GET":
+        headers["Refresh"] = str(ServerBusy.seconds_until_reload())
+    return HttpResponse(page, status=HTTPStatus.SERVICE_UNAVAILABLE, headers=headers)
 
 
 class LoginNeeded(Http404):

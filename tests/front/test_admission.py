@@ -156,6 +156,15 @@ def test_a_refusal_says_when_to_come_back_in_the_form_that_its_caller_reads():
     assert b"Die Seite ist ausgelastet." in german.body
 
 
+def test_refused_pages_load_themselves_again_and_not_all_at_once():
+    answers = [busy_answer(scope("GET", "/contests/cup/hall", (b"accept", b"text/html"))) for _ in range(50)]
+
+    pauses = {int(dict(answer.headers)[b"refresh"]) for answer in answers}
+
+    assert len(pauses) > 1
+    assert pauses <= set(range(10, 31))
+
+
 @pytest.mark.slow
 def test_while_pages_take_every_thread_submissions_and_claims_pass_and_polls_are_refused(site):
     def poll():

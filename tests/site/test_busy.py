@@ -50,3 +50,13 @@ def test_a_page_without_the_database_gives_back_what_was_typed(cup, monkeypatch)
     assert (answer.status_code, answer["Retry-After"]) == (503, "5")
     assert "The site is busy." in words(answer)
     assert texts(answer, "textarea") == ["Is <b> sorted?"]
+    assert "Refresh" not in answer
+
+
+def test_a_page_without_the_database_loads_itself_again(cup, monkeypatch):
+    monkeypatch.setattr(contest, "viewer_of", raising(OperationalError("the database took too long")))
+
+    answer = cup.browser(Role.TEAM).get("/contests/cup")
+
+    assert answer.status_code == 503
+    assert 10 <= int(answer["Refresh"]) <= 30
