@@ -1,7 +1,7 @@
 """gunicorn's configuration: `gunicorn -c config/gunicorn.py`, or `manage.py serve`. Needs DATABASE_URL.
 
-Threads x processes: each process runs up to 16 threads that use the database (config/server/threads.py), each with a
-connection of the pool (ASSIZE_DB_POOL_MAX), and one connection that LISTENs. All processes of all machines together
+Threads x processes: the threads of each process (config/server/threads.py) share the 16 connections
+of its pool (ASSIZE_DB_POOL_MAX), and one more connection LISTENs. All processes of all machines together
 must stay below the server's max_connections.
 """
 

@@ -413,7 +413,7 @@ WORKER_DELAY_SECONDS = None if TESTING else 3
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
 TICKER_SECONDS = number("ASSIZE_TICKER_SECONDS", 5)
 # ASSIZE_THREADS_<NAME>: the threads of a server process, each holding at most one connection while it works. None of them
-# ever waits for a client. ASSIZE_DB_POOL_MAX should hold the sum of all except `files`, which rarely need the database.
+# ever waits for a client. Submissions get as many again as `pages`. While all of ASSIZE_DB_POOL_MAX are in use, a thread waits.
 SERVER_THREADS = {
     name: number(f"ASSIZE_THREADS_{name.upper()}", default)
     for name, default in {"calls": 7, "again": 3, "files": 4, "pages": 3, "logins": 2, "ticks": 1}.items()
