@@ -209,7 +209,10 @@ def test_no_operators_page_tells_the_balloons_role_a_result_of_the_freeze(cup, p
 def scoreboards(client) -> dict[str, str]:
     """Return the page without its head and foot, which show the name of the reader."""
     shown = {door: OF_THE_MOMENT.sub("", text) for door, (_, text) in fetched(client, ["/scoreboard", "/hall"]).items()}
-    return shown | {"/scoreboard": shown["/scoreboard"].partition('<div id="live"')[2].partition("</main>")[0]}
+    return {
+        "/scoreboard": shown["/scoreboard"].partition('<div id="live"')[2].partition("</main>")[0],
+        "/hall": shown["/hall"].partition("</head>")[2],
+    }
 
 
 def results(client) -> dict[str, str]:

@@ -220,7 +220,7 @@ def test_a_crowd_costs_one_writing_and_nobody_waits_long_for_it(over, monkeypatc
     with proof._writing, CaptureQueriesContext(connection) as queries:
         again = public.get(LEDGER).getvalue()
 
-    assert (meanwhile.status_code, "Try again in a few seconds" in words(meanwhile)) == (503, True)
+    assert (meanwhile.status_code, "The site is busy" in words(meanwhile)) == (503, True)
     assert again == first
     assert not [query for query in queries if '"judging_ledgerrecord"."hash"' in query["sql"]]
 

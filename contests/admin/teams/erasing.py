@@ -74,6 +74,7 @@ def _in_words(remains: Remains) -> Iterator[str]:
     if remains.reasons:
         yield f"in the audit log, {many(remains.reasons, 'reason')} that operators or runners gave about its submissions"
     yield "its times and verdicts in the audit log, under numbers, and all that is in earlier backups and downloads"
+    yield "on the server's disk, deleted text that the database has not overwritten yet. No page and no new backup has it"
 
 
 class Removing(Reason):

@@ -6,6 +6,7 @@ from typing import Any
 
 from django.core.management import call_command
 from django.core.management.base import BaseCommand, CommandError
+from django.db import connection
 
 from contests.importing.drops.states import forget_old_drops
 from contests.problems.statements.upkeep import remove_unused_statements
@@ -43,6 +44,8 @@ class Command(BaseCommand):
         if keep_days is not None and not abs(keep_days) <= MOST_DAYS:
             raise CommandError(f"--keep-days must be a number of at most {MOST_DAYS}.")
         keep = None if keep_days is None else timedelta(days=keep_days)
+        # A database that cannot be reached is then explained in a sentence, and not logged by the first verb.
+        connection.ensure_connection()
         jobs = retention.prune_verifications(keep=keep) if delete_evidence else 0
         evidence = retention.delete_evidence(keep=keep) if delete_evidence else 0
         jobs += prune_runs()
