@@ -35,5 +35,5 @@ def start_now(reader, page):
 
 def wait_for_last_uploads(page):
     """Wait until the results can be published. After the end, the site waits half a minute for programs on their way."""
-    dialog = page.locator("[hx-get]", has_text="Publish final results").first.get_attribute("hx-get")
+    dialog = page.get_by_role("button", name="Publish final results").first.get_attribute("hx-get")
     until(lambda: "still takes submissions" not in page.request.get(dialog).text(), 120, pause=1)
