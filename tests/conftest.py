@@ -119,6 +119,7 @@ def pytest_itemcollected(item: pytest.Item) -> None:
 LONGEST_FIRST = ("tests/tutorials/", "tests/browser/", "tests/demo/", "tests/bootstrap/", "tests/kill/", "tests/bench/", "tests/jury/")
 
 
+@pytest.hookimpl(trylast=True)  # also after a shuffle
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Begin with the files that take minutes. At the end of a run, the other processes would wait for them."""
     items.sort(key=lambda test: not test.nodeid.startswith(LONGEST_FIRST))

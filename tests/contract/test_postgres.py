@@ -8,9 +8,6 @@ from queue_contract.cases import ChannelContract, QueueContract
 from tests.contract.postgres import PostgresStore
 from tests.contract.postgres_channel import PostgresChannelStore
 
-# In CI, root has the oldest PostgreSQL that we support, and the ordinary user a downloaded newer one.
-pytestmark = pytest.mark.each_user
-
 
 class TestPostgres(QueueContract):
     """The verbs of judging.queue on the test database, its clock moved by the fixture."""

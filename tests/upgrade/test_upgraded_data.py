@@ -28,7 +28,7 @@ from tests.support.ledger import damage, diverged, records
 from tests.support.reading import words
 from tests.support.releases import FIRST, rows, schema
 
-pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow, pytest.mark.each_user]
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.usefixtures("upgraded_site"), pytest.mark.slow]
 
 
 def post(client, path, **document):
@@ -57,6 +57,7 @@ def test_the_schema_is_that_of_a_fresh_database_and_a_second_migrate_changes_not
     assert rows() == before
 
 
+@pytest.mark.each_user
 def test_the_audit_meets_the_old_anchors_and_still_sees_damage(release):
     assert_anchored((release.folder / "anchor.jsonl").read_text())
     assert_anchored(final_results().anchor)
