@@ -149,8 +149,8 @@ def test_no_call_fails_for_connections_that_ended_while_nobody_used_them(server,
     # Enough at once that the pool holds several.
     for waiting in [Waiting(lambda: server.post("runner/jobs/claim", box, {})) for _ in range(8)]:
         waiting.answer()
-    ended = _of_the_server("pid, pg_terminate_backend(pid)")
-    until(lambda: not set(ended) & set(_of_the_server("pid")))
+    ended = _of_the_server(server, "pid, pg_terminate_backend(pid)")
+    until(lambda: not set(ended) & set(_of_the_server(server, "pid")))
 
     answers = [server.post("runner/jobs/claim", box, {}).status_code for _ in range(2 * len(ended))]
 
@@ -158,12 +158,14 @@ def test_no_call_fails_for_connections_that_ended_while_nobody_used_them(server,
     assert answers == [204] * len(answers)
 
 
-def _of_the_server(columns: str) -> list[int]:
-    """The first of these columns for each of the server's connections."""
+def _of_the_server(server: CountingServer, columns: str) -> list[int]:
+    """The first of these columns for each of the server's connections. Older ones belong to this process, and later tests need them."""
     with connection.cursor() as cursor:
         cursor.execute(
             f"SELECT {columns} FROM pg_stat_activity"
             " WHERE datname = current_database() AND application_name = 'assize' AND pid <> pg_backend_pid()"
+            " AND backend_start > to_timestamp(%s)",
+            [server.started_at],
         )
         return [row[0] for row in cursor.fetchall()]
 

@@ -41,6 +41,7 @@ class Server:
         """Start, and wait until it answers."""
         command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py", "--bind", f"127.0.0.1:{self.port}"]
         command.append(self._application)
+        self.started_at = time.time()
         # A session of its own, so that a kill takes the workers along.
         self.process = subprocess.Popen(command, cwd=PROJECT, env=self._environment, start_new_session=True)
         deadline = time.monotonic() + 60
