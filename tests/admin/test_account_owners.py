@@ -110,6 +110,7 @@ def as_an_operator():
     StaffFactory(username="heron", password=PASSWORD)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("login", ["heron", "HERON"])
 @pytest.mark.parametrize(
     "make", [by_openid, by_registering, by_an_administrator, by_another_organizer_who_deleted_the_team, as_an_operator]

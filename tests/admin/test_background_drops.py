@@ -64,6 +64,7 @@ def raising(error):
     return action
 
 
+@pytest.mark.slow
 def test_a_drop_is_answered_before_it_is_read_and_each_problem_appears_by_itself(client, contest, monkeypatch):
     colleague = logged_in(UserFactory(superuser=True))
     midway = []
@@ -397,6 +398,7 @@ def test_problems_can_be_copied_into_a_running_contest_of_one_part(client, conte
     assert links(page, "Download an example problem")
 
 
+@pytest.mark.slow
 def test_the_overview_of_a_running_contest_names_a_drop_that_waits(client):
     contest = ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
     ParticipantFactory(activity=contest)

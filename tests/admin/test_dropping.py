@@ -94,6 +94,7 @@ def test_a_refusal_names_its_cause(client, contest, kind):
     assert letters() == []
 
 
+@pytest.mark.slow
 def test_a_repository_gives_all_its_usable_problems(client, contest):
     files = under("task10", OAK) | {"task2.zip": archive(ELM), "task10.zip": archive(OAK), "slides/talk.tex": "x"}
 
@@ -203,6 +204,7 @@ def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(clie
     assert logged_in(StaffFactory(role="judge")).get(f"{PAGE}A/versions/2/original").status_code == 403
 
 
+@pytest.mark.slow
 def test_ready_needs_a_readable_statement_also_after_the_start(client, contest):
     Activity.objects.update(opens_at=timezone.now())
     pdf = "problem_statement/problem.en.pdf"
@@ -226,6 +228,7 @@ def test_sizes_are_bounded_by_the_limits_for_packages_in_megabytes(client, conte
         assert limit in page
 
 
+@pytest.mark.slow
 def test_the_command_updates_a_contest_from_a_folder(contest, tmp_path):
     def run(*flags):
         call_command("import_problems", "cup", str(tmp_path / "jury"), *flags, stdout=(out := io.StringIO()))

@@ -211,6 +211,7 @@ def test_who_may_not_apply_applies_nothing(staff, client, box):
     assert judge_only.post(f"/admin/judging/rejudging/{Rejudging.objects.get().id}/apply/", {"reason": "x"}).status_code == 403
 
 
+@pytest.mark.slow
 def test_a_rejudging_s_page_asks_no_more_of_many_than_of_few(client, box):
     judged(box, "Accepted")
     begin(client)
@@ -260,6 +261,7 @@ def test_what_given_up_jobs_were_attempts_at_is_rejudged_from_their_list(client,
     assert set(Job.objects.filter(attempt=2).values_list("submission", flat=True)) == {receipt.submission for receipt in given_up}
 
 
+@pytest.mark.slow
 def test_nothing_of_a_discarded_rejudging_is_called_on_hold(client, box):
     [submission] = judged(box, "Accepted")
     begin(client, aside="on")

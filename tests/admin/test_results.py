@@ -77,6 +77,7 @@ def test_the_list_of_submissions_says_what_does_not_count_and_why(cup, client):
     ]
 
 
+@pytest.mark.slow
 def test_awards_are_published_and_results_are_final_once_nothing_is_open(cup, client, tmp_path, monkeypatch):
     monkeypatch.setattr("contests.submissions.submit.LONGEST_UPLOAD", timedelta())
     cup.at("running")

@@ -39,6 +39,7 @@ def test_accounts_and_second_factors_are_the_administrators(role):
     assert {client.get(address).status_code for address in lists(FOR_ADMINISTRATORS)} == {403}
 
 
+@pytest.mark.slow
 def test_an_administrator_sees_every_page():
     client = hired("administrator")
     every = lists(f"{model._meta.app_label}_{model._meta.model_name}" for model in django_admin.site._registry)

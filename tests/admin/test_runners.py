@@ -224,6 +224,7 @@ def test_a_machine_whose_lease_ran_out_is_not_connected_until_it_speaks_again(cl
     assert queries.squads()[0].idle == 1
 
 
+@pytest.mark.slow
 def test_a_machine_removed_for_ever_is_not_connected(client):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(last_seen_at=Now())

@@ -64,6 +64,7 @@ def test_what_all_share_is_closed(houses, role):
     assert "Runners" not in words(client.get("/admin/health/"))
 
 
+@pytest.mark.slow
 def test_every_page_of_the_site_is_either_owned_or_closed(houses):
     client = houses[0].account("administrator")
 
@@ -279,6 +280,7 @@ ASKED = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_another_s_activity_is_answered_as_one_that_is_not_there(houses, role):
     client = houses[0].account(role)

@@ -43,6 +43,7 @@ def tops():
     )
 
 
+@pytest.mark.slow
 def test_the_agent_needs_no_package_but_those_of_its_own_list():
     done = subprocess.run([sys.executable, "-c", ALONE, json.dumps(tops())], cwd=ROOT, capture_output=True, text=True, check=False)
 

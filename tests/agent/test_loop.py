@@ -291,6 +291,7 @@ def test_an_absurdly_short_lease_is_not_renewed_without_a_pause():
     assert renewals(0.01, 0.01) == [0.2, 0.2]
 
 
+@pytest.mark.slow
 def test_a_lease_goes_on_being_renewed_until_the_report_has_landed(server, start, often):
     server.submit()
     server.misbehave(500, "report", times=100_000)
@@ -303,6 +304,7 @@ def test_a_lease_goes_on_being_renewed_until_the_report_has_landed(server, start
     only_result(server)
 
 
+@pytest.mark.slow
 def test_a_lost_lease_stops_the_judging_at_once_and_nothing_is_reported(server, start, often):
     job = server.submit()
     running = start(until_cancelled)
@@ -316,6 +318,7 @@ def test_a_lost_lease_stops_the_judging_at_once_and_nothing_is_reported(server, 
     assert not server.called("release")
 
 
+@pytest.mark.slow
 def test_a_report_about_a_lost_lease_is_dropped_silently(server, start, caplog):
     job = server.submit()
     running = start(lambda *_: server.reclaim(job) if len(server.called("claim")) == 1 else None)
@@ -337,6 +340,7 @@ def test_a_server_that_stumbles_everywhere_costs_no_result(server, start, how):
     assert not server.faults
 
 
+@pytest.mark.slow
 def test_a_report_whose_answer_was_lost_is_sent_again_and_counts_once(server, start):
     server.submit()
     running = start()
@@ -352,6 +356,7 @@ def test_a_report_whose_answer_was_lost_is_sent_again_and_counts_once(server, st
     assert len(server.results) == 1
 
 
+@pytest.mark.slow
 def test_a_result_not_accepted_is_kept_and_sent_by_the_next_start(server, start):
     job = server.submit()
     server.misbehave(500, "report", times=100_000)

@@ -30,6 +30,7 @@ def without(name: str) -> dict[str, str]:
     return {key: value for key, value in PRODUCTION.items() if key != name}
 
 
+@pytest.mark.slow
 def test_production_is_locked():
     locked = "s.PRODUCTION, s.DEBUG, s.SESSION_COOKIE_SECURE, s.CSRF_COOKIE_SECURE, s.SECURE_SSL_REDIRECT, s.OPERATOR_2FA"
 

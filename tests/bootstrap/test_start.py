@@ -155,6 +155,7 @@ def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypa
     assert "Remedy: " in said[1]
 
 
+@pytest.mark.slow
 @pytest.mark.box
 def test_a_downloaded_bubblewrap_runs_programs_that_do_not_see_it(folder, tmp_path, monkeypatch):
     (folder / "bin").mkdir()

@@ -205,6 +205,7 @@ def test_a_failure_is_told_in_the_runners_words(case):
     assert run_outputs.read(case.hall.work.problem.id, case.job) == b'{"results":[{"exit_code":3}],"error":"out of paper"}'
 
 
+@pytest.mark.slow
 def test_what_was_deleted_stays_deleted_whatever_a_lost_runner_sends(case):
     case.to("lost")
     queue.delete_submission(stored(case.job).submission_id, by=OPERATOR, reason="withdrawn")

@@ -32,6 +32,7 @@ def missing(released):
             yield from (f"{name} {member}" for member in sorted(members - today[name] - by_keyword))
 
 
+@pytest.mark.slow
 def test_no_route_field_command_flag_variable_or_import_has_disappeared(monkeypatch):
     monkeypatch.chdir(PROJECT)
     released = surface.stored() | {"import judging.queue:never_there": set()}
@@ -58,6 +59,7 @@ print(LIMITS.tag_length, LIMITS.verdict_length, options["options"])"""
     assert {"lock_timeout=19000", "idle_in_transaction_session_timeout=7000"} <= set(told)
 
 
+@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_runner_registers_with_any_readable_tags_and_gets_their_work(client):
     tags = ["c++", "größe", "python 3.12", "room/2", "<b>"]

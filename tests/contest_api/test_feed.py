@@ -41,6 +41,7 @@ def current(tool):
     return [one.get("judgement_type_id") for one in tool.known["judgements"].values() if one["current"]]
 
 
+@pytest.mark.slow
 def test_freeze_end_and_thaw_send_what_they_change(cup, public, clock):
     clock.forward(hours=3.5)
     judged_with(cup, DETAILS)

@@ -44,6 +44,7 @@ def test_a_key_from_the_page_opens_one_contest_until_it_is_revoked(cup):
     assert tool.ask().json() == {"code": 401, "message": "This key is unknown or revoked."}
 
 
+@pytest.mark.slow
 def test_a_login_of_another_contest_learns_nothing_of_a_private_one(cup):
     cup.activity.public = False
     cup.at("running")
@@ -78,6 +79,7 @@ def test_wrong_logins_and_addresses_get_the_standards_error(cup):
     assert public.get("submissions", team_id="\0") == []
 
 
+@pytest.mark.slow
 def test_the_freeze_hides_results_by_when_they_were_submitted(cup, clock):
     cup.at("running")
     early = cup.sent(cup.otters)

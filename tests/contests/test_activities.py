@@ -24,6 +24,7 @@ def test_nobody_sees_anything_without_a_login(contest):
     assert {Client().get(f"{API}/{path}").status_code for path in ("activities", "activities/SPRING", "identity/me")} == {401}
 
 
+@pytest.mark.slow
 def test_a_visitor_is_shown_what_may_be_joined_and_no_problems(contest, visitor):
     ActivityFactory()
 

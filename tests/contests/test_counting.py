@@ -73,6 +73,7 @@ def rejudge_listed(admin, **filters):
     return Rejudging.objects.order_by("-id")[0]
 
 
+@pytest.mark.slow
 def test_a_rejudge_that_a_crashed_checker_ended_takes_nobody_s_verdict(contest, student, admin, box):
     sent = judged(student, contest, box, "Accepted", "Accepted")
     batch = rejudge_listed(admin)

@@ -50,6 +50,7 @@ def test_nobody_waits_for_more_than_three_of_a_team_that_sends_200_at_once(conte
     equal()
 
 
+@pytest.mark.slow
 def test_who_sends_too_many_in_a_minute_is_told_when_to_send_again(contest, student, rival, clock):
     Activity.objects.update(submissions_per_minute=2)
     taken = [student.post(contest.sending, **program(), headers={"Idempotency-Key": f"{n}"}).status_code for n in range(2)]
@@ -76,6 +77,7 @@ def test_a_clock_that_stepped_back_keeps_nobody_from_sending(contest, student, c
     assert student.post(contest.sending, **program()).status_code == 201
 
 
+@pytest.mark.slow
 def test_of_many_sent_at_once_no_more_are_taken_than_a_minute_allows(contest):
     Activity.objects.update(submissions_per_minute=3)
     participant(contest, "hasty")
@@ -102,6 +104,7 @@ def test_who_waits_is_told_the_place_in_the_queue_and_about_how_long(contest, st
     assert {"queuePlace", "expectedSeconds"} & set(judged) == set()
 
 
+@pytest.mark.slow
 def test_teams_that_send_several_each_take_turns(contest, student, rival):
     for client in (student, student, student, rival, rival, rival):
         send(client, contest)

@@ -85,6 +85,7 @@ def test_the_database_s_clock_says_when_it_was_sent(contest, student, clock):
     assert before <= datetime.fromisoformat(send(student, contest)["createdAt"]) <= clock.now()
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("model", [Activity, Round])
 def test_what_arrives_after_the_end_is_kept_and_judged_but_does_not_count(contest, student, admin, clock, model):
     model.objects.update(closes_at=clock.now())
@@ -124,6 +125,7 @@ def test_a_late_submission_goes_to_the_round_that_was_there_and_not_to_one_that_
     assert Submission.objects.get().lane_id == contest.assignment.lane_id
 
 
+@pytest.mark.slow
 def test_late_submissions_delay_no_final_results_and_change_none(contest, student, clock):
     box = factories.box()
     send(student, contest)

@@ -234,6 +234,7 @@ def test_participants_read_it_byte_for_byte_and_nobody_else_does(contest, studen
     assert student.get(f"{API}/activities/nothing/publications").status_code == 404
 
 
+@pytest.mark.slow
 def test_an_operator_publishes_in_the_admin_and_downloads_it(contest, admin, judged):
     dialog = words(admin.get(f"/admin/contests/activity/{contest.activity.id}/publish/"))
     post(admin, contest)
@@ -257,6 +258,7 @@ def test_an_operator_publishes_nothing_of_a_ledger_that_diverges(contest, admin,
     assert not Publication.objects.exists()
 
 
+@pytest.mark.slow
 def test_results_that_changed_since_they_were_shown_are_not_published(contest, admin, judged):
     audit()
     dialog = f"/admin/contests/activity/{contest.activity.id}/publish/"

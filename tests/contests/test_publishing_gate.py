@@ -62,6 +62,7 @@ def pruned(contest, clock):
     return queue.prune(before=clock.now(), lanes=[contest.assignment.lane_id])
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("aside", [False, True], ids=["counts as it comes", "kept aside"])
 def test_nothing_is_published_while_a_rejudging_is_half_opened_unless_it_is_kept_aside(contest, student, box, aside):
     sent = [UUID(send(student, contest)["id"]) for _ in range(2)]
@@ -156,6 +157,7 @@ def test_the_removal_of_old_jobs_alters_nothing_that_was_published(contest, stud
     assert Publication.objects.count() == 2
 
 
+@pytest.mark.slow
 def test_publishing_among_reports_and_by_two_at_once_is_whole_and_numbered_once(contest, student, box):
     """Whatever is published meanwhile, everything in it was judged and audited; the loser of two is told."""
     for _ in range(3):

@@ -469,6 +469,7 @@ def test_operators_see_a_lost_lease_and_who_lost_it(contest, student, admin, clo
     ]
 
 
+@pytest.mark.slow
 def test_foreign_unknown_and_deleted_submissions_are_one_answer(contest, student, rival):
     receipt, deleted = send(student, contest), send(rival, contest)
     queue.delete_submission(UUID(deleted["id"]), by="user:1", reason="mistake")
@@ -493,6 +494,7 @@ def test_what_is_no_id_is_not_found(contest, student, path):
     assert student.get(f"{contest.url}/submissions/{path}").status_code == 404
 
 
+@pytest.mark.slow
 def test_a_list_holds_mine_and_for_operators_everybodys_newest_first(contest, student, rival, admin):
     mine, theirs = send(student, contest), send(rival, contest)
 

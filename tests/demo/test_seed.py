@@ -37,6 +37,7 @@ def test_the_contest_is_open_and_nothing_has_been_sent_in(seeded):
     assert Submission.objects.count() == 0
 
 
+@pytest.mark.slow
 def test_the_published_passwords_open_it(seeded):
     operator = login("admin", "admin-development-only")
 

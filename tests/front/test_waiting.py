@@ -152,6 +152,7 @@ def test_a_token_that_expires_during_the_wait_is_refused_then(site):
     assert site.telling(site.claim, waitSeconds=60, ends_at=time.time() + 1).status == 401
 
 
+@pytest.mark.slow
 def test_each_look_is_the_whole_request_again(site):
     told = site.claiming(note="kept")
 

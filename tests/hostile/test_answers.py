@@ -49,6 +49,7 @@ def test_a_right_answer_is_accepted_in_every_method(judge, method):
     assert judge(zip_file({"1a.out": entry("3" + " " * MB, method)})).verdict == "Accepted"
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("method", ["bzip2", pytest.param("lzma", marks=SLOW), pytest.param("deflate", marks=SLOW)])
 def test_zeros_cost_little_memory_whatever_size_they_state(judge, method):
     many = zeros(100, method)
@@ -101,6 +102,7 @@ def test_entries_that_share_their_bytes_are_refused(judge):
     assert "entries overlap" in judge(zip_file(dict.fromkeys(("1a.out", "1b.out"), padding), shared=True)).compiler_log
 
 
+@pytest.mark.slow
 def test_the_contest_api_unpacks_sources_under_the_same_bounds():
     many, tree = zeros(100), zip_file({f"{number}/": EMPTY for number in range(95_000)})
 

@@ -179,6 +179,7 @@ def test_links_cannot_make_folders_deeper_than_the_limit():
     assert "more than 40 folders inside each other" in look_over(content, "icpc@1").faults[0]
 
 
+@pytest.mark.slow
 def test_problems_that_link_to_the_same_files_count_them_each(contest, monkeypatch):
     monkeypatch.setenv("ASSIZE_MAX_PACKAGE_MB", "2")
     files = {"shared/1.in": bytes(MB), "shared/1.ans": "1"}
@@ -218,6 +219,7 @@ def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(co
     assert "statements together need more than" in pages["statement/problem.de.md"].losses[0]
 
 
+@pytest.mark.slow
 def test_each_dropped_problem_costs_the_same_number_of_queries():
     def queries(count):
         contest = ActivityFactory(opens_at=timezone.now() + timedelta(days=1))

@@ -238,6 +238,7 @@ def test_no_document_at_all_is_a_server_error(api, path, members, mend):
     assert answer.status_code < 500, answer.content
 
 
+@pytest.mark.slow
 @settings(max_examples=120, derandomize=True)
 @given(st.dictionaries(any_text, json_values | any_text, max_size=5), st.sampled_from([None, 1, 7]))
 def test_both_ways_of_reading_a_body_agree(document, indent):
@@ -250,6 +251,7 @@ def test_both_ways_of_reading_a_body_agree(document, indent):
     assert {name: json.loads(written) for name, written in (walked or {}).items()} == document
 
 
+@pytest.mark.slow
 @settings(max_examples=120, derandomize=True)
 @given(st.dictionaries(any_text, json_values | any_text, max_size=5), st.sampled_from([None, 1, 7]), st.booleans())
 def test_a_squeezed_document_says_the_same_in_fewest_bytes(document, indent, ascii_only):

@@ -98,6 +98,7 @@ def test_equal_verdicts_with_other_results_are_a_difference_in_scoring(follow, c
     assert texts(page, "#awards td") == ["First to solve problem A", "#2 Möwen", "#1 Owls", "scoring"]
 
 
+@pytest.mark.slow
 def test_a_scoreboard_that_is_older_than_the_feed_is_no_difference(follow, cup, jury):
     rows = [{"rank": 1, "team_id": "1", "score": {"num_solved": 1, "total_time": 10}}, {"rank": 2, "team_id": "2", "score": {}}]
     events = [*SETUP, sent("a"), judged("a", "AC", end_time="2020-03-01T09:11:00Z")]
@@ -142,6 +143,7 @@ def test_a_replaced_problem_that_stays_in_the_feed_does_not_take_the_letter(foll
     assert "1 of 1 submission taken" in output
 
 
+@pytest.mark.slow
 def test_deleted_and_changed_submissions_are_followed_in_old_and_new_feeds(follow):
     counted = Submission.objects.filter(excluded_at=None).values_list("created_at__minute", flat=True)
     old = feed([("contests", SETUP[0][1]), *SETUP[1:], sent("a", entry_point="other.py")], op="create", id="7")
@@ -175,6 +177,7 @@ def test_what_cannot_be_used_is_named_and_tried_again(follow, jury):
     assert len(texts(jury.get(PAGE), "#warnings p")) == 2
 
 
+@pytest.mark.slow
 def test_a_shadow_is_never_mixed_with_another_contest(follow, cup, second, jury):
     cup.sent(cup.otters)
     with pytest.raises(CommandError, match="submissions of its own"):

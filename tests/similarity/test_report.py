@@ -106,6 +106,7 @@ def test_a_copy_in_a_second_file_is_found_and_marked_there(cup, jury):
     assert texts(pair, "[aria-label^='main.py'] .az-match-rare") == []
 
 
+@pytest.mark.slow
 def test_groups_left_out_programs_and_newer_submissions_are_named(cup, jury):
     for team in (cup.ravens, cup.otters, "Herons"):
         send(cup, team, ORIGINAL)

@@ -226,6 +226,7 @@ def data_of(no: int, given: str, output: str) -> dict:
     return {"no": no, "name": f"secret/{no}"} | {name: {"text": text, "size": len(text)} for name, text in texts.items()}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("role", list(Role))
 def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_samples(cup, role):
     cup.at("running")

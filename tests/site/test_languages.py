@@ -76,6 +76,7 @@ def test_a_machine_that_does_not_tell_its_languages_counts_as_able_to_judge_all(
     assert elements(cup.browser(Role.TEAM).get("/contests/cup"), "option[value=typescript]")
 
 
+@pytest.mark.slow
 def test_the_list_before_the_start_names_languages_that_no_machine_can_judge(cup):
     cup.at("before")
     jury = cup.browser(Role.JURY)

@@ -92,6 +92,7 @@ def test_a_window_lies_within_its_period(cup, clock):
     assert cup.sent(cup.ravens).late
 
 
+@pytest.mark.slow
 def test_each_team_is_ranked_by_its_own_clock_and_the_checker_agrees(cup, clock, tmp_path):
     cup.use_windows(60, started=(cup.otters,))
     change_times(cup.activity.id, Interrupt(clock.now(), clock.now() + 30 * MINUTE, "No power", ends_later=False))

@@ -32,6 +32,7 @@ def test_a_limited_function_has_its_own_process_and_connection(transactional_db)
     assert Installation.read().reason == "after"
 
 
+@pytest.mark.slow
 def test_threads_of_a_server_can_call_it_at_once():
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(limited, [os.getppid] * 12)) == [os.getpid()] * 12
