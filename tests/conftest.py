@@ -53,6 +53,8 @@ def _set_up() -> None:
 
 
 _set_up()
+DATABASE_SERVER = os.environ["DATABASE_URL"]
+"""Kept here, because a test may change the environment."""
 
 
 def _wait_as_a_command(**_: object) -> None:
@@ -162,7 +164,7 @@ def _empty_tables(self):
         connection.close()
     with connection.cursor() as cursor:
         cursor.execute("RESET ALL")
-    empty_tables()
+    empty_tables(DATABASE_SERVER)
 
 
 TransactionTestCase._fixture_teardown = _empty_tables  # type: ignore[attr-defined]

@@ -6,7 +6,6 @@ It has a session of its own: one that switches triggers off loses its plans, and
 
 import atexit
 import functools
-import os
 
 import psycopg
 from django.db import connection
@@ -15,10 +14,10 @@ KEPT = {"django_migrations", "django_content_type", "auth_permission", "auth_gro
 TRIES = 5
 
 
-def empty_tables():
+def empty_tables(server):
     for tries_left in reversed(range(TRIES)):
         try:
-            _delete_rows(_session(connection.settings_dict["NAME"]))
+            _delete_rows(_session(server, connection.settings_dict["NAME"]))
         except psycopg.OperationalError:
             # A test has ended the session. Or a server that outlives its test is at its last work, and has won a deadlock.
             if not tries_left:
@@ -29,9 +28,9 @@ def empty_tables():
 
 
 @functools.cache
-def _session(database):
+def _session(server, database):
     options = "-c session_replication_role=replica -c lock_timeout=60s"
-    session = psycopg.connect(os.environ["DATABASE_URL"], dbname=database, options=options, autocommit=True)
+    session = psycopg.connect(server, dbname=database, options=options, autocommit=True)
     atexit.register(session.close)
     return session
 
