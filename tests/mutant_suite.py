@@ -9,6 +9,8 @@ import re
 import signal
 import sys
 from collections import Counter
+from collections.abc import Iterable
+from functools import cached_property
 from pathlib import Path
 
 import pytest
@@ -41,6 +43,9 @@ LIBRARIES = [
 FORKED = multiprocessing.get_context("fork")
 FEWER = 4
 """Pytest's exit code for a test that no longer exists."""
+FOREIGN = 70
+"""The exit code of a run that loaded a module of the project from outside the copy."""
+PACKAGES = {path.parent.name for path in PROJECT.glob("*/__init__.py")} | {"tests"}
 LIKELY = 8
 """This many tests with fitting names run before the whole suite."""
 
@@ -58,30 +63,45 @@ class Suite:
             importlib.import_module(name)
         self._tree = tree
         self._database: str | None = None
-        self._tests: list[str] = []
+
+    @cached_property
+    def _quick(self) -> list[str]:
+        return self._collected("not slow")
+
+    @cached_property
+    def _slow(self) -> list[str]:
+        return self._collected("slow")
+
+    def _collected(self, marks: str) -> list[str]:
+        _, printed = self._pytest([*SUITE, "--collect-only", "-m", marks])
+        return [line for line in printed.splitlines() if "::" in line]
 
     def likely(self, rule: str) -> list[str]:
         """The tests whose sentences have most words of this rule, rare words before common ones."""
-        if not self._tests:
-            _, printed = self._pytest([*SUITE, "--collect-only"])
-            listed = dict.fromkeys(line.split("[")[0] for line in printed.splitlines() if "::" in line)
-            self._tests = [test for test in listed if "test_killed_sessions" not in test]  # one sentence, and it takes minutes
-        common = Counter(word for test in self._tests for word in _words(test.split("::")[-1]))
-        weights = {test: sum(1 / common[word] for word in _words(test.split("::")[-1]) & _words(rule)) for test in self._tests}
-        return sorted((test for test in self._tests if weights[test]), key=lambda test: -weights[test])[:LIKELY]
+        listed = dict.fromkeys(test.split("[")[0] for test in self._quick)
+        tests = [test for test in listed if "test_killed_sessions" not in test]  # one sentence, and it takes minutes
+        common = Counter(word for test in tests for word in _words(test.split("::")[-1]))
+        weights = {test: sum(1 / common[word] for word in _words(test.split("::")[-1]) & _words(rule)) for test in tests}
+        return sorted((test for test in tests if weights[test]), key=lambda test: -weights[test])[:LIKELY]
 
     def there(self, *tests: str) -> list[str]:
-        """Those whose files are."""
-        return [test for test in tests if test and (self._tree / test.partition("::")[0]).exists()]
+        """Return those that still exist."""
+        return [test for test in tests if test in self._quick or test in self._slow]
+
+    def slow_among(self, tests: Iterable[str]) -> list[str]:
+        """Return those that a run of the whole suite leaves out."""
+        return sorted(set(tests) & set(self._slow))
 
     def run(self, tests: list[str], planted: Mutant | None = None) -> tuple[int | None, str]:
         """Its exit code, None when it hung, and what it printed. Stops at the first failure.
 
+        The whole suite is its quick tests. Tests that are asked for by name run also if they are slow.
         The database serves again unless a mutant is part of it; one that was made for this mutant serves it again too.
         """
         within = planted.digest if planted is not None and planted.in_database else ""
         database = ["--reuse-db"] if self._database == within else ["--reuse-db", "--create-db"]
-        code, printed = self._pytest([*tests, *database])
+        marks = "not slow" if tests is SUITE else ""
+        code, printed = self._pytest([*tests, *database, "-m", marks])
         self._database = within if code in {0, 1, FEWER} else None
         return code, printed
 
@@ -94,6 +114,8 @@ class Suite:
         code = process.exitcode
         process.kill()
         process.join()
+        if code == FOREIGN:
+            sys.exit(page.read_text(errors="replace").splitlines()[-1])
         return code, page.read_text(errors="replace") if code is not None else ""
 
 
@@ -107,6 +129,20 @@ def _pytest_in(tree: Path, page: Path, arguments: list[str]) -> None:
     os.environ["COLUMNS"] = "400"
     sys.dont_write_bytecode = False  # the copy is thrown away, and to compile is half of a short run
     sys.path[:] = [str(tree), *(place for place in sys.path if not Path(place).is_relative_to(PROJECT) or ".venv" in place)]
-    for name in [name for name in sys.modules if name.partition(".")[0] in {"config", "tests"}]:
+    for name in _project_modules():
         del sys.modules[name]
-    sys.exit(int(pytest.main([*arguments, "-x", "-q", "-rfE", "-m", "not slow", "-p", "no:cacheprovider"])))
+    code = pytest.main([*arguments, "-x", "-q", "-rfE", "-p", "no:cacheprovider"])
+    if foreign := modules_outside(tree):
+        print(f"\nNothing that is planted in these can run, as they come from outside the copy: {', '.join(foreign)}")  # noqa: T201
+        sys.exit(FOREIGN)
+    sys.exit(int(code))
+
+
+def _project_modules() -> list[str]:
+    return [name for name in sys.modules if name.partition(".")[0] in PACKAGES]
+
+
+def modules_outside(tree: Path) -> list[str]:
+    """Return the loaded modules of the project whose files are not in this tree."""
+    files = {name: getattr(sys.modules[name], "__file__", None) for name in _project_modules()}
+    return sorted(name for name, file in files.items() if file and not Path(file).resolve().is_relative_to(tree.resolve()))

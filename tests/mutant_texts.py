@@ -25,6 +25,10 @@ class Edit:
     old: str
     new: str
 
+    @property
+    def has_trigger(self) -> bool:
+        return self.file.endswith(".sql") and " TRIGGER " in (PROJECT / self.file).read_text()
+
     def target(self, tree: Path) -> Path:
         """The file it goes into. Raises LookupError when the text is not there exactly once."""
         place = tree / self.file
@@ -49,8 +53,8 @@ class Mutant:
 
     @property
     def in_database(self) -> bool:
-        """Return True if an existing database lacks it."""
-        return any("migrations" in edit.file or edit.file.endswith(".sql") for edit in self.edits)
+        """Return True if it needs a new database. A kept one gets the SQL functions anew in each run, but may keep a trigger."""
+        return any("migrations" in edit.file or edit.has_trigger for edit in self.edits)
 
     @contextmanager
     def planted(self, tree: Path) -> Iterator[None]:

@@ -8,9 +8,9 @@
 Each lies in tests/mutants/*.toml as a rule and a text in place of another. It is planted in a copy of the tree, never
 here. A mutant that no test notices, or whose text is not there any more, makes the exit code 1. Not part of the suite.
 
-The test that noticed a mutant last is asked first, then those whose sentences have most words of the rule, and the whole
-suite only when they say nothing: most take seconds. tests/mutants/killers.toml, which this writes, says who noticed which;
-it is advice, not a verdict.
+The test that noticed a mutant last is asked first, also if it is slow. Then come those whose sentences have most words of the rule,
+and the whole suite only when they say nothing: most take seconds. tests/mutants/killers.toml, which this writes, says who
+noticed which; it is advice, not a verdict.
 """
 
 from __future__ import annotations
@@ -117,18 +117,26 @@ def table(verdicts: list[Verdict]) -> str:
     return "\n".join([f"{killed} of {len(verdicts)} violations are noticed.", "", "| Rule | Noticed by |", "|---|---|", *rows])
 
 
+def require_passing(suite: Suite, tests: list[str]) -> None:
+    """Raise SystemExit if one of these fails with nothing planted: it would seem to notice every mutant."""
+    if not tests:
+        return
+    code, printed = suite.run(tests)
+    if code != 0:
+        sys.exit(f"The suite fails without any mutant:\n{printed[-3000:]}")
+
+
 def all_judged(planted: list[Mutant], memory: Memory) -> list[Verdict]:
     """One verdict for each that memory has none of. Raises SystemExit when the suite fails without any."""
     verdicts: dict[Mutant, Verdict] = {}
     with copied_tree() as tree:
         suite = Suite(tree)
         if not memory.is_sound(tree):
-            code, printed = suite.run(SUITE)
-            if code != 0:
-                sys.exit(f"The suite fails without any mutant:\n{printed[-3000:]}")
+            require_passing(suite, SUITE)
+            require_passing(suite, suite.slow_among(memory.killers.values()))
             memory.keep_sound(tree)
         left = sorted(planted, key=lambda one: one.in_database)  # a database serves those that are not part of one
-        quick = {mutant: suite.there(memory.killers.get(mutant.rule, ""), *suite.likely(mutant.rule)) for mutant in left}
+        quick = {mutant: suite.there(memory.killers.get(mutant.rule, "")) + suite.likely(mutant.rule) for mutant in left}
         for tests_for in (quick, dict.fromkeys(left, SUITE)):
             for mutant in left:
                 last = judged(mutant, tree, suite, tests_for[mutant])
