@@ -4,7 +4,7 @@ import gc
 import logging
 import os
 import re
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
 import django
@@ -198,6 +198,24 @@ def clock(movable_clock, transactional_db):
     moved = Clock()
     yield moved
     moved.reset()
+
+
+DAWN = datetime(2037, 3, 2, 8, tzinfo=UTC)
+
+
+@pytest.fixture
+def still_clock(clock):
+    """The database's clock, standing at DAWN until `forward` is called: a seed then always gives the same run."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_get_functiondef('judge_now'::regproc)")
+        [running] = cursor.fetchone()
+        cursor.execute(
+            "CREATE OR REPLACE FUNCTION judge_now() RETURNS timestamptz LANGUAGE sql VOLATILE AS"
+            f" $$SELECT '{DAWN.isoformat()}'::timestamptz + (SELECT ahead FROM test_clock)$$"
+        )
+    yield clock
+    with connection.cursor() as cursor:
+        cursor.execute(running)
 
 
 class Clock:

@@ -62,7 +62,7 @@ class Channel(Holders):
         asked = self.store.clock + CHANNEL_LEASE
         if lease.began is None and asked >= lease.latest > lease.until:
             lease.until, lease.moved = lease.latest, lease.claimed
-        elif asked > lease.until and (lease.began is not None or asked < lease.latest):
+        elif asked >= lease.until and (lease.began is not None or asked < lease.latest):
             lease.until, lease.moved = asked, self.store.number()
 
     def lose(self, job, token) -> Silence:

@@ -1,8 +1,8 @@
 """The machine: every verb of the queue in any order, told to the model and to the database at once.
 
 Ids are drawn from all that were ever issued, foreign ones and ones nobody issued among them. Time goes in half minutes
-and whatever ends does so on a half minute or ten seconds beside it, so that what the database's clock goes on by itself
-decides nothing: deadlines that both clocks meet at once are met by the database's a moment later, as they were set.
+and whatever ends does so on a half minute or ten seconds beside it, so that the tick of the database's clock before each verb
+decides nothing but the order of equal deadlines. That clock stands still otherwise: an example may take any time.
 """
 
 from __future__ import annotations

@@ -26,24 +26,23 @@ def machine(clock):
 
 @pytest.mark.slow
 @pytest.mark.timeout(900)
-def test_database_and_model_agree_whatever_comes(clock):
-    run_state_machine_as_test(machine(clock), settings=QUICK)
+def test_database_and_model_agree_whatever_comes(still_clock):
+    run_state_machine_as_test(machine(still_clock), settings=QUICK)
 
 
 @pytest.mark.slow
 @pytest.mark.timeout(7200)
-def test_database_and_model_agree_for_much_longer(clock):
+def test_database_and_model_agree_for_much_longer(still_clock):
     """Another seed each time; ASSIZE_MACHINE_SEED repeats one, ASSIZE_MACHINE_EXAMPLES says how many."""
     number = int(os.environ.get("ASSIZE_MACHINE_SEED") or random.SystemRandom().randrange(2**32))
     print(f"ASSIZE_MACHINE_SEED={number}")  # noqa: T201 - pytest shows it with the failure
     examples = int(os.environ.get("ASSIZE_MACHINE_EXAMPLES") or LONG.max_examples)
-    run_state_machine_as_test(seed(number)(machine(clock)), settings=settings(LONG, max_examples=examples))
+    run_state_machine_as_test(seed(number)(machine(still_clock)), settings=settings(LONG, max_examples=examples))
 
 
 @pytest.mark.slow
-@pytest.mark.xfail(raises=AssertionError, reason="a claim ends another of two lapsed leases on the channel than the model does")
-def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(clock):
-    state, claim = machine(clock)(), ("claim on channel", 0)
+def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(still_clock):
+    state, claim = machine(still_clock)(), ("claim on channel", 0)
     state.begin()
     try:
         for step, which in (claim, ("wait", 595), claim, claim, ("beat on", 1), ("wait", 0), claim):

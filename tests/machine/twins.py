@@ -3,23 +3,31 @@
 from __future__ import annotations
 
 import re
+from collections import namedtuple
 from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from typing import Any
 
-from django.db import connection
-
 from judging.models import Job as JobRow
-from judging.models import Outcome, Result
 from queue_contract.channel import Run
 from queue_contract.interface import Id, Job, Refused
 from queue_contract.model import Model
+from runners.database import prepared_cursor
 from tests.contract.postgres import answer_of, snapshot
 from tests.contract.postgres_channel import PostgresChannelStore, kept_of, run_of
 
 _MODELS_ID = re.compile(r"(lane|runner|submission|job|token|result|outcome|nobody) \d+")
-_DRIFT = 30.0
-"""Seconds that the true clock may go on during one example. Everything the machine asks for is whole minutes."""
+_TICK = "UPDATE test_clock SET ahead = ahead + interval '100 microseconds'"
+"""The database's clock stands still between verbs. This keeps their order, which the model knows by counting."""
+_DRIFT = 1.0
+"""Seconds that all ticks of one example stay below."""
+_COLUMNS = [field.attname for field in JobRow._meta.concrete_fields]
+Stored = namedtuple("Stored", [*_COLUMNS, "verdict", "outcomes"])  # type: ignore[misc]
+_JOBS = f"""
+SELECT {", ".join(f"j.{name}" for name in _COLUMNS)}, (SELECT r.verdict FROM judging_result r WHERE r.job_id = j.id),
+    (SELECT count(*) FROM judging_outcome o WHERE o.job = j.id)
+FROM judging_job j
+"""
 _OFFERS = """
 SELECT r.runner, t.head FROM unnest(%s::uuid[]) r (runner), LATERAL judge_claim(r.runner, NULL, false) p
 LEFT JOIN judging_thread t ON t.id = p.thread AND p.answer = 'ready'
@@ -35,19 +43,26 @@ class Twins:
         self.began = self.store.now()
         self.real: dict[Id, Any] = {None: None}
         self._taken: set[Any] = set()
+        self._equal: dict[Id, tuple[Job, Run, Stored]] = {}
+        self._has_acted = True
 
     def make(self, kind: str, **how: Any) -> Id:
         """A lane, a runner or an unknown id in both."""
         here, there = getattr(self.model, kind)(**how), getattr(self.store, kind)(**how)
         self.learn(here, there)
+        self._has_acted = True
         return here
 
     def forward(self, seconds: float) -> None:
         self.model.forward(seconds)
         self.store.forward(seconds)
+        self._has_acted = True
 
     def do(self, verb: str, *things: Any, **how: Any) -> Any:
         """One verb in both; the model's answer, or the Refused both met."""
+        self._has_acted = True
+        with prepared_cursor() as cursor:
+            cursor.execute(_TICK)
         with self.model.client() as here, self.store.client() as there:
             expected = answer_of(lambda: getattr(here, verb)(*things, **how))
             translated = {name: self.began + value if name == "before" else self.translate(value) for name, value in how.items()}
@@ -98,14 +113,20 @@ class Twins:
 
     def compare(self) -> None:
         """Every job stands the same in both, and every runner is offered the same."""
-        verdicts = dict(Result.objects.values_list("job_id", "verdict"))
-        kept = {job: kept_of(job) for job in Outcome.objects.values_list("job", flat=True)}
-        stored = {row.id: (snapshot(row, verdicts.get(row.id)), run_of(row, kept.get(row.id, ""))) for row in JobRow.objects.all()}
+        if not self._has_acted:
+            return
+        self._has_acted = False
+        with prepared_cursor() as cursor:
+            cursor.execute(_JOBS)
+            stored = {row.id: row for row in map(Stored._make, cursor.fetchall())}
         for job, run in self._jobs():
-            met = stored.pop(self.real[job.id], None)
-            assert met is not None, f"{job.id} is missing"
-            self.match(job, met[0], f"{job.id}")
-            self.match(run, met[1], f"{job.id}, its run")
+            row = stored.pop(self.real[job.id], None)
+            assert row is not None, f"{job.id} is missing"
+            # Most jobs are in both stores as they were a step ago.
+            if self._equal.get(job.id) != (job, run, row):
+                self.match(job, snapshot(row, row.verdict), f"{job.id}")
+                self.match(run, run_of(row, kept_of(row.id) if row.outcomes else ""), f"{job.id}, its run")
+                self._equal[job.id] = job, run, row
         assert not stored, f"jobs that should not be there: {stored}"
         offers = self._offers()
         for runner in self.model.runners:
@@ -118,6 +139,6 @@ class Twins:
 
     def _offers(self) -> dict[Any, Any]:
         """For each runner the head of the thread that the claim's own query would pick."""
-        with connection.cursor() as cursor:
+        with prepared_cursor() as cursor:
             cursor.execute(_OFFERS, [[self.real[runner] for runner in self.model.runners]])
             return dict(cursor.fetchall())
