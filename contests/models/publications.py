@@ -60,7 +60,7 @@ class Publication(models.Model):
     def has_outdated_points(self) -> bool:
         """Return True if an upgrade has corrected points in its contest since it was published."""
         corrections = PointsCorrection.objects.filter(assignment__round__activity=self.activity_id, changes__isnull=False)
-        return corrections.filter(created_at__gt=self.at).exists()
+        return corrections.exclude(changes=[]).filter(created_at__gt=self.at).exists()
 
 
 class PublicationWithdrawal(models.Model):

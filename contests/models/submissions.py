@@ -132,7 +132,7 @@ class ContestSubmission(models.Model):
         """
         if self.score is None:
             return None
-        return problem.points_for(self.score, self.max_score, by_hand=self.by_hand)
+        return problem.points_for(self.score, self.max_score, by_hand=self.by_hand, version=self.version_id)
 
     def lateness(self, rules: Rules, start: datetime) -> Lateness | None:
         """Return what it loses if it counts as late work, by the rules of its contest, whose clock began at `start`."""

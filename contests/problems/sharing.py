@@ -7,7 +7,7 @@ from django.utils.text import slugify
 
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
-from judging.models import Lane, Problem, ProblemVersion, VersionFacts
+from judging.models import FactsSupplement, Lane, Problem, ProblemVersion, VersionFacts
 
 SLUG_LENGTH = 56
 
@@ -48,6 +48,9 @@ def unshare(task: Assignment) -> None:
     for facts in VersionFacts.objects.filter(version__problem=shared).order_by("version__number"):
         facts.version = copies[facts.version_id]
         facts.save(force_insert=True)
+    for supplement in FactsSupplement.objects.filter(facts__version__problem=shared):
+        supplement.facts_id = copies[supplement.facts_id].id
+        supplement.save(force_insert=True)
     Assignment.objects.filter(id=task.id).update(problem=own, version=copies.get(task.version_id))
     Lane.objects.filter(id=task.lane_id).update(problem=own, version=copies.get(task.version_id))
     task.refresh_from_db()

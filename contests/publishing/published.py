@@ -92,7 +92,7 @@ def _is_unchanged(publication: Publication) -> bool:
         verdicts = [{name: value for name, value in row.items() if name not in {"late", "version"}} for row in rows]
         return digest({"results": verdicts}) == publication.results_sha256
     basis = basis_of(publication.activity, rows)
-    # Versions 3 to 5 have the same basis but for their number.
+    # Versions 3 and later have the same basis but for their number, unless a newer rule applies.
     if digest(basis | {"version": publication.document_version}) == publication.results_sha256:
         return True
     version_2 = as_version_2(basis)

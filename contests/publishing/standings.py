@@ -40,6 +40,15 @@ def salts_of(activity: Activity) -> dict[str, dict[str, str]]:
     return {str(team): {column: salts.get(column, "") for column in SHOWN_TEXTS} for team, salts in teams}
 
 
+def without_one_point(basis: Mapping[str, Any]) -> dict[str, Any]:
+    """Return a basis in which a highest score of 1 stands for pass-fail, as it did before version 6."""
+    problems = []
+    for problem in basis["problems"]:
+        versions = {version: _without(facts, "onePoint") for version, facts in problem["versions"].items()}
+        problems.append({**problem, "versions": versions})
+    return {**basis, "problems": problems}
+
+
 def as_version_2(basis: Mapping[str, Any]) -> dict[str, Any]:
     """Return a basis without the members that version 3 adds."""
     results = [_without(result, "version") for result in basis["results"]]

@@ -170,7 +170,7 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     problems = []
     for lane, task in tasks.items():
         reported = (sent.reported for sent in stored if sent.problem == lane and sent.reported)
-        problems.append(Problem.of(lane, task.points, versions[lane].facts, reported))
+        problems.append(versions[lane].problem(task, reported))
     return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
 
 

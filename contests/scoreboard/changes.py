@@ -50,7 +50,7 @@ SELECT new.name, CASE new.name WHEN 'participant' THEN new.job::text ELSE (
 FROM new WHERE new.type = 'changed'
     AND (new.thread = %(activity)s OR new.name IN ('hold', 'configuration') AND new.thread = ANY (string_to_array(%(lanes)s, ',')::uuid[]))
 UNION
-SELECT 'facts', NULL FROM new WHERE new.name = 'version_facts' AND EXISTS (
+SELECT 'facts', NULL FROM new WHERE new.name IN ('version_facts', 'one_point') AND EXISTS (
     SELECT FROM judging_lane l WHERE l.id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
         AND (l.problem_id = new.thread OR EXISTS (SELECT FROM judging_submission s WHERE s.lane_id = l.id AND s.version_id = new.job)))
 """

@@ -1,13 +1,24 @@
 """Read the facts that points are computed from: of the version that judges a problem now, and of those that judged results."""
 
 from collections.abc import Iterable, Mapping
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
+from django.db.models.expressions import RawSQL
+
 from contests.models import Assignment
-from contests.standings.points import Subtask, VersionPoints, as_configured
+from contests.standings.points import Problem, ReportedScore, Subtask, VersionPoints, as_configured
 from judging.json_documents import read_object
 from judging.models import Lane, VersionFacts, facts_of, present_versions
+
+# A contest that changes a shared problem gets a copy with the same packages, and earlier jobs keep the versions of the original.
+_ONE_POINT_VERSIONS = """
+ARRAY(SELECT v.id::text FROM judging_factssupplement f JOIN judging_problemversion v ON v.id = f.facts_id
+    JOIN judging_problemversion own ON own.package_id = v.package_id AND own.problem_id = judging_lane.problem_id
+    WHERE f.is_one_point AND (v.id = own.id OR EXISTS (
+        SELECT FROM judging_submission s JOIN judging_job j ON j.submission_id = s.id
+        WHERE s.lane_id = judging_lane.id AND j.version_id = v.id)))
+"""
 
 
 class PresentVersion(NamedTuple):
@@ -16,6 +27,11 @@ class PresentVersion(NamedTuple):
     id: str | None
     facts: VersionPoints | None
     config: Mapping[str, object]
+    one_point_versions: frozenset[str] = frozenset()
+
+    def problem(self, assignment: Assignment, reported: Iterable[ReportedScore] = ()) -> Problem:
+        """Return the problem as the rule for points takes it. Without facts, what runners `reported` tells its highest score."""
+        return Problem.of(str(assignment.lane_id), assignment.points, self.facts, reported, one_point_versions=self.one_point_versions)
 
 
 def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersion]:
@@ -23,24 +39,29 @@ def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersio
     assignments = list(assignments)
     versions = present_versions(assignments)
     lanes = Lane.objects.filter(id__in=[assignment.lane_id for assignment in assignments])
-    configs = dict(lanes.values_list("id", "config"))
+    lanes = lanes.annotate(one_point=RawSQL(_ONE_POINT_VERSIONS, ()))
+    by_lane = {lane: (config, one_point) for lane, config, one_point in lanes.values_list("id", "config", "one_point")}
     found = {}
     for assignment in assignments:
         version = versions.get(assignment.id)
         version_id = str(version.id) if version else None
-        config = read_object(configs.get(assignment.lane_id, ""))
-        facts = facts_of(version)
-        points = as_configured(_points(facts), config, version=str(facts.version_id)) if facts else None
-        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config)
+        config_text, one_point = by_lane.get(assignment.lane_id, ("", ()))
+        config = read_object(config_text)
+        points = None
+        if facts := facts_of(version):
+            own = _points(facts.max_score, facts.subtasks, is_one_point=version_id in one_point)
+            points = as_configured(own, config, version=str(version_id))
+        found[str(assignment.lane_id)] = PresentVersion(version_id, points, config, frozenset(one_point))
     return found
 
 
 def version_points(versions: Iterable[UUID | str]) -> dict[str, VersionPoints]:
     """Return the facts of those of these versions that have any, by the version's id."""
-    found = VersionFacts.objects.filter(version__in=set(versions)).only("max_score", "subtasks")
-    return {str(facts.version_id): _points(facts) for facts in found}
+    found = VersionFacts.objects.filter(version__in=set(versions))
+    rows = found.values_list("version", "max_score", "subtasks", "supplement__is_one_point")
+    return {str(version): _points(most, subtasks, is_one_point=bool(one_point)) for version, most, subtasks, one_point in rows}
 
 
-def _points(facts: VersionFacts) -> VersionPoints:
-    subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in facts.subtasks)
-    return VersionPoints(facts.max_score, subtasks)
+def _points(max_score: float | None, stored: Iterable[Mapping[str, Any]], *, is_one_point: bool) -> VersionPoints:
+    subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in stored)
+    return VersionPoints(max_score, subtasks, is_one_point)

@@ -164,7 +164,7 @@ class LiveContest:
         for task in self.tasks:
             lane = str(task.lane_id)
             reports = () if lane in withheld else self._reports(lane, before)
-            problems.append(Problem.of(lane, task.points, self._versions[lane].facts, reports))
+            problems.append(self._versions[lane].problem(task, reports))
         return problems
 
     def _reports(self, lane: str, before: datetime | None) -> Iterator[ReportedScore]:

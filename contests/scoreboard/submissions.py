@@ -22,9 +22,8 @@ _SUBMISSIONS = """
 SELECT s.id::text, team::text, s.lane_id::text, s.created_at, s.late, s.verdict, s.score, s.max_score, s.by_hand, s.subtasks, s.version
 FROM unnest(string_to_array(%(teams)s, ',')::uuid[]) team,
     LATERAL (
-        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand,
-            CASE WHEN %(subtasks)s THEN subtasks END AS subtasks,
-            CASE WHEN %(subtasks)s THEN version_id::text END AS version
+        SELECT id, lane_id, created_at, late, verdict, score, max_score, by_hand, version_id::text AS version,
+            CASE WHEN %(subtasks)s THEN subtasks END AS subtasks
         FROM contests_contestsubmission WHERE team_id = team AND kind = 'counting' OFFSET 0) s
 WHERE s.lane_id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
 ORDER BY s.created_at, s.id
@@ -45,6 +44,7 @@ class StoredSubmission(NamedTuple):
     subtasks: tuple[float, ...] = ()
     by_hand: bool = False
     subtask_ids: tuple[str, ...] = ()
+    version: str = ""
 
     @property
     def reported(self) -> ReportedScore | None:
@@ -63,7 +63,7 @@ class StoredSubmission(NamedTuple):
         at = self.created_at - start
         if self.late:
             at = rules.late_at(self.team, self.problem, at)
-        points = self.score, self.subtasks, self.max_score, self.by_hand, self.subtask_ids
+        points = self.score, self.subtasks, self.max_score, self.by_hand, self.subtask_ids, self.version
         return Submission(self.team, self.problem, at, self.verdict, *points)
 
     def with_subtasks(self, scores: Sequence[float], *, version: str, facts: VersionPoints | None) -> Self:
@@ -113,7 +113,9 @@ def read_submissions(teams: list[str], reading: Reading) -> dict[str, list[Store
     with prepared_cursor() as cursor:
         cursor.execute(_SUBMISSIONS, values)
         for id_, team, lane, at, late, verdict, score, max_score, by_hand, subtasks, version in cursor.fetchall():
-            sent = StoredSubmission(id_, intern(team), intern(lane), at, late, verdict, score, max_score, by_hand=by_hand)
+            sent = StoredSubmission(
+                id_, intern(team), intern(lane), at, late, verdict, score, max_score, by_hand=by_hand, version=intern(version)
+            )
             results.append(ReportedSubtasks(sent, subtasks or (), version))
     found = defaultdict(list)
     for sent in reading.identified(results):
@@ -135,7 +137,9 @@ def as_judged_by(submissions: Sequence[StoredSubmission], jobs: Mapping[str, UUI
         if result is None:
             replaced.append(ReportedSubtasks(unjudged, (), ""))
             continue
-        judged = unjudged._replace(verdict=result.verdict or None, score=result.score, max_score=result.max_score)
+        judged = unjudged._replace(
+            verdict=result.verdict or None, score=result.score, max_score=result.max_score, version=str(result.version)
+        )
         replaced.append(ReportedSubtasks(judged, points_of(result.props), str(result.version)))
     by_id = {sent.id: sent for sent in reading.identified(replaced)}
     return [by_id.get(sent.id, sent) for sent in submissions]

@@ -15,10 +15,9 @@ def problems_of(assignments: Iterable[Assignment]) -> dict[UUID, Problem]:
     versions = present_points(assignments)
     found: dict[UUID, Problem] = {}
     for assignment in assignments:
-        lane = str(assignment.lane_id)
-        facts = versions[lane].facts
-        if facts is not None:
-            found[assignment.lane_id] = Problem.of(lane, assignment.points, facts)
+        version = versions[str(assignment.lane_id)]
+        if version.facts is not None:
+            found[assignment.lane_id] = version.problem(assignment)
         elif assignment.lane_id not in found:
             found = _as_reported(assignment) | found
     return found

@@ -153,6 +153,8 @@ class Submission:
     max_score: float | None = None
     by_hand: bool = False
     subtask_ids: tuple[str, ...] = ()
+    version: str = ""
+    """The id of the problem's version that judged it."""
 
     @property
     def subtask_points(self) -> dict[str, float]:
@@ -306,12 +308,13 @@ def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submissi
     best = 0.0
     subtasks = BestSubtasks(problem)
     for sent in judged:
-        own = rules.after_deduction(sent, problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand))
+        whole = problem.points_for(sent.score or 0, sent.max_score, by_hand=sent.by_hand, version=sent.version)
+        own = rules.after_deduction(sent, whole)
         best = max(best, own)
         if rules.scoring is Scoring.SUBTASKS and sent.subtasks:
             # Each subtask by itself: those that were solved in time keep their points, and late work can add others.
             earned = {subtask: rules.after_deduction(sent, points) for subtask, points in sent.subtask_points.items()}
-            subtasks.add(earned, sent.max_score)
+            subtasks.add(earned, sent.max_score, sent.version)
             best = max(best, subtasks.total)
         yield sent, own if rules.scoring is Scoring.LAST else best
 

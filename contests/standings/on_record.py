@@ -93,13 +93,16 @@ def _config_of(assignment: Mapping[str, Any], rows: Rows) -> object:
 def _points_of(row: Mapping[str, Any]) -> VersionPoints:
     subtasks = tuple(Subtask(subtask["id"], subtask["points"]) for subtask in json.loads(row["subtasks"]))
     max_score = None if row["max_score"] is None else float(row["max_score"])
-    return VersionPoints(max_score, subtasks)
+    return VersionPoints(max_score, subtasks, "is_one_point" in row)
 
 
 def version_member(points: VersionPoints) -> dict[str, object]:
     """Return a version's facts as a document writes them."""
     subtasks = [{"id": subtask.id, "points": score_text(subtask.points)} for subtask in points.subtasks]
-    return {"maxScore": score_text(points.max_score), "subtasks": subtasks}
+    member: dict[str, object] = {"maxScore": score_text(points.max_score), "subtasks": subtasks}
+    if points.is_one_point:
+        member["onePoint"] = True
+    return member
 
 
 def score_text(number: str | float | None) -> str | None:

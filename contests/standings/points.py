@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import NamedTuple, Self
 
 PASS_FAIL = 1
-"""The maximum score that runners report for a problem without points of its own."""
+"""The maximum score that runners report for a problem without points of its own. Only facts tell it from one point."""
 DIGITS = 2
 """So many decimals decide places."""
 TOLERANCE = 0.005
@@ -28,6 +28,12 @@ class VersionPoints(NamedTuple):
 
     max_score: float | None
     subtasks: tuple[Subtask, ...]
+    is_one_point: bool = False
+    """True if a `max_score` of 1 is a point of its own."""
+
+    @property
+    def is_pass_fail(self) -> bool:
+        return self.max_score == PASS_FAIL and not self.is_one_point
 
 
 class ReportedScore(NamedTuple):
@@ -40,7 +46,7 @@ class ReportedScore(NamedTuple):
 @dataclass(frozen=True, slots=True)
 class Problem:
     """A problem in a contest. `max_score` is that of its present version; None if it has no highest score.
-    `subtask_ids` are that version's too, if they are known.
+    `subtask_ids` and `is_one_point` are that version's too, if they are known. `one_point_versions` are all that gave one point.
 
     `points` are the contest's. They count for a pass-fail problem, and for every problem under POINTS_AND_TIME.
     """
@@ -49,39 +55,59 @@ class Problem:
     points: float = 0
     max_score: float | None = None
     subtask_ids: tuple[str, ...] = ()
+    is_one_point: bool = False
+    one_point_versions: frozenset[str] = frozenset()
 
     @classmethod
-    def of(cls, id_: str, points: float, present: VersionPoints | None, reported: Iterable[ReportedScore] = ()) -> Self:
+    def of(
+        cls,
+        id_: str,
+        points: float,
+        present: VersionPoints | None,
+        reported: Iterable[ReportedScore] = (),
+        *,
+        one_point_versions: frozenset[str] = frozenset(),
+    ) -> Self:
         """Return a problem by the facts of its `present` version. Without any, what runners `reported` tells its highest score."""
         if present is None:
-            return cls(id_, points, _highest_reported(list(reported), points))
-        return cls(id_, points, present.max_score, tuple(subtask.id for subtask in present.subtasks))
+            return cls(id_, points, _highest_reported(list(reported), points), one_point_versions=one_point_versions)
+        subtask_ids = tuple(subtask.id for subtask in present.subtasks)
+        return cls(id_, points, present.max_score, subtask_ids, present.is_one_point, one_point_versions)
+
+    @property
+    def is_pass_fail(self) -> bool:
+        """Return True if it has no points of its own, and so gives the contest's."""
+        return self.max_score == PASS_FAIL and not self.is_one_point
 
     @property
     def worth(self) -> float | None:
         """Return the points of a full solution, where points decide. None if there is no highest score."""
-        return self.points if self.max_score == PASS_FAIL else self.max_score
+        return self.points if self.is_pass_fail else self.max_score
 
     def is_solved_with(self, points: float) -> bool:
         """Return True if these are all of the problem's points."""
         return self.worth is not None and points > 0 and round(points, DIGITS) >= round(self.worth, DIGITS)
 
-    def points_for(self, score: float, max_score: float | None, *, by_hand: bool = False) -> float:
-        """Return what a result of `score` out of `max_score` gives here. That is never more than the problem is worth."""
+    def points_for(self, score: float, max_score: float | None, *, by_hand: bool = False, version: object = None) -> float:
+        """Return what a result of `score` out of `max_score` gives here. That is never more than the problem is worth.
+
+        `version` is the id of the version that judged it.
+        """
         if max_score is not None:
             score = min(score, max_score)
-        full = self._full_points(max_score, by_hand=by_hand)
+        full = self._full_points(max_score, by_hand=by_hand, version=version)
         if max_score and full is not None and full != max_score:
             # Dividing first makes a full score exactly the full points.
             score = score / max_score * full
         return score if self.worth is None else min(score, self.worth)
 
-    def _full_points(self, max_score: float | None, *, by_hand: bool) -> float | None:
+    def _full_points(self, max_score: float | None, *, by_hand: bool, version: object) -> float | None:
         """Return what a full `max_score` gives here."""
         if by_hand:
             # No rejudging corrects the jury's points, so they keep their share of whatever the problem is worth.
             return self.worth
-        if PASS_FAIL in (max_score, self.max_score):
+        was_pass_fail = max_score == PASS_FAIL and not self.is_one_point and str(version) not in self.one_point_versions
+        if was_pass_fail or self.is_pass_fail:
             return self.points if self.worth is None else min(self.points, self.worth)
         if max_score is None or self.worth is None:
             return max_score
@@ -140,22 +166,22 @@ class BestSubtasks:
     def __init__(self, problem: Problem) -> None:
         self._problem = problem
         self._best: dict[str, float] = {}
-        self._lists: set[tuple[tuple[str, ...], float | None]] = {(problem.subtask_ids, problem.max_score)}
-        """The subtasks of the present version and of each that judged something, with their highest score."""
+        self._lists: set[tuple[tuple[str, ...], float | None, str]] = {(problem.subtask_ids, problem.max_score, "")}
+        """The subtasks of the present version and of each that judged something, with their highest score and their version."""
 
-    def add(self, subtasks: Mapping[str, float], max_score: float | None) -> None:
+    def add(self, subtasks: Mapping[str, float], max_score: float | None, version: str = "") -> None:
         """Take in one result's points, by the identity of each subtask."""
         for subtask, points in subtasks.items():
             self._best[subtask] = max(self._best.get(subtask, 0.0), points)
-        self._lists.add((tuple(subtasks), max_score))
+        self._lists.add((tuple(subtasks), max_score, version))
 
     @property
     def total(self) -> float:
         """Return the best sum over the subtasks of one version. A sum over two versions could count the same work twice."""
         totals = [0.0]
-        for subtasks, max_score in self._lists:
+        for subtasks, max_score, version in self._lists:
             score = math.fsum(self._best.get(subtask, 0.0) for subtask in subtasks)
-            totals.append(self._problem.points_for(score, max_score))
+            totals.append(self._problem.points_for(score, max_score, version=version))
         return max(totals)
 
 

@@ -63,7 +63,8 @@ class Proved:
         for verdict in rows.get("manual_verdict", {}).values():
             self.manual[verdict["submission_id"]] = verdict
         if "version_facts" in rows:
-            self.facts[str(state.thread)] = rows["version_facts"]
+            one_point = rows.get("one_point", {})
+            self.facts[str(state.thread)] = {key: {**row, **one_point.get(key, {})} for key, row in rows["version_facts"].items()}
 
     def counting_attempt(self, submission: str) -> JobRow | None:
         """Return the runners' attempt that counts: the newest with a verdict, else the newest that did not give way.

@@ -19,7 +19,7 @@ from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, Version
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 5
+VERSION = 6
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
@@ -27,6 +27,8 @@ Version 3 adds the facts of the problems' versions, and follows `contests.standi
 Version 4 adds the rule `late`.
 
 Version 5 adds `salts`: those of the names and affiliations that it shows.
+
+Version 6 adds `onePoint` to the facts of a version whose highest score of 1 does not stand for pass-fail.
 """
 
 
@@ -82,7 +84,8 @@ def problems_in(document: Document) -> list[Problem]:
     problems = []
     for problem in document["problems"]:
         present = facts.get((problem["id"], problem.get("version")))
-        problems.append(Problem.of(problem["id"], problem["points"], present, reported[problem["id"]]))
+        one_point = frozenset(version for version in problem.get("versions", ()) if facts[problem["id"], version].is_one_point)
+        problems.append(Problem.of(problem["id"], problem["points"], present, reported[problem["id"]], one_point_versions=one_point))
     return problems
 
 
@@ -92,7 +95,7 @@ def facts_in(document: Document) -> Facts:
     for problem in document["problems"]:
         for version, facts in problem.get("versions", {}).items():
             subtasks = tuple(Subtask(subtask["id"], _number(subtask["points"])) for subtask in facts["subtasks"])
-            found[problem["id"], version] = VersionPoints(_number(facts["maxScore"]), subtasks)
+            found[problem["id"], version] = VersionPoints(_number(facts["maxScore"]), subtasks, "onePoint" in facts)
     return found
 
 
@@ -136,7 +139,7 @@ def _submissions(document: Document, rules: Rules, start: datetime) -> Iterator[
         if document["version"] >= 3:
             version = result.get("version", "")
             subtasks = identify_subtasks(sent.subtasks, sent.score, version=version, facts=facts.get((sent.problem, version)))
-            yield replace(sent, subtasks=tuple(subtasks.values()), subtask_ids=tuple(subtasks))
+            yield replace(sent, subtasks=tuple(subtasks.values()), subtask_ids=tuple(subtasks), version=version)
         else:
             is_pass_fail = document["version"] == 2 and sent.max_score == PASS_FAIL and not sent.by_hand
             yield _as_before_version_3(sent, rules, pass_fail_points=contest_points.get(sent.problem) if is_pass_fail else None)

@@ -14,7 +14,7 @@ from django.db.models import QuerySet
 
 from judging.errors import StorageUnavailable
 from judging.files.blobs import blob_name, open_file, storage
-from judging.models import Problem, ProblemVersion, StoredFile, VersionFacts
+from judging.models import FactsSupplement, Problem, ProblemVersion, StoredFile, VersionFacts
 from judging.rules.subtasks import Subtask, identify
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -45,10 +45,10 @@ def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
 def store_facts(version: ProblemVersion, facts: PackageFacts) -> None:
     """Store a version's facts. The caller has a transaction and the problem's lock, which orders the ids of its subtasks."""
     assert version.package is not None
-    others = VersionFacts.objects.filter(version__problem=version.problem_id).order_by("-version__number")
-    earlier = [[Subtask(**subtask) for subtask in subtasks] for subtasks in others.values_list("subtasks", flat=True)]
-    unnamed = [Subtask("", storable(one.name), one.points, one.tests, one.inputs) for one in facts.subtasks]
-    subtasks = identify(unnamed, earlier, package=version.package.sha256)
+    unnamed = [
+        Subtask("", storable(one.name), one.points, one.tests, one.inputs, frozenset(one.each_input.values())) for one in facts.subtasks
+    ]
+    subtasks = identify(unnamed, _subtasks_of_versions(version.problem_id), package=version.package.sha256)
     VersionFacts.objects.create(
         version=version,
         time_limit_ms=facts.limits.time_ms,
@@ -58,9 +58,29 @@ def store_facts(version: ProblemVersion, facts: PackageFacts) -> None:
         needs_time_limit=facts.limits.needs_time_limit,
         tests=facts.tests,
         max_score=facts.max_score,
-        subtasks=[subtask._asdict() for subtask in subtasks],
+        subtasks=[subtask.as_stored() for subtask in subtasks],
         features=sorted(facts.features),
     )
+    _store_supplement(version, facts)
+
+
+def _store_supplement(version: ProblemVersion, facts: PackageFacts) -> None:
+    FactsSupplement.objects.create(
+        facts_id=version.id,
+        is_one_point=facts.max_score == 1 and not facts.is_pass_fail,
+        inputs=[subtask.each_input for subtask in facts.subtasks],
+    )
+
+
+def _subtasks_of_versions(problem: UUID) -> list[list[Subtask]]:
+    """Return the subtasks of each version that has facts, the newest version first."""
+    stored = VersionFacts.objects.filter(version__problem=problem).order_by("-version__number")
+    versions = []
+    for subtasks, supplied in stored.values_list("subtasks", "supplement__inputs"):
+        # Its package may not have been read again, or be read differently by now.
+        inputs = supplied if len(supplied or ()) == len(subtasks) else [{}] * len(subtasks)
+        versions.append([Subtask(**one, each_input=frozenset(each.values())) for one, each in zip(subtasks, inputs, strict=True)])
+    return versions
 
 
 def read_facts_after_commit(problem: UUID) -> None:
@@ -69,7 +89,7 @@ def read_facts_after_commit(problem: UUID) -> None:
 
 
 def fill_missing_facts(problems: Iterable[UUID] | None = None) -> int:
-    """Read the stored packages of the versions without facts, of all problems or of these. Return how many got facts.
+    """Read the stored packages of the versions that lack facts, of all problems or of these. Return how many got facts.
 
     The caller has no transaction: no lock is held while a package is read. What cannot be read now is left for the next call.
     """
@@ -100,7 +120,7 @@ def unread_versions() -> list[ProblemVersion]:
 
 
 def _without_facts() -> QuerySet[ProblemVersion]:
-    return ProblemVersion.objects.filter(facts=None, package__isnull=False, problem__problem_type__in=list(KINDS))
+    return ProblemVersion.objects.filter(facts__supplement=None, package__isnull=False, problem__problem_type__in=list(KINDS))
 
 
 def _read_stored(package: StoredFile, problem_type: str) -> PackageFacts | None:
@@ -128,7 +148,10 @@ def _store_late(version: ProblemVersion, facts: PackageFacts) -> bool:
         problem = Problem.objects.select_for_update(no_key=True).filter(id=version.problem_id).first()
         if problem is None or problem.problem_type != version.problem.problem_type:
             return False
-        if VersionFacts.objects.filter(version=version).exists():
+        if FactsSupplement.objects.filter(facts=version.id).exists():
             return False
-        store_facts(version, facts)
+        if VersionFacts.objects.filter(version=version).exists():
+            _store_supplement(version, facts)
+        else:
+            store_facts(version, facts)
     return True

@@ -156,5 +156,17 @@ VERSION_FACTS = Covered(
     label="'of ' || p.title || ', version ' || v.number",
 )
 """The highest score and the subtasks of a problem's version. The problem has a thread with its own id."""
-TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION, VERSION_FACTS]
+ONE_POINT = Covered(
+    name="one_point",
+    rows=(
+        "judging_factssupplement f JOIN judging_problemversion v ON v.id = f.facts_id AND f.is_one_point "
+        "JOIN judging_problem p ON p.id = v.problem_id"
+    ),
+    thread="v.problem_id",
+    key="v.id",
+    form=columns_form({"is_one_point": "f.is_one_point::text"}),
+    label=VERSION_FACTS.label,
+)
+"""A version whose highest score of 1 is a point of its own, and does not stand for pass-fail."""
+TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION, VERSION_FACTS, ONE_POINT]
 """Whatever an audit compares besides jobs. Other applications add theirs when they are loaded."""

@@ -1,6 +1,6 @@
 """The tables of judging. Constraints hold the rules of docs/develop/queue.md in the database, too."""
 
-from judging.models.facts import VersionFacts, facts_of
+from judging.models.facts import FactsSupplement, VersionFacts, facts_of
 from judging.models.images import ImageBlob, JudgeImage
 from judging.models.installation import Installation, Maintenance
 from judging.models.jobs import Attachment, Delivery, Job, Result, RunnerAttachment

@@ -39,6 +39,25 @@ class VersionFacts(models.Model):
         return Limits(self.time_limit_ms, self.memory_limit_bytes, tuple(self.languages), self.wants_answers, self.needs_time_limit)
 
 
+class FactsSupplement(models.Model):
+    """The facts that are read since 0.4.0. They have a row of their own, because a stored row of facts never changes.
+
+    `is_one_point` is True if the highest score of 1 is a point that the package gives, and does not stand for pass-fail.
+    `inputs` has for each subtask a digest of each test's input, by the test's number.
+    """
+
+    facts = models.OneToOneField(VersionFacts, on_delete=models.CASCADE, primary_key=True, related_name="supplement")
+    is_one_point = models.BooleanField(default=False)
+    inputs = models.JSONField(default=list)
+
+    class Meta:
+        default_permissions = ()
+        indexes = (models.Index(fields=["facts"], condition=models.Q(is_one_point=True), name="supplement_one_point"),)
+
+    def __str__(self) -> str:
+        return f"supplement to the {self.facts}"
+
+
 def facts_of(version: ProblemVersion | None) -> VersionFacts | None:
     """Return a version's facts; None if it has none."""
     return getattr(version, "facts", None)

@@ -1,7 +1,7 @@
 """PURE: which subtasks of a problem's versions are the same one. Only those combine across submissions."""
 
 import hashlib
-from collections.abc import Container, Iterator, Sequence
+from collections.abc import Container, Iterator, Mapping, Sequence
 from itertools import count
 from typing import NamedTuple
 
@@ -9,13 +9,23 @@ ID_LENGTH = 16
 
 
 class Subtask(NamedTuple):
-    """A subtask as a version's facts hold it. `inputs` is a digest of its tests' inputs."""
+    """A subtask as a version's facts hold it. `inputs` is a digest of all its tests' inputs. `each_input` has one for each test."""
 
     id: str
     name: str
     points: float | None
     tests: int = 0
     inputs: str = ""
+    each_input: frozenset[str] = frozenset()
+
+    @property
+    def content(self) -> frozenset[str]:
+        """Return all its digests. That of all inputs is among them, since an older version may have no others."""
+        return self.each_input | {self.inputs}
+
+    def as_stored(self) -> dict[str, object]:
+        """Return it as the column `subtasks` has it."""
+        return {name: value for name, value in self._asdict().items() if name != "each_input"}
 
 
 def identify(subtasks: Sequence[Subtask], earlier: Sequence[Sequence[Subtask]], *, package: str) -> list[Subtask]:
@@ -64,18 +74,45 @@ def _by_inputs(
 
 
 def _corrected(subtasks: Sequence[Subtask], earlier: Sequence[Sequence[Subtask]]) -> Iterator[tuple[int, str]]:
-    """Yield the ids of versions with the same names and points, except for a subtask whose tests were another one's."""
+    """Yield the ids of versions with the same names and points, except where tests went from one subtask to another."""
+    # Tests without points, such as the samples, can repeat any other test.
     owners: dict[str, set[str]] = {}
     for version in earlier:
         for subtask in version:
-            owners.setdefault(subtask.inputs, set()).add(subtask.id)
+            for digest in subtask.content if subtask.points != 0 else ():
+                owners.setdefault(digest, set()).add(subtask.id)
     outline = _outline(subtasks)
     for version in earlier:
         if _outline(version) != outline:
             continue
-        for position, (subtask, before) in enumerate(zip(subtasks, version, strict=True)):
-            if owners.get(subtask.inputs, set()) <= {before.id}:
+        pairs = list(zip(subtasks, version, strict=True))
+        doubtful = _exchanging(pairs, owners) | _interchangeable(pairs)
+        for position, before in enumerate(version):
+            if before.id not in doubtful:
                 yield position, before.id
+
+
+def _exchanging(pairs: Sequence[tuple[Subtask, Subtask]], owners: Mapping[str, set[str]]) -> set[str]:
+    """Return the ids of the subtasks that took another's test, or gave a test away. Each pair is a subtask now and before."""
+    content = {before.id: subtask.content for subtask, before in pairs}
+    found = set()
+    for subtask, before in pairs:
+        for digest in subtask.content if subtask.points != 0 else ():
+            former = owners.get(digest)
+            if former and before.id not in former:
+                found.add(before.id)
+                found.update(owner for owner in former if digest not in content.get(owner, ()))
+    return found
+
+
+def _interchangeable(pairs: Sequence[tuple[Subtask, Subtask]]) -> set[str]:
+    """Return the ids of the subtasks that only a number tells apart: they have equal points, and none kept a test."""
+    by_points: dict[float | None, list[str]] = {}
+    for subtask, before in pairs:
+        is_numbered = subtask.name.rpartition("/")[2].isdigit()
+        if is_numbered and subtask.content.isdisjoint(before.content):
+            by_points.setdefault(subtask.points, []).append(before.id)
+    return {id_ for ids in by_points.values() if len(ids) > 1 for id_ in ids}
 
 
 def _outline(subtasks: Sequence[Subtask]) -> list[tuple[str, float | None]]:

@@ -24,7 +24,7 @@ from contests.submissions.erase import erase_participant
 from judging import queue, rejudging, sql
 from judging.ledger.audit import Scope, audit, thread_state
 from judging.ledger.replay import Kind
-from judging.models import Audit, AuditScope, LedgerRecord, ProblemVersion, RejudgingItem, Submission, VersionFacts
+from judging.models import Audit, AuditScope, FactsSupplement, LedgerRecord, ProblemVersion, RejudgingItem, Submission, VersionFacts
 from judging.queue.run_rejudgings import work_off
 from judging.rejudging import Wanted
 from judging.text import instant
@@ -114,6 +114,7 @@ def test_an_audit_names_any_column_that_results_are_computed_from(finished, stud
     rulings.disqualify(Participant.objects.get().id, by="user:1", reason="copied")
     subtasks = [{"id": "all", "name": "all", "points": 10}]
     VersionFacts.objects.create(version=ProblemVersion.objects.get(), tests=1, max_score=10, subtasks=subtasks)
+    FactsSupplement.objects.create(facts=VersionFacts.objects.get(), is_one_point=True)
     part = {"activity": finished.activity, "round": finished.activity.rounds.get()}
     WindowLength.objects.create(**part, minutes=300)
     LatePeriod.objects.create(**part, percent_per_day=10, days=3)

@@ -70,6 +70,15 @@ def stored(*contents):
         ("a:50:x | a:50:x b:50:x", "1a new"),
         ("a:30:x b:70:y | a:100:z | a:30:x b:70:y", "1a 1b"),
         ("a:50:x | a:50:y | a:50:x b:50:y", "1a new"),
+        ("1:50:p,q 2:50:x,y | 1:50:x,y,z 2:50:p,q,r", "new new"),
+        ("1:50:p,q 2:50:x,y | 1:50:p,q,r 2:50:x,z", "11 12"),
+        ("1:50:p,q 2:50:x,y | 1:50:z 2:50:p,q,r", "new new"),
+        ("1:50:p,q 2:50:x,y | 1:50:p,r 2:50:x,y,p", "11 new"),
+        ("1:30:p 2:70:p,x | 1:30:p,q 2:70:p,q,x", "11 12"),
+        ("1:50:p 2:50:x | 1:50:y 2:50:q", "new new"),
+        ("1:50:p 2:50:x | 1:50:p 2:50:y", "11 12"),
+        ("1:50:p 2:50:x | 1:50:q 2:50:x | 1:50:z 2:50:p,r", "new new"),
+        ("s:0:a 1:50:p,q 2:50:x | s:0:q 1:50:p,a 2:50:x", "1s 11 12"),
     ],
 )
 def test_a_subtask_inherits_an_id_only_if_it_is_the_same_one(history, last):
@@ -77,7 +86,7 @@ def test_a_subtask_inherits_an_id_only_if_it_is_the_same_one(history, last):
     versions = []
     for number, version in enumerate(history.split("|")):
         parts = [subtask.split(":") for subtask in version.split()]
-        subtasks = [Subtask("", name, float(points), 1, inputs) for name, points, inputs in parts]
+        subtasks = [Subtask("", name, float(points), 1, inputs, frozenset(inputs.split(","))) for name, points, inputs in parts]
         versions.insert(0, identify(subtasks, versions, package=str(number)))
 
     origins = {subtask.id: f"1{subtask.name}" for subtask in versions[-1]}

@@ -17,12 +17,15 @@ from contests.publishing.results import results
 from contests.publishing.standings import as_version_2, basis_of
 from contests.scoreboard.board import board_of
 from contests.scoreboard.worth import problems_of
+from contests.standings.check import check
 from contests.standings.compute import Scoring
+from contests.standings.proved import read_ledger
 from contests.standings.published import table_of
 from contests.submissions.submit import submit
 from judging import queue, rejudging
 from judging.files.facts import fill_missing_facts
-from judging.models import Submission, VersionFacts
+from judging.ledger.audit import audit
+from judging.models import AuditResult, FactsSupplement, Submission, VersionFacts
 from judging.queue import SourceFile
 from runners.database import database_now
 from tests import factories
@@ -137,6 +140,46 @@ def test_results_shrink_with_a_problem_before_anything_is_rejudged():
 
     assert olympiad.points == {"Otters": 10, "Voles": 4}
     assert [problem.worth for problem in problems_of([olympiad.problem]).values()] == [10]
+
+
+def test_a_problem_of_one_point_gives_one_point_also_after_it_has_grown():
+    olympiad = Olympiad(with_subtasks(small=1))
+    sent = olympiad.scores(olympiad.otters, 1, most=1)
+    assert olympiad.points == {"Otters": 1, "Voles": 0}
+    assert [problem.worth for problem in problems_of([olympiad.problem]).values()] == [1]
+
+    olympiad.replace(with_subtasks(small=1, large=1))
+
+    assert olympiad.points == {"Otters": 1, "Voles": 0}
+    assert "1 of 2" in words(olympiad.jury.get(f"/admin/judging/submission/{sent.id}/change/", follow=True))
+
+    olympiad.replace(PASS_FAIL)
+    assert olympiad.points == {"Otters": 100, "Voles": 0}
+
+
+def test_an_upgrade_names_who_had_a_hundred_points_for_one_and_published_results_still_check(settings, tmp_path):
+    settings.PUBLISH_PROVED = False
+    olympiad = Olympiad(with_subtasks(small=1))
+    FactsSupplement.objects.all().delete()
+    olympiad.scores(olympiad.otters, 1, most=1)
+    Activity.objects.update(public=True, closes_at=database_now())
+    old = publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=[publishing.Override.OPEN])
+    PointsCorrection.objects.create(assignment=olympiad.problem, changes=[], awaits_one_point=True)
+    assert olympiad.points["Otters"] == 100
+
+    fill_missing_facts()
+
+    assert compare_points() == [olympiad.contest]
+    assert "The upgrade corrected points on A. Otters from 100 to 1. Its package gives 1 point" in olympiad.overview
+    assert publishing.superseded(old) == ""
+    new = publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=[publishing.Override.OPEN])
+    export = tmp_path / "ledger.jsonl"
+    export.write_bytes(Client().get("/contests/olympiad/results/ledger.jsonl").getvalue())
+    for publication, points in ((old, "100.0"), (new, "1.0")):
+        document = json.loads(publication.document)
+        assert document["standings"][0]["score"] == points
+        check(document, read_ledger(export), {})
+    assert audit().result == AuditResult.EQUAL
 
 
 def test_points_by_hand_follow_the_points_of_a_pass_fail_problem():

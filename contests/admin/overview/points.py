@@ -7,6 +7,7 @@ from django.urls import reverse
 
 from contests.admin.overview.matter import Line
 from contests.models import Activity, PointsCorrection
+from contests.scoreboard.facts import present_points
 from contests.standings.points import format_points
 from judging.text import many
 
@@ -15,12 +16,14 @@ NAMED_TEAMS = 3
 
 def points_matters(contest: Activity, _now: datetime) -> Iterator[Line]:
     """Yield a line for each such problem, until the jury has rejudged it or published the results again."""
-    corrections = PointsCorrection.objects.filter(assignment__round__activity=contest, changes__isnull=False)
+    corrections = PointsCorrection.objects.filter(assignment__round__activity=contest, changes__isnull=False).exclude(changes=[])
     for correction in corrections.select_related("assignment").order_by("assignment"):
         if _is_settled(contest, correction):
             continue
         letter = correction.assignment.slug
         advice = "Rejudge it, so that all subtasks combine."
+        if present_points([correction.assignment])[str(correction.assignment.lane_id)].one_point_versions:
+            advice = "Its package gives 1 point, which counted as a whole pass-fail problem. If it must give more, edit it and rejudge it."
         if contest.publications.exists():
             advice += " The published results have the old points: publish them again."
         yield Line(

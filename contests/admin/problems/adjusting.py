@@ -24,8 +24,8 @@ from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
-from contests.standings.points import PASS_FAIL
-from judging.models import ProblemVersion, facts_of, present_version
+from contests.scoreboard.facts import version_points
+from judging.models import ProblemVersion, present_version
 from runners.database import database_now
 
 
@@ -36,10 +36,12 @@ def already(letter: str, part: Round, *, but: UUID) -> str:
 
 
 def _has_own_points(version: ProblemVersion | None) -> bool:
-    if facts := facts_of(version):
-        return facts.max_score != PASS_FAIL
+    if version is None:
+        return False
+    if facts := version_points([version.id]).get(str(version.id)):
+        return not facts.is_pass_fail
     # Its facts may be yet to come.
-    return version is not None and statement_of(version).has_own_points
+    return statement_of(version).has_own_points
 
 
 def _seconds_field(**options: Any) -> forms.DecimalField:

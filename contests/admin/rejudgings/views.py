@@ -164,15 +164,15 @@ def page(request: HttpRequest, viewer: Viewer, batch: UUID) -> HttpResponse:
 def _in_points(changes: list[Change], attempts: tuple[Attempts, Attempts], board: Board) -> list[Change]:
     """Return the changes with the points that each verdict gives in place of the runners' scores."""
     jobs = [jobs.get(change.submission.id) for change in changes for jobs in attempts]
-    maxima: dict[UUID | None, float | None] = dict(
-        Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score")
-    )
+    results = Result.objects.filter(job__in=[job for job in jobs if job]).values_list("job", "max_score", "job__version")
+    scales: dict[UUID | None, tuple[float | None, UUID | None]] = {job: (most, version) for job, most, version in results}
 
     def converted(verdict: Verdict, submission: Submission, jobs: Attempts) -> Verdict:
         problem = board.problems.get(str(submission.lane_id))
         if problem is None or verdict.score is None:
             return verdict
-        return replace(verdict, score=problem.points_for(verdict.score, maxima.get(jobs.get(submission.id))))
+        max_score, version = scales.get(jobs.get(submission.id), (None, None))
+        return replace(verdict, score=problem.points_for(verdict.score, max_score, version=version))
 
     old, new = attempts
     return [replace(one, old=converted(one.old, one.submission, old), new=converted(one.new, one.submission, new)) for one in changes]

@@ -62,7 +62,7 @@ class SetVerdict(Reason):
         """
         facts = self.version.facts
         if facts is not None:
-            return [] if facts.max_score == PASS_FAIL else [subtask.points for subtask in facts.subtasks]
+            return [] if facts.is_pass_fail else [subtask.points for subtask in facts.subtasks]
         results = Result.objects.filter(submission__lane=self.row.lane_id, job__version=self._version_id)
         newest = results.exclude(verdict__in=["", *FREE]).exclude(max_score=PASS_FAIL).order_by("-created_at")
         for props in newest.values_list("props", flat=True)[:20]:

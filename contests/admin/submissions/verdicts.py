@@ -40,7 +40,7 @@ def state_of(sent: ContestSubmission, problem: Problem | None, *, now: datetime)
     if sent.verdict is None:
         return judged_state_of(sent, problem, now=now)
     result = counting_result(sent)
-    part = _part_of_points(sent.score, sent.max_score, problem, by_hand=sent.by_hand)
+    part = _part_of_points(sent.score, sent.max_score, problem, by_hand=sent.by_hand, version=sent.version_id)
     shown = _verdict(sent.verdict, part, result.props if result else "")
     if sent.by_hand:
         return replace(shown, icon="gavel", more=f"{part}, set by hand" if part else "set by hand")
@@ -66,7 +66,9 @@ def judged_state_of(sent: ContestSubmission, problem: Problem | None, *, now: da
 
 def verdict(result: Result, problem: Problem | None = None) -> Shown:
     """Return what a runner said, with the points that it gives for a `problem`."""
-    return _verdict(result.verdict, _part_of_points(result.score, result.max_score, problem), result.props)
+    # The job may cost a query, and its version matters to few problems.
+    version = result.job.version_id if problem and problem.one_point_versions else None
+    return _verdict(result.verdict, _part_of_points(result.score, result.max_score, problem, version=version), result.props)
 
 
 def _verdict(word: str, part_of_points: str, props: str) -> Shown:
@@ -82,13 +84,15 @@ def _verdict(word: str, part_of_points: str, props: str) -> Shown:
     return Shown(short, "bad", "close", f"test {test}" if test else "")
 
 
-def _part_of_points(score: float | None, max_score: float | None, problem: Problem | None, *, by_hand: bool = False) -> str:
+def _part_of_points(
+    score: float | None, max_score: float | None, problem: Problem | None, *, by_hand: bool = False, version: object
+) -> str:
     """Return points in words, unless they are none or all. Without a problem they are the score as it was given."""
     if not score:
         return ""
     if problem is None:
         return points_of(score, max_score) if max_score and score != max_score else ""
-    points = problem.points_for(score, max_score, by_hand=by_hand)
+    points = problem.points_for(score, max_score, by_hand=by_hand, version=version)
     return "" if points == problem.worth else points_of(points, problem.worth)
 
 

@@ -17,14 +17,13 @@ from contests.problems.statements.cache import Download
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import Sample, has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import Text, fill_in_constants, texts_in, usable_files
-from contests.standings.points import PASS_FAIL
 from contests.tasks import scratch
 from judging.files import blob_name
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.packages.examples import promised_by
-from runners.agent.packages.facts import Limits, limits_of_package
+from runners.agent.packages.facts import Limits, is_pass_fail, limits_of_package
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
 
@@ -196,9 +195,9 @@ def _limits(package: Any) -> Statement:
 
 def _with_scoring(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
-        return replace(statement, has_own_points=package.max_score != PASS_FAIL, has_partial_points=metadata.scoring)
+        return replace(statement, has_own_points=not is_pass_fail(package), has_partial_points=metadata.scoring)
     with_points = [subtask for subtask in package.subtasks if subtask.points]
-    return replace(statement, has_own_points=package.max_score != PASS_FAIL, has_partial_points=len(with_points) > 1)
+    return replace(statement, has_own_points=not is_pass_fail(package), has_partial_points=len(with_points) > 1)
 
 
 def _with_programs(statement: Statement, package: Any) -> Statement:

@@ -3,18 +3,20 @@
 import hashlib
 import json
 import math
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Mapping
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import IO, Any
 
-from runners.agent.judging.judgement import NO_FILE, Test
+from runners.agent.judging.judgement import NO_FILE, Subtask, Test
 from runners.agent.packages.features import YAML_AS_WRITTEN, features_of_generation
 from runners.agent.packages.generations import generation_of_unpacked
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.package import Package as IcpcPackage
 from runners.agent.packages.icpc.problem_file import read_problem_file
 from runners.agent.packages.standard_io.package import Package as StandardPackage
+
+SHORT_DIGEST = 16
 
 
 @dataclass(frozen=True, slots=True)
@@ -69,6 +71,8 @@ class SubtaskFacts:
     points: float | None
     tests: int
     inputs: str
+    each_input: dict[int, str] = field(default_factory=dict, hash=False)
+    """A short digest of each test's input, by the test's number."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +83,8 @@ class PackageFacts:
     max_score: float | None
     subtasks: tuple[SubtaskFacts, ...]
     features: frozenset[str]
+    is_pass_fail: bool = False
+    """True if the package gives no points of its own. Its `max_score` is then 1."""
 
     @property
     def tests(self) -> int:
@@ -94,11 +100,17 @@ def facts_of_package(package: object, archive: Path | IO[bytes]) -> PackageFacts
         features |= package.declared.features
         if read_problem_file(package.root).is_corrected:
             features |= {YAML_AS_WRITTEN}
-    subtasks = tuple(
-        SubtaskFacts(subtask.name, _bound(subtask.points), len(subtask.tests), _digest_of_inputs(subtask.tests))
-        for subtask in package.subtasks
-    )
-    return PackageFacts(limits_of_package(package), _bound(package.max_score), subtasks, features)
+    subtasks = tuple(_facts_of_subtask(subtask) for subtask in package.subtasks)
+    return PackageFacts(limits_of_package(package), _bound(package.max_score), subtasks, features, is_pass_fail(package))
+
+
+def is_pass_fail(package: object) -> bool:
+    """Return True if a package gives no points of its own."""
+    if isinstance(package, IcpcPackage):
+        return not package.metadata.scoring
+    assert isinstance(package, StandardPackage)
+    # config.yml has no word for it. A single group of 1 point is how such packages say it.
+    return [subtask.points for subtask in package.subtasks if subtask.points] == [1]
 
 
 def limits_of_package(package: object) -> Limits:
@@ -119,9 +131,11 @@ def _bound(points: float) -> float | None:
     return points if math.isfinite(points) else None
 
 
-def _digest_of_inputs(tests: Iterable[Test]) -> str:
-    digests = sorted({_digest_of_input(test) for test in tests})
-    return hashlib.sha256("".join(digests).encode()).hexdigest()
+def _facts_of_subtask(subtask: Subtask) -> SubtaskFacts:
+    digests = {test.number: _digest_of_input(test) for test in subtask.tests}
+    of_all = hashlib.sha256("".join(sorted(set(digests.values()))).encode()).hexdigest()
+    each_input = {number: digest[:SHORT_DIGEST] for number, digest in digests.items()}
+    return SubtaskFacts(subtask.name, _bound(subtask.points), len(subtask.tests), of_all, each_input)
 
 
 def _digest_of_input(test: Test) -> str:

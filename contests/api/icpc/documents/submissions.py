@@ -98,7 +98,7 @@ def _outcome(view: View, row: ContestSubmission, attempt: Attempt, problem: Prob
     if attempt.ended_at is None:
         return {}
     code = _type(view, attempt.verdict)
-    points = problem.points_for(attempt.score or 0, attempt.max_score, by_hand=attempt.by_hand)
+    points = problem.points_for(attempt.score or 0, attempt.max_score, by_hand=attempt.by_hand, version=attempt.version)
     lateness = row.lateness(view.setup.rules, view.setup.start)
     return without_nulls(
         judgement_type_id=code,
