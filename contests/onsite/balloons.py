@@ -7,6 +7,7 @@ from uuid import UUID
 from contests.access import EVERYTHING, Feedback, is_frozen, withheld_parts
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
 from contests.models.options import is_class
+from contests.problems.letters import named
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.standings.compute import ACCEPTED
 from judging.errors import NotFound
@@ -106,7 +107,7 @@ def take_back(contest: Activity, *, team: UUID, letter: str) -> None:
 
 def _found(contest: Activity, team: UUID, letter: str) -> tuple[Participant, Assignment]:
     place = Participant.objects.filter(activity=contest, id=team).first()
-    problem = Assignment.objects.filter(round__activity=contest, slug=letter).first()
+    problem = Assignment.objects.filter(named(letter), round__activity=contest).first()
     if place is None or problem is None:
         raise NotFound
     return place, problem

@@ -13,8 +13,10 @@ from contests import clarifications
 from contests.models import Activity, Assignment, Clarification
 from contests.models.clarifications import Category
 from contests.models.options import is_class
+from contests.problems.letters import is_named, letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.refusals import unsent, words_for_teams
+from contests.site.submit import GONE
 from contests.site.viewer import Viewer, viewer_of
 from contests.site.wording import translated
 from judging.errors import Refusal
@@ -28,10 +30,13 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     if viewer.team is None:
         raise Http404
-    topics = topics_in(viewer.contest, [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)])
-    about = request.POST.get("about") or request.GET.get("about", "")
+    tasks = [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)]
+    topics = topics_in(viewer.contest, tasks)
+    about = _about(request, tasks)
     refused = ""
-    if request.method == "POST":
+    if about is None:
+        refused = str(GONE)
+    elif request.method == "POST":
         try:
             topic = topics.get(about, clarifications.Topic(""))
             clarifications.ask(viewer.team, request.POST.get("question", ""), about=topic.about, category=topic.category)
@@ -44,12 +49,21 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
         "clarifications": clarifications.seen_by(viewer.team, viewer.timetable),
         "topics": topics.items(),
         "about": about,
+        "letters": letters_of(tasks),
         "question": request.POST.get("question", ""),
         "refused": refused,
         "tab": "clarifications",
         **unread(viewer),
     }
     return render(request, "site/clarifications.html", context, status=422 if refused else 200)
+
+
+def _about(request: HttpRequest, tasks: list[Assignment]) -> str | None:
+    """Return the present value of the topic that the request means. None if its form offered a problem that is no longer there."""
+    if chosen := request.POST.get("about"):
+        return present_letters(request.POST.get("letters", ""), tasks).get(chosen, chosen)
+    linked = request.GET.get("about", "")
+    return next((task.slug for task in tasks if is_named(task, linked)), linked)
 
 
 def topics_in(contest: Activity, tasks: Iterable[Assignment]) -> dict[str, clarifications.Topic]:

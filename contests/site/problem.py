@@ -1,17 +1,21 @@
 """A problem as a team reads it, with the form beside it."""
 
+import hashlib
 from collections.abc import Iterable
 from typing import IO, Any
 
 from django.core.files.storage import default_storage
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
-from django.shortcuts import render
+from django.shortcuts import redirect, render
+from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
 from contests.clarifications import latest_for
 from contests.models import Assignment
 from contests.problems.joined_pdf import joined
+from contests.problems.letters import is_named
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
@@ -44,6 +48,14 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
     """Show a problem. Nobody but the jury sees it before the start, at any address."""
     viewer = _viewer(request, slug)
     task = _task(viewer, letter)
+    # A team that edits an old program finds it in the form.
+    edited = request.GET.get("edit")
+    program = ("", "")
+    if edited and viewer.team:
+        lane, program = program_of(viewer, edited)
+        if lane != task.lane_id:
+            # The link was made before the letters changed.
+            return redirect(reverse("problem", args=[slug, _task(viewer, str(lane)).slug], query=request.GET))
     view = statement_view(request, viewer.problem_set, task)
     viewer = viewer.looking_at(str(task.round_id))
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
@@ -57,13 +69,20 @@ def page(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
         "translations": view.translations,
         "translation": view.translation,
         "language_query": f"?language={view.translation.language}" if view.translation and len(view.translations) > 1 else "",
-        "layout": layout_of(view, slug, letter),
+        "layout": layout_of(view, slug, task.slug),
         "tab": "contest" if viewer.team else "problems",
     }
-    # A team that edits an old program finds it in the form.
-    edited = request.GET.get("edit")
-    program = program_of(viewer, edited) if edited and viewer.team else ("", "")
+    context["own_address"] = reverse("problem", args=[slug, str(task.lane_id)]) + context["language_query"]
+    text = render_to_string("site/statement.html", context)
+    context |= {"text": text, "edition": _edition(task, view, text)}
     return render(request, "site/problem.html", context | _own(viewer, task, board, program))
+
+
+def _edition(task: Assignment, view: StatementView, text: str) -> str:
+    """Return a digest of all that a team reads of a problem. An open page that finds another one says that the problem has changed."""
+    files = [*view.statement.attachments, *(one.pdf for one in view.translations if one.pdf)]
+    shown = task.slug, view.title, view.statement.seconds, view.statement.megabytes, text, [file.path for file in files]
+    return hashlib.sha256(repr(shown).encode()).hexdigest()[:16]
 
 
 @require_safe
@@ -156,7 +175,7 @@ def _viewer(request: HttpRequest, slug: str) -> Viewer:
 
 
 def _task(viewer: Viewer, letter: str) -> Assignment:
-    found = next((task for task in viewer.assignments if task.slug == letter), None)
+    found = next((task for task in viewer.assignments if is_named(task, letter)), None)
     if found is None:
         raise Http404
     return found

@@ -101,14 +101,14 @@ def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseB
     return saved(kept.file, name=kept.file_name)
 
 
-def program_of(viewer: Viewer, submission: str) -> tuple[str, str]:
-    """Return the text and the language of a program that the team has sent. Raises Http404 for any other, and if it cannot be edited."""
+def program_of(viewer: Viewer, submission: str) -> tuple[UUID, tuple[str, str]]:
+    """Return the lane of a program that the team has sent, and its text and language. Raises Http404 unless the team can edit it."""
     asked = _id(submission)
     found = one_of(_sent(viewer), asked) if asked else None
     program = next(iter(_programs(found)), None) if found else None
     if found is None or program is None or not program.can_edit:
         raise Http404
-    return program.text, found.language
+    return found.lane_id, (program.text, found.language)
 
 
 def _programs(found: ContestSubmission) -> list[Program]:

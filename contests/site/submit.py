@@ -16,6 +16,7 @@ from django.utils.translation import gettext_lazy, gettext_noop
 from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
 from contests.models.options import ContestKind
+from contests.problems.letters import letters_of, present_letters
 from contests.problems.offered import ANSWERS
 from contests.problems.starter_code import starter_code
 from contests.site.languages import ANOTHER, endings, guessed, name_of
@@ -37,6 +38,7 @@ from runners.keys import new_id
 
 NOT_OFFERED = gettext_noop("This language is not offered in this contest.")
 NONE_OFFERED = gettext_noop("This problem takes none of the offered languages. Tell the jury.")
+GONE = gettext_lazy("Not sent: this problem is no longer there. Nothing that you typed is lost.")
 SHORTEST_WORD = 3
 """So many letters must a file's name share with a title."""
 
@@ -52,6 +54,8 @@ class SubmitForm(forms.Form):
     key = forms.CharField(widget=HiddenInput, max_length=64)
     # The letter of the problem's page that the form stands on: the team is led back to it.
     page = forms.CharField(widget=HiddenInput, max_length=64, required=False)
+    # What the letters in `problem` and `page` stood for when the form was made.
+    letters = forms.CharField(widget=HiddenInput, required=False)
     file_name = forms.CharField(widget=HiddenInput, max_length=255, required=False)
     # The question that the form has asked the team: sending the same again means yes.
     asked = forms.CharField(widget=HiddenInput, max_length=160, required=False)
@@ -70,11 +74,26 @@ class SubmitForm(forms.Form):
         self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows(task.round, at=viewer.now)}
         self.languages = problems.languages
         self.versions = problems.versions
+        self.initial["letters"] = letters_of(self.tasks.values())
+        self._present_letters: dict[str, str | None] = {}
+        self._is_gone = False
+        if self.is_bound:
+            self._follow_letters()
         if len(self.tasks) == 1:
             self.initial["problem"] = next(iter(self.tasks))
         self.fields["problem"].choices = [("", "–"), *((slug, _label(viewer, task)) for slug, task in self.tasks.items())]  # type: ignore[attr-defined]  # noqa: RUF001
         self.taken = {letter: problems.languages_by_letter[letter] for letter in self.tasks}
         self._offer_languages()
+
+    def _follow_letters(self) -> None:
+        """Put the present letters in the place of those that the sending page had."""
+        self._present_letters = present_letters(self.data.get("letters", ""), self.tasks.values())
+        problem, page = (self._present_letter(self.data.get(name, "")) for name in ("problem", "page"))
+        self._is_gone = problem is None
+        self._show(problem=problem or "", page=page or "", letters=self.initial["letters"])
+
+    def _present_letter(self, letter: str) -> str | None:
+        return self._present_letters.get(letter, letter)
 
     def _offer_languages(self) -> None:
         """List the languages of the chosen problem. The page's script lists them anew for another, and guesses from a file's name."""
@@ -154,7 +173,7 @@ class SubmitForm(forms.Form):
         """Ask before sending what is probably a mistake. The team says yes by submitting once more."""
         task, sources = given["task"], given["sources"]
         text = "\0".join(decode(source.content)[0] for source in sources).replace("\r\n", "\n")
-        doubt = f"{task.slug} {hashlib.sha256(text.encode()).hexdigest()}"
+        doubt = f"{task.lane_id} {hashlib.sha256(text.encode()).hexdigest()}"
         if given["asked"] == doubt or is_repeat(self.team, task, given["key"]):
             return
         meant = self._named_for(given["name"])
@@ -197,12 +216,18 @@ class SubmitForm(forms.Form):
 
         The first word of a title is enough if no other title begins with it. The page's script guesses alike.
         """
-        letter = next((slug for slug in self.tasks if re.match(rf"{re.escape(slug)}(?![a-z])", name, re.IGNORECASE)), "")
+        known = self._present_letters or self.tasks
+        letter = next((slug for slug in known if re.match(rf"{re.escape(slug)}(?![a-z])", name, re.IGNORECASE)), "")
+        if letter:
+            return self._present_letter(letter) or ""
         first = _first_word(name)
         titled = [slug for slug, task in self.tasks.items() if len(first) >= SHORTEST_WORD and _first_word(task.problem.title) == first]
-        return letter or (titled[0] if len(titled) == 1 else "")
+        return titled[0] if len(titled) == 1 else ""
 
     def _task(self, given: dict[str, Any], name: str) -> Assignment | None:
+        if self._is_gone:
+            self.add_error("problem", GONE)
+            return None
         slug = given.get("problem") or self._named_for(name)
         if slug not in self.tasks:
             self.add_error("problem", _("Choose the problem."))

@@ -10,6 +10,7 @@ from django.utils.translation import get_language
 
 from contests.site.live.fingerprints import STORED, own_fingerprint, setup_fingerprint
 from contests.site.live.subscription import PageKind, board_parameters
+from contests.templatetags.addresses import address_of
 
 register = template.Library()
 
@@ -28,8 +29,11 @@ def stream(context: Any) -> str:
     parameters = {"kind": kind.value, "language": get_language()}
     if kind.is_board:
         parameters |= board_parameters(request.GET)
-    if kind is PageKind.PROBLEM:
-        parameters["letter"] = route.kwargs["letter"]
+    addresses = ""
+    if kind is PageKind.PROBLEM and (balloon := context.get("balloon")):
+        parameters["problem"] = balloon.id
+        by_id, by_letter = (address_of("problem", viewer.contest.slug, name) for name in (balloon.id, balloon.letter))
+        addresses = format_html(' data-self="{}" data-path="{}"', by_id, by_letter)
     if viewer.part_id:
         parameters["part"] = viewer.part_id
     setup = own = ""
@@ -37,11 +41,12 @@ def stream(context: Any) -> str:
         setup = setup_fingerprint(viewer, stored.setup)
         own = own_fingerprint(viewer, stored.sent.get(request.user.pk, []))
     return format_html(
-        '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}" data-setup="{}" data-own="{}" hidden></div>',
+        '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}" data-setup="{}" data-own="{}"{} hidden></div>',
         reverse("events", args=[viewer.contest.slug]),
         urlencode(parameters),
         kind.value,
         viewer.stage,
         setup,
         own,
+        addresses,
     )

@@ -71,7 +71,7 @@ def test_the_original_becomes_a_new_version_and_the_rejudging_is_offered(contest
     assert (version.number, version.facts.max_score, version.facts.time_limit_ms, version.problem.title) == (2, 100, 3000, "Renamed")
     assert (version.origin.revision, version.origin.original.name) == (2, "sum.zip")
     assert "Earlier verdicts of A stay until it is rejudged." in words(after)
-    assert f"{OVERVIEW}rejudge/?problem=A" in attributes(after, "a[hx-get]", "hx-get")
+    assert f"{OVERVIEW}rejudge/?problem={assignment.lane_id}" in attributes(after, "a[hx-get]", "hx-get")
     assert WRONG not in words(director.get(OVERVIEW))
     assert "does not need another conversion" in words(director.post(dialog_of(assignment)))
     assert present_version(assignment) == version

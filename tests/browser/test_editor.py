@@ -3,9 +3,9 @@
 import pytest
 from playwright.sync_api import expect
 
-from contests.models import ContestOptions
+from contests.models import Assignment, ContestOptions
 from judging.models import Submission
-from tests.support.browser import PASSWORD, PHONE, contest, log_in
+from tests.support.browser import PASSWORD, PHONE, come_back_to, contest, log_in
 from tests.support.site import cup  # noqa: F401 - a fixture
 
 __all__ = ["contest"]
@@ -194,3 +194,30 @@ def test_a_team_that_sends_a_file_loads_neither_the_editor_nor_a_key(visit, cont
 
     page.get_by_label("Code").click()
     expect(page.locator(".cm-content")).to_be_focused()
+
+
+def test_an_open_page_follows_its_problem_and_keeps_the_code(visit, shoot, lesson):
+    lesson.new_version({"statement/problem.en.txt": b"Add."})
+    page = visit(PHONE, refused="404")
+    log_in(page)
+    opened(page).fill(PROGRAM)
+    wait_for_draft(page)
+
+    lesson.new_version({"statement/problem.en.txt": b"Subtract."})
+    Assignment.objects.update(slug="C")
+    come_back_to(page)
+
+    expect(page.locator(".statement")).to_contain_text("Subtract.")
+    expect(page.locator("#changed")).to_be_visible()
+    expect(page.get_by_role("button", name="Submit to C")).to_be_visible()
+    holds(page, PROGRAM)
+    shoot(page, "problem-changed")
+    page.reload()
+    holds(page, PROGRAM)
+    assert page.url.endswith("/problems/C")
+
+    Assignment.objects.all().delete()
+    come_back_to(page)
+
+    expect(page.locator("#gone")).to_be_visible()
+    holds(page, PROGRAM)

@@ -121,7 +121,7 @@ class Cup:
         """Replace the problem's package, by one with these statements if there are any."""
         problem = Problem.objects.get()
         content = with_statements(package("A"), files) if files else package("B")
-        ProblemVersionFactory(problem=problem, number=2, package=factories.package(content))
+        ProblemVersionFactory(problem=problem, number=problem.versions.count() + 1, package=factories.package(content))
 
     def change_verdict(self, verdict: str, *, team: Participant) -> None:
         """Let a team's only result be another, as if it had been better or worse."""

@@ -22,6 +22,7 @@ from contests.admin.shared.actions import Dialog, Said, act, actor
 from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Activity, Clarification, PersonalTime, WindowLength
+from contests.problems.letters import letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.clarifications import topics_in
 from contests.site.wording import worded
@@ -98,10 +99,20 @@ class ChangeCategory(Dialog):
     """Another category or problem for a clarification."""
 
     category = forms.ChoiceField(widget=UnfoldAdminSelectWidget)
+    letters = forms.CharField(widget=forms.HiddenInput, required=False)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
-        self.topics = topics_in(self.row.activity, assignments_of(self.row.activity))
+        problems = list(assignments_of(self.row.activity))
+        self.topics = topics_in(self.row.activity, problems)
+        self.initial["letters"] = letters_of(problems)
+        if self.is_bound:
+            chosen = self.data.get("category", "")
+            present = present_letters(self.data.get("letters", ""), problems).get(chosen, chosen)
+            if present is None:
+                self.fields["category"].error_messages["required"] = "That problem is no longer there."
+            self.data = self.data.copy()  # type: ignore[attr-defined]
+            self.data.update({"category": present or "", "letters": self.initial["letters"]})  # type: ignore[attr-defined]
         reads_titles = may(self.request.user, JURY)
         choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
         self.fields["category"].choices = choices  # type: ignore[attr-defined]

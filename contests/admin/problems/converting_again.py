@@ -46,6 +46,6 @@ def offer_rejudging(request: HttpRequest, assignment: Assignment) -> None:
         return
     text = f"Earlier verdicts of {assignment.slug} stay until it is rejudged."
     if request.user.has_perm("judging.rejudge_submission"):
-        address = reverse("jury_rejudge", args=[assignment.round.activity.slug], query={"problem": assignment.slug})
+        address = reverse("jury_rejudge", args=[assignment.round.activity.slug], query={"problem": assignment.lane_id})
         text = format_html("{} {}", text, html.ask(f"Rejudge {assignment.slug}", address))
     messages.warning(request, text)

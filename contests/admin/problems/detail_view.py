@@ -15,6 +15,7 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
 from contests.problems.hidden_output import hides_output
+from contests.problems.letters import named
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
@@ -31,10 +32,10 @@ MOST_VERSIONS = 20
 @contest_page("contests.view_assignment")
 def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     """Show a problem of this contest."""
-    task = Assignment.objects.filter(round__activity=viewer.contest, slug=letter).first()
+    task = Assignment.objects.filter(named(letter), round__activity=viewer.contest).first()
     # The drops come first. If one ended after the row was read, the page would stop refreshing with the old package.
     drops = reports_of(viewer, request.user, replacing=task.id) if task else []
-    row = next((row for row in problems.rows_of(viewer.contest) if row.balloon.letter == letter), None)
+    row = next((row for row in problems.rows_of(viewer.contest) if row.task == task), None)
     if row is None:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)

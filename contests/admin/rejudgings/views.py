@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from typing import Any
+from urllib.parse import urlencode
 from uuid import UUID
 
 from django import forms
@@ -24,6 +25,7 @@ from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
 from contests.models import Activity, Assignment, ContestSubmission, Participant
+from contests.problems.letters import named
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import penalty_time
 from contests.site.viewer import Viewer
@@ -71,6 +73,12 @@ class RejudgeHere(Reason):
 def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Ask why, then judge again what the address names: a problem's submissions, a team's, or one."""
     chosen = filters(request)
+    problem = Assignment.objects.filter(named(chosen.get("problem", "")), round__activity=viewer.contest).first()
+    address = ""
+    if problem:
+        # The dialog is sent to the problem's id, since its letter may change before that.
+        address = f"{request.path}?{urlencode(chosen | {'problem': problem.lane_id})}"
+        chosen["problem"] = problem.slug
     ids = list(narrowed(viewer, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
     form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids)
     refused = ""
@@ -86,7 +94,9 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             refused = refusal.detail
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
-    return TemplateResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids})
+    return TemplateResponse(
+        request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids, "dialog_address": address}
+    )
 
 
 def rejudgings_of(contest: Activity) -> Any:

@@ -12,8 +12,9 @@ from contests.accounts.logins import Namesakes
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
 from contests.admin.submissions.rows import rows_of
-from contests.models import Activity, Participant
+from contests.models import Activity, Assignment, Participant
 from contests.models.submissions import ContestSubmissionQuerySet
+from contests.problems.letters import named
 from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer
@@ -47,13 +48,19 @@ def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     found, sent = narrowed(viewer, request), viewer.contest.submissions.all()
     rows = page_before(found, UUID(before) if before and _is_id(before) else None, among=sent)
     chosen = filters(request)
+    # The list goes on with the same problem, and its button rejudges that one, whatever becomes of its letter.
+    balloon = next((one for one in board.balloons if chosen.get("problem") in (one.id, one.letter)), None)
+    query = urlencode(chosen | {"problem": balloon.id} if balloon else chosen)
+    if balloon:
+        chosen["problem"] = balloon.letter
     facts = {
         "rows": rows_of(rows, board, now=viewer.now),
         "balloons": board.balloons,
         "kinds": KINDS.items(),
         "chosen": chosen,
         "form": MoreFilters(chosen, viewer.contest),
-        "query": urlencode(chosen),
+        "query": query,
+        "live_address": f"{request.path}?{query}" if balloon else "",
         "is_first": not before,
         "before": rows[-1].id if len(rows) == PAGE else None,
         "rejudge": f"Rejudge {chosen['problem']}" if set(chosen) == {"problem"} else "Rejudge these",
@@ -70,8 +77,8 @@ def filters(request: HttpRequest) -> dict[str, str]:
 def narrowed(viewer: Viewer, request: HttpRequest) -> ContestSubmissionQuerySet:
     """Return the submissions that the address asks for, newest first."""
     found, chosen = submissions_in(viewer.contest, author=None, evidence=True), filters(request)
-    if letter := chosen.get("problem"):
-        found = found.filter(assignment__slug=letter)
+    if problem := chosen.get("problem"):
+        found = found.filter(lane__in=Assignment.objects.filter(named(problem), round__activity=viewer.contest).values("lane"))
     if words := chosen.get("q"):
         found = found.filter(_fits(viewer.contest, words))
     return found.filter(_FILTERS.get(chosen.get("kind", ""), Q()), MoreFilters(chosen, viewer.contest).condition())

@@ -33,7 +33,9 @@ WITH contest AS MATERIALIZED (
         md5(concat_ws('/', a, {SERVER_RUN},
             (SELECT o FROM contests_contestoptions o WHERE o.activity_id = a.id),
             (SELECT string_agg(i::text, ',' ORDER BY i.id) FROM contests_interruption i WHERE i.activity_id = a.id),
-            (SELECT string_agg(concat(task, p.title, (SELECT count(*) FROM judging_problemversion v WHERE v.problem_id = p.id)),
+            (SELECT string_agg(concat(task, p.title, (SELECT count(*) FROM judging_problemversion v WHERE v.problem_id = p.id),
+                        (SELECT l.config FROM judging_lane l WHERE l.id = task.lane_id),
+                        ARRAY(SELECT s.file_id FROM contests_statementpdf s WHERE s.assignment_id = task.id ORDER BY s.language)),
                     ',' ORDER BY task.id)
                 FROM contests_round r JOIN contests_assignment task ON task.round_id = r.id JOIN judging_problem p ON p.id = task.problem_id
                 WHERE r.activity_id = a.id))) AS setup

@@ -7,6 +7,7 @@ from typing import Any
 from django.template.loader import render_to_string
 
 from contests.models import Clarification, Participant, Publication
+from contests.problems.letters import is_named
 from contests.scoreboard.board import Board
 from contests.site import scoreboard
 from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for
@@ -159,7 +160,7 @@ class PageRenderer:
             self._add_place(own, board)
             self._parts |= self._shared("solvers", lambda: self._solvers(board))
         elif kind is PageKind.PROBLEM:
-            about = [row for row in own.clarifications if row.about and row.about.slug == self._wanted.letter]
+            about = [row for row in own.clarifications if row.about and is_named(row.about, self._wanted.problem)]
             self._add_clarifications(own, about[:SHOWN])
             self._add_solved_by(board)
         elif kind is PageKind.CLARIFICATIONS:
@@ -194,7 +195,7 @@ class PageRenderer:
 
     def _add_solved_by(self, board: Board) -> None:
         for balloon, solvers in board.head:
-            if balloon.letter == self._wanted.letter:
+            if self._wanted.problem in (balloon.id, balloon.letter):
                 context = {"solvers": solvers, "teams": board.teams}
                 self._parts["solved-by"] = self._part("site/solved_by.html", (solvers, board.teams), context)
 

@@ -47,13 +47,13 @@ class Reader(NamedTuple):
 
 
 class Subscription(NamedTuple):
-    """An open page. `part` is the one whose clock it shows, `letter` is its problem's, and `query` chooses a scoreboard's rows."""
+    """An open page. `part` is the one whose clock it shows, `problem` an id or a letter. `query` chooses a scoreboard's rows."""
 
     reader: Reader
     kind: PageKind
     language: str
     part: str = ""
-    letter: str = ""
+    problem: str = ""
     query: str = ""
 
     @classmethod
@@ -65,7 +65,9 @@ class Subscription(NamedTuple):
             language = settings.LANGUAGE_CODE
         if kind.is_board:
             return cls(reader, kind, language, query=urlencode(board_parameters(parameters)))
-        return cls(reader, kind, language, part=parameters.get("part", ""), letter=parameters.get("letter", ""))
+        # The pages of earlier releases send a letter.
+        problem = parameters.get("problem") or parameters.get("letter", "")
+        return cls(reader, kind, language, part=parameters.get("part", ""), problem=problem)
 
 
 @lru_cache(maxsize=1000)

@@ -42,6 +42,7 @@ class RunForm(SubmitForm):
         # Bound only afterwards: the form then takes the problems that this process keeps, and a run only reads them.
         super().__init__(viewer)
         self.is_bound, self.data, self.files = True, data, uploads
+        self._follow_letters()
         self._viewer = viewer
 
     def _ask(self, given: dict[str, Any]) -> None:

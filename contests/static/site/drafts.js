@@ -84,6 +84,12 @@ window.Drafts = class {
     localStorage.removeItem(this.storedName(name));
   }
 
+  // A draft that has the new name already stays as it is.
+  rename(old, name) {
+    const draft = old === name ? null : this.read(old);
+    if (draft && !this.read(name) && this.write(name, draft)) this.remove(old);
+  }
+
   // Releases up to 0.3 stored plain text under CONTEST/TEAM/PAGE, until anybody logged out. Encrypt this team's, and delete all.
   adoptPlain(team) {
     for (const name of Object.keys(localStorage)) {

@@ -204,9 +204,9 @@
     fetchIfOutdated();
   }
 
-  // Return true if the page now shows what its address gives.
+  // Return true if the page now shows what its address gives. A problem's page asks by the problem's id: letters can change.
   async function fetchParts() {
-    const answer = await polls.get(location.href, etag ? { "If-None-Match": etag } : {});
+    const answer = await polls.get((page.self ?? location.pathname) + location.search, etag ? { "If-None-Match": etag } : {});
     const text = await answer?.text().catch(() => null);
     if (typeof text !== "string" || answer.status >= 500) {
       fetchBackOff.fail(pollPause(), answer?.headers.get("Retry-After"));
@@ -225,7 +225,10 @@
     // But a scoreboard must not look current.
     if (isRefused && isBoard) tell("disconnected", { heardAt });
     else heard();
+    document.getElementById("gone")?.toggleAttribute("hidden", answer.status !== 404);
     if (isRefused) return false;
+    if (now.path && now.path !== location.pathname) history.replaceState(null, "", now.path + location.search);
+    tell("fetched", fresh);
     if (now.stage !== page.stage) tell("stage");
     const isWhole = updateFrom(fresh);
     etag = isWhole ? (answer.headers.get("ETag") ?? "") : "";

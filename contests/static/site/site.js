@@ -174,7 +174,7 @@
   function remind() {
     const notice = document.getElementById("notice");
     if (!notice) return;
-    for (const id of untold.keys()) if (!document.hidden && isInView(shownHere(id))) untold.delete(id);
+    for (const id of untold.keys()) if (!document.hidden && isInView(shownHere(id) ?? document.getElementById(id))) untold.delete(id);
     const messages = [...document.querySelectorAll("#news [data-id],#commented [data-id]")];
     const message = messages.find((node) => !closed.has(node.dataset.id) && !isInView(node));
     const [id, words] = message ? [message.dataset.id, briefly(message)] : ([...untold].at(-1) ?? []);
@@ -183,7 +183,8 @@
     const link = notice.querySelector("a");
     notice.dataset.about = id;
     link.textContent = words;
-    link.href = message ? addressOf(message) : `${notice.dataset.contest}/submissions/${id}`;
+    if (message) link.href = addressOf(message);
+    else link.href = document.getElementById(id) ? `#${id}` : `${notice.dataset.contest}/submissions/${id}`;
   }
   function addressOf(message) {
     if (message.closest("#commented")) return message.querySelector("a").href;
@@ -229,7 +230,7 @@
   });
 
   // Unread answers: counted in the tab and in the page's title, and told by the browser where the team allowed it.
-  const title = document.title;
+  let title = document.title;
   const told = new Set([...document.querySelectorAll("#news [data-id]")].map((node) => node.dataset.id));
   function news() {
     const part = document.getElementById("news");
@@ -262,6 +263,19 @@
     for (const node of document.querySelectorAll("[data-notices]")) node.hidden = window.Notification?.permission !== "default";
   };
   offerNotices();
+  // live.js is about to show another statement in the place of the one that the team has read.
+  document.addEventListener("assize:fetched", ({ detail: page }) => {
+    const [shown, arriving] = [document, page].map((root) => root.querySelector(".statement[data-live]"));
+    if (!shown || !arriving || shown.dataset.id === arriving.dataset.id) return;
+    title = page.title;
+    const isBeingPrepared = shown.querySelector("[hx-get]");
+    if (isBeingPrepared) return;
+    const note = document.getElementById("changed");
+    note.hidden = false;
+    speak(note.textContent);
+    // On a phone, the editor is far below the statement.
+    untold.set(note.id, note.textContent.trim());
+  });
   document.addEventListener("assize:arriving", ({ detail: part }) => localize(part));
   document.addEventListener("assize:changed", () => {
     localize(document);
@@ -269,6 +283,8 @@
     judged();
     compare();
     news();
+    // A statement that is being prepared asks again by itself.
+    for (const node of document.querySelectorAll(".statement [hx-get]")) htmx.process(node);
   });
   compare();
   judged();

@@ -22,13 +22,13 @@ document.addEventListener("DOMContentLoaded", () => {
 
   const form = document.querySelector(FORM);
   if (!form) return;
-  const { code, file, problem, language } = form.elements;
+  const { code, file, problem, language, letters } = form.elements;
   const button = form.querySelector("button.main");
   const chooser = form.querySelector("[data-another]");
   const fileNote = form.querySelector("[data-file]");
   const firstLabels = { button: button.textContent, chooser: chooser.textContent };
-  const endings = JSON.parse(language.dataset.endings);
-  const starters = JSON.parse(form.dataset.starters);
+  let endings = JSON.parse(language.dataset.endings);
+  let starters = JSON.parse(form.dataset.starters);
   const query = new URLSearchParams(location.search);
   const { team } = form.dataset;
   // A number in the place of the team's name, which should not stay in the browser.
@@ -36,6 +36,8 @@ document.addEventListener("DOMContentLoaded", () => {
   // Each page has its own draft, and so has each old program that is edited.
   const pageDraft = form.dataset.draft;
   let ownDraft = query.has("edit") ? `${pageDraft}:${query.get("edit")}` : pageDraft;
+  // Up to 0.3.1, a draft had the letter of its problem for a name.
+  const earlierDraft = ownDraft.replace(pageDraft, () => form.dataset.earlierDraft);
   // Most teams write in one language: the one used last is chosen on all their pages.
   const usualLanguage = `assize-language:${pageDraft.split("/")[0]}:${teamTag}`;
 
@@ -112,6 +114,47 @@ document.addEventListener("DOMContentLoaded", () => {
     colour();
   }
 
+  // The id of each problem by its letter, as contests/problems/letters.py writes them.
+  const idsIn = (field) => new Map(field.value.split(" ").map((pair) => pair.split("=")));
+
+  // Take over the problems of a newer form. What the team has chosen stays the same problem, whatever its letter is now.
+  function followProblems(fresh, { mayLoseChoice }) {
+    const labels = (select) => [...select.options].map((one) => one.text).join();
+    const isSame = letters.value === fresh.elements.letters.value && labels(problem) === labels(fresh.elements.problem);
+    if (isSame) return;
+    const before = idsIn(letters);
+    const now = [...idsIn(fresh.elements.letters)];
+    const letterNow = (letter) => now.find(([, id]) => id === before.get(letter))?.[0] ?? "";
+    const chosen = letterNow(problem.value);
+    // Otherwise the name of a file would choose another problem unnoticed. The server refuses the old choice, and says why.
+    if (problem.value && !chosen && !mayLoseChoice) return;
+    const first = letterNow([...problem.options].find((one) => one.defaultSelected)?.value);
+    problem.replaceChildren(...[...fresh.elements.problem.options].map((one) => new Option(one.text, one.value, one.value === first)));
+    problem.value = chosen;
+    if (problem.dataset.guess) problem.dataset.guess = letterNow(problem.dataset.guess);
+    form.elements.page.value = letterNow(form.elements.page.value);
+    letters.value = fresh.elements.letters.value;
+    followLanguages(fresh.elements.language);
+    if (!form.dataset.sent) showTarget();
+  }
+
+  function followLanguages(fresh) {
+    const chosen = language.value;
+    endings = JSON.parse(fresh.dataset.endings);
+    language.dataset.taken = fresh.dataset.taken ?? "";
+    language.replaceChildren(...[...fresh.options].map((one) => new Option(one.text, one.value)));
+    offerLanguages();
+    chooseLanguage(chosen);
+  }
+
+  function followStarters(fresh) {
+    if (fresh.dataset.starters === form.dataset.starters) return;
+    const wasUntouched = isUntouched(code.value);
+    form.dataset.starters = fresh.dataset.starters;
+    starters = JSON.parse(fresh.dataset.starters);
+    if (wasUntouched && !isUnread) fill(starters[language.value] ?? "");
+  }
+
   // The editor and its draft
 
   // Until a language is chosen, the look of the code decides about colours and indentation.
@@ -154,6 +197,7 @@ document.addEventListener("DOMContentLoaded", () => {
     asking = null;
     if (!drafts || !isUnread) return;
     isUnread = false;
+    drafts.rename(earlierDraft, ownDraft);
     const typed = isUnkept && !isUntouched(code.value) ? code.value : "";
     showDraft();
     if (typed && typed !== code.value) fill(`${code.value}\n${typed}`);
@@ -184,7 +228,7 @@ document.addEventListener("DOMContentLoaded", () => {
     const isRefused = code.defaultValue && !query.has("edit");
     // What somebody typed before the scripts arrived goes below the draft, which they could not see yet.
     const hasTyped = code.value !== code.defaultValue;
-    if (!isRefused && Drafts.mayExist(ownDraft)) {
+    if (!isRefused && [ownDraft, earlierDraft].some(Drafts.mayExist)) {
       isUnkept = hasTyped;
       isUnread = code.readOnly = true;
       await unlock();
@@ -304,9 +348,11 @@ document.addEventListener("DOMContentLoaded", () => {
     }, SECOND_PRESS_MS);
   }
 
+  const ownAddress = () => (document.getElementById("stream")?.dataset.self ?? location.pathname) + location.search;
+
   // After a new login, in another tab, the form of the same team goes on with a new token.
   async function renewToken() {
-    const page = await fetch(location.href)
+    const page = await fetch(ownAddress())
       .then((answer) => answer.text())
       .catch(() => "");
     const fresh = formIn(page);
@@ -327,6 +373,7 @@ document.addEventListener("DOMContentLoaded", () => {
       time.textContent = new Date(time.dataset.time).toLocaleTimeString(document.documentElement.lang, digits);
     }
     form.elements.asked.value = fresh.elements.asked.value;
+    followProblems(fresh, { mayLoseChoice: true });
     problem.value ||= fresh.elements.problem.value;
     if (!language.value) chooseLanguage(fresh.elements.language.value);
     tell("");
@@ -393,6 +440,12 @@ document.addEventListener("DOMContentLoaded", () => {
       takeFiles();
     });
   }
+  document.addEventListener("assize:fetched", ({ detail: page }) => {
+    const fresh = page.querySelector(FORM);
+    if (fresh?.dataset.team !== team) return;
+    followProblems(fresh, { mayLoseChoice: false });
+    followStarters(fresh);
+  });
   document.addEventListener("assize:connected", () => {
     const wasLost = !form.querySelector("[data-missing=connection]").hidden;
     // While the next attempt is under way, the button must stay disabled.
