@@ -6,8 +6,8 @@ from uuid import UUID
 
 from contests.access import EVERYTHING, Feedback, is_frozen, withheld_parts
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
+from contests.models.letters import named
 from contests.models.options import is_class
-from contests.problems.letters import named
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.standings.compute import ACCEPTED
 from judging.errors import NotFound

@@ -12,8 +12,8 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from contests import clarifications
 from contests.models import Activity, Assignment, Clarification
 from contests.models.clarifications import Category
+from contests.models.letters import is_named, letters_of, present_letters
 from contests.models.options import is_class
-from contests.problems.letters import is_named, letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.refusals import unsent, words_for_teams
 from contests.site.submit import GONE

@@ -14,8 +14,8 @@ from django.views.decorators.http import require_safe
 
 from contests.clarifications import latest_for
 from contests.models import Assignment
+from contests.models.letters import is_named
 from contests.problems.joined_pdf import joined
-from contests.problems.letters import is_named
 from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again

@@ -15,8 +15,8 @@ from django.utils.translation import gettext_lazy, gettext_noop
 
 from contests.errors import ActivityClosed
 from contests.models import Assignment, options_of
+from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
-from contests.problems.letters import letters_of, present_letters
 from contests.problems.offered import ANSWERS
 from contests.problems.starter_code import starter_code
 from contests.site.languages import ANOTHER, endings, guessed, name_of

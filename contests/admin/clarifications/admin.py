@@ -22,7 +22,7 @@ from contests.admin.shared.actions import Dialog, Said, act, actor
 from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.models import Activity, Clarification, PersonalTime, WindowLength
-from contests.problems.letters import letters_of, present_letters
+from contests.models.letters import letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.clarifications import topics_in
 from contests.site.wording import worded

@@ -14,8 +14,8 @@ from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
+from contests.models.letters import named
 from contests.problems.hidden_output import hides_output
-from contests.problems.letters import named
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait

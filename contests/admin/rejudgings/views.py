@@ -25,7 +25,7 @@ from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
 from contests.models import Activity, Assignment, ContestSubmission, Participant
-from contests.problems.letters import named
+from contests.models.letters import named
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import penalty_time
 from contests.site.viewer import Viewer

@@ -13,8 +13,8 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.more_filters import NAMES, MoreFilters
 from contests.admin.submissions.rows import rows_of
 from contests.models import Activity, Assignment, Participant
+from contests.models.letters import named
 from contests.models.submissions import ContestSubmissionQuerySet
-from contests.problems.letters import named
 from contests.scoreboard.board import board_of
 from contests.site.submissions import VERDICTS
 from contests.site.viewer import Viewer

@@ -7,7 +7,7 @@ from typing import Any
 from django.template.loader import render_to_string
 
 from contests.models import Clarification, Participant, Publication
-from contests.problems.letters import is_named
+from contests.models.letters import is_named
 from contests.scoreboard.board import Board
 from contests.site import scoreboard
 from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for

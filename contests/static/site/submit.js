@@ -114,7 +114,7 @@ document.addEventListener("DOMContentLoaded", () => {
     colour();
   }
 
-  // The id of each problem by its letter, as contests/problems/letters.py writes them.
+  // The id of each problem by its letter, as contests.models.letters.py writes them.
   const idsIn = (field) => new Map(field.value.split(" ").map((pair) => pair.split("=")));
 
   // Take over the problems of a newer form. What the team has chosen stays the same problem, whatever its letter is now.

@@ -9,7 +9,7 @@ from uuid import UUID
 
 from django.db.models import Q
 
-from contests.models import Assignment
+from contests.models.contests import Assignment
 
 
 def is_named(assignment: Assignment, name: str) -> bool:
