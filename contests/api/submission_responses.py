@@ -11,6 +11,7 @@ from contests.standings.points import Problem
 from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import SIMPLIFIED
 from contests.visibility import counting_job, is_aside, shows_verdict, unjudgeable_because
+from judging.health.why_waiting import WAITS_FOR
 from judging.models import Job, Result
 from judging.rules.states import JobState
 
@@ -121,6 +122,7 @@ class SubmissionDocument(Judged, Document):
     reason = serializers.SerializerMethodField()
     queuePlace = serializers.SerializerMethodField()
     expectedSeconds = serializers.SerializerMethodField()
+    waitsFor = serializers.SerializerMethodField()
     attempts = AttemptDocument(source="submission.jobs", many=True)
 
     def to_representation(self, instance: ContestSubmission) -> dict[str, Any]:
@@ -129,7 +131,7 @@ class SubmissionDocument(Judged, Document):
         if str(instance.part_id) not in self.context.get("withheld", ()):
             return document
         state = exam_state(instance)
-        shown = SHOWN_IN_EXAM | {"queuePlace", "expectedSeconds"} if state == JobState.QUEUED else SHOWN_IN_EXAM
+        shown = SHOWN_IN_EXAM | {"queuePlace", "expectedSeconds", "waitsFor"} if state == JobState.QUEUED else SHOWN_IN_EXAM
         document = {name: value for name, value in document.items() if name in shown}
         if shows_verdict(instance) and (verdict := exam_verdict(instance)):
             document["verdict"] = verdict
@@ -189,12 +191,17 @@ class SubmissionDocument(Judged, Document):
         return sent.manual_verdict.reason if sent.manual_verdict else unjudgeable_because(counting_job(sent))
 
     def get_queuePlace(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
-        """While it waits: 1 is judged next. Lists do not tell."""
+        """While it waits: 1 is judged next. Absent while later submissions pass it. Lists do not tell."""
         return getattr(self.context.get("waiting"), "place", None)
 
     def get_expectedSeconds(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
         """While it waits: about how long until its verdict, if anything was judged lately."""
         return getattr(self.context.get("waiting"), "seconds", None)
+
+    def get_waitsFor(self, sent: ContestSubmission) -> str | None:  # noqa: N802 - named by the member
+        """Present while no runner can take it: `problem`, `language`, `runner` or `pause`. The time at which it was sent counts."""
+        obstacle = getattr(self.context.get("waiting"), "obstacle", None)
+        return WAITS_FOR[obstacle].value if obstacle else None
 
     def get_fileName(self, sent: ContestSubmission) -> str | None:  # noqa: N802 - named by the member
         """The source's name."""

@@ -25,8 +25,8 @@ from contests.submissions import submit
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, submissions_in
 from judging.errors import MalformedRequest, NotFound
+from judging.health.place_in_queue import waiting
 from judging.notify import Poll
-from judging.queue.place_in_queue import waiting
 from judging.rules.states import JobState
 from judging.text import storable
 from runners.database import database_now

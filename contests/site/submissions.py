@@ -28,9 +28,10 @@ from contests.submissions.details import MAX_REASON
 from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import team_verdict
 from contests.visibility import counting_job, counting_result, shows_verdict, unjudgeable_because
+from judging.health.place_in_queue import MOST_AHEAD, Waiting, waiting_of
+from judging.health.why_waiting import WAITS_FOR, WaitsFor
 from judging.json_documents import read_object
 from judging.models import Job
-from judging.queue.place_in_queue import MOST_AHEAD, waiting
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import Verdict
@@ -46,6 +47,14 @@ VERDICTS = (
     gettext_noop("Skipped"),
 )
 """The usual verdicts, for translators; any other verdict is shown as the runner sent it."""
+
+HELD_UP = {
+    WaitsFor.PROBLEM: gettext_noop("Queued: the problem is not ready yet"),
+    WaitsFor.LANGUAGE: gettext_noop("Queued: this language cannot be judged now"),
+    WaitsFor.RUNNER: gettext_noop("Queued: no computer can judge it now"),
+    WaitsFor.PAUSE: gettext_noop("Queued: judging is paused"),
+}
+Waits = dict[UUID, Waiting]
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,10 +90,10 @@ def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Boa
     balloons = {balloon.id: balloon for balloon in board.balloons}
     whole = own_board(viewer, board)
     shown = [sent for sent in submissions if str(sent.lane_id) in balloons]
-    following = _prepared(shown)
+    waits = _prepared(shown)
     found = []
     for sent in shown:
-        entry = _entry(viewer, sent, balloons[str(sent.lane_id)], board, whole, following=following)
+        entry = _entry(viewer, sent, balloons[str(sent.lane_id)], board, whole, waits=waits)
         if sent.kind in AFTER_THE_END:
             entry = _late(viewer, sent, entry)
         elif entry.lateness:
@@ -93,19 +102,16 @@ def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Boa
     return found
 
 
-def _prepared(shown: Iterable[ContestSubmission]) -> Job | None:
-    """Read how far the held jobs are, all at once, and return the queued one that is judged first.
-
-    Only that one tells its place in line: each place costs a query, and a team can have a hundred submissions that wait.
-    """
+def _prepared(shown: Iterable[ContestSubmission]) -> Waits:
+    """Read how far the held jobs are and how the queued ones stand, all at once."""
     unfinished = (sent for sent in shown if sent.state in (JobState.QUEUED, JobState.RUNNING))
     visible = filter(shows_verdict, unfinished)
     jobs = [job for job in map(counting_job, visible) if job]
     prefetch_related_objects([job for job in jobs if job.state == JobState.RUNNING], "delivery_set")
-    return min((job for job in jobs if job.state == JobState.QUEUED), key=lambda job: (job.priority, job.place), default=None)
+    return waiting_of(job for job in jobs if job.state == JobState.QUEUED)
 
 
-def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, following: Job | None) -> Entry:
+def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Board, whole: Board, *, waits: Waits) -> Entry:
     contest = viewer.contest
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
     if not shows_verdict(sent):
@@ -115,9 +121,9 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
         return _outside(contest, side, start)
     start["lateness"] = sent.lateness(board.rules, board.start)
     if not viewer.access.shows_results(sent.part_id):
-        return _in_exam(contest, sent, start, following)
+        return _in_exam(contest, sent, start, waits)
     if sent.verdict is None:
-        return _unjudged(contest, sent, start, following)
+        return _unjudged(contest, sent, start, waits)
     return _judged(contest, sent, start, board, whole)
 
 
@@ -144,12 +150,11 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)
 
 
-def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], following: Job | None) -> Entry:
+def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], waits: Waits) -> Entry:
     """Return an entry that is the same for every program that could be run, whatever its verdict."""
     language, state = name_of(sent.language), exam_state(sent)
     if state == JobState.QUEUED:
-        job = counting_job(sent)
-        return Entry(**start, mark="wait", title=_queued(job if job == following else None), notes=_some(language))
+        return _queued(contest, counting_job(sent), start, waits, notes=_some(language))
     if state == JobState.RUNNING:
         return Entry(**start, mark="wait", title=_("Judging"), notes=_some(language))
     if verdict := exam_verdict(sent):
@@ -159,13 +164,13 @@ def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], 
     return Entry(**start, mark="clock", title=_("Received"), notes=notes, link=_("Results of the samples"))
 
 
-def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], following: Job | None) -> Entry:
+def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], waits: Waits) -> Entry:
     # The job was read a moment after the submission and may have a verdict by now, so the submission's state decides.
     job = counting_job(sent)
     file = next((file.file_name for file in sent.submission.files.all()), "")
     notes = _some(name_of(sent.language), file)
     if job is None or sent.state == JobState.QUEUED:
-        return Entry(**start, mark="wait", title=_queued(job if job == following else None), notes=notes)
+        return _queued(contest, job, start, waits, notes=notes)
     if sent.state == JobState.RUNNING:
         return Entry(**start, mark="wait", title=_judging(contest, job), notes=notes)
     if reason := unjudgeable_because(job):
@@ -174,8 +179,15 @@ def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any],
     return Entry(**start, mark="wait", title=_("Judging takes longer than usual"), notes=(words,))
 
 
-def _queued(job: Job | None) -> str:
-    place = waiting(job).place if job else None
+def _queued(contest: Activity, job: Job | None, start: dict[str, Any], waits: Waits, *, notes: tuple[str, ...]) -> Entry:
+    stands = waits.get(job.id) if job else None
+    if stands and stands.obstacle:
+        words = translated(gettext_noop("The jury knows. Do not send it again: your time counts from when you sent it."), contest)
+        return Entry(**start, mark="wait", title=_(HELD_UP[WAITS_FOR[stands.obstacle]]), notes=(*notes, words))
+    return Entry(**start, mark="wait", title=_in_line(stands.place if stands else None), notes=notes)
+
+
+def _in_line(place: int | None) -> str:
     if place is None or place > MOST_AHEAD:
         return _("Queued")
     return _("Queued, %(place)s in line") % {"place": ordinal(place)} if place > 1 else _("Queued, next in line")

@@ -46,6 +46,25 @@ class Jobs(RunnerView):
         poll.delivery = (answer.row.id, answer.row.token)
         return document(responses.claimed(answer))
 
+    @described(
+        "giveWay",
+        request=openapi_types.GivingWay,
+        answers={200: responses.ClaimedJob, **NOTHING},
+        problems=AUTHENTICATED,
+        path_ids=["job"],
+    )
+    def give_way(self, request: Request, job: str) -> HttpResponse:
+        """Hand out a more urgent job to the holder of a long one, which it keeps. This call never waits."""
+        held, asked, who = path_id(job), reading(request), caller(request)
+        token, lease, paused = _token(asked), asked.number("leaseSeconds"), asked.number("pausedSeconds")
+        asked.finish()
+        answer = queue.give_way(held, token=token, runner=who.runner.id, lease_seconds=lease, paused_seconds=paused or 0)
+        if isinstance(answer, Nothing):
+            return nothing()
+        assert answer.row.token is not None
+        _poll(request, who, None).delivery = (answer.row.id, answer.row.token)
+        return document(responses.claimed(answer))
+
     @described("renewLease", request=openapi_types.Renewal, answers={200: responses.Lease}, problems=GATED, path_ids=["job"])
     def renew(self, request: Request, job: str) -> HttpResponse:
         """Move a held job's deadline out; never in."""

@@ -66,6 +66,13 @@ class HeldLease(serializers.Serializer[object]):
     leaseToken = serializers.CharField(allow_blank=True)
 
 
+class GivingWay(HeldLease):
+    """The wanted length of the second job's lease, and for how long the runner has paused the held job."""
+
+    leaseSeconds = serializers.FloatField(required=False, allow_null=True)
+    pausedSeconds = serializers.FloatField(required=False, allow_null=True)
+
+
 class Progress(HeldLease):
     """Still working; a runner that forwards the work says once under which id. Pages show which test it is at."""
 

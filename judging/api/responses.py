@@ -10,6 +10,7 @@ from uuid import UUID
 from msgspec import UNSET, Meta, Raw, Struct, UnsetType
 
 from judging import queue
+from judging.queue.give_way import gives_way
 from judging.rules.states import JobState
 from judging.text import instant
 from runners.models import RunnerState
@@ -51,6 +52,7 @@ class ClaimedJob(Document, frozen=True, kw_only=True):
     problem_version_props: Opaque | UnsetType = UNSET
     config: Opaque | UnsetType = UNSET
     outside_id: Annotated[str, Meta(description="Forwarded already, under this id: resume, do not submit again.")] | UnsetType = UNSET
+    gives_way: Annotated[bool, Meta(description="The runner may pause it for more urgent jobs: see giveWay.")] | UnsetType = UNSET
 
 
 class Lease(Document, frozen=True, kw_only=True):
@@ -156,6 +158,7 @@ def claimed(job: queue.ClaimedJob) -> ClaimedJob:
         problem_version_props=verbatim(job.version_props),
         config=verbatim(job.config),
         outside_id=row.outside_id or UNSET,
+        gives_way=gives_way(job.problem_type, row.priority) or UNSET,
     )
 
 

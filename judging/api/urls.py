@@ -19,6 +19,7 @@ urlpatterns = [
     path("runner/jobs/releases", Batches.as_view({"post": "release"})),
     path("runner/jobs/<str:job>/lease", Jobs.as_view({"post": "renew"})),
     path("runner/jobs/<str:job>/progress", Jobs.as_view({"post": "progress"})),
+    path("runner/jobs/<str:job>/give-way", Jobs.as_view({"post": "give_way"})),
     path("runner/jobs/<str:job>/release", Jobs.as_view({"post": "release"})),
     path("runner/jobs/<str:job>/report", Jobs.as_view({"post": "report"})),
     path("runner/jobs/<str:job>/files", Files.as_view({"post": "attach"})),

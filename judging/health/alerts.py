@@ -92,7 +92,7 @@ class Facts:
     last_sweep_at: datetime | None
     pending: int
     paused_lanes: int
-    stuck: tuple[str, ...]
+    stuck: tuple[Alarm, ...]
     oldest: datetime | None
     overdue: int
     failed: int
@@ -121,8 +121,7 @@ def _of_the_ledger(facts: Facts) -> Iterable[Alarm]:
 
 
 def _of_the_fleet(facts: Facts) -> Iterable[Alarm]:
-    for words in facts.stuck:
-        yield Alarm(words, Mend.RUNNERS)
+    yield from facts.stuck
     for runner in facts.paused:
         yield Alarm(f"{runner.name} is paused. {_short(runner.reason)}", Mend.RUNNERS, red=False, row=str(runner.id))
     for each in facts.blame.runners:

@@ -9,8 +9,8 @@ from django.db import connection
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from judging.health import queries
-from judging.health.why_waiting import Squad
+from judging.health import queries, waits
+from judging.health.why_waiting import LASTING, Squad
 from judging.ledger.audit import shown
 from judging.models import Installation, Maintenance
 from judging.rules.failures import LEASE_RAN_OUT
@@ -44,16 +44,18 @@ class InstallationCollector(Collector):
 
 def _queue(runners: tuple[Squad, ...], now: datetime) -> Iterator[GaugeMetricFamily]:
     """A job that several pools may judge counts in each."""
-    kinds = queries.kinds()
+    kinds = waits.kinds()
     pools = {DEFAULT_POOL}.union(*(group.pools for group in runners), *(kind.need.pools for kind in kinds))
     waiting = {pool: [kind for kind in kinds if pool in kind.need.pools and not kind.paused] for pool in pools}
     lengths = {pool: sum(kind.depth for kind in found) for pool, found in waiting.items()}
-    waits = {pool: max((_age(kind.oldest, now) for kind in found), default=0) for pool, found in waiting.items()}
+    ages = {pool: max((_age(kind.oldest, now) for kind in found), default=0) for pool, found in waiting.items()}
     connected = {pool: sum(group.connected for group in runners if pool in group.pools) for pool in pools}
-    yield _labelled("queue_length", f"Jobs that wait for a runner; at most {queries.DEPTH_CAP + 1} of each lane.", "pool", lengths)
-    yield _labelled("queue_oldest_wait_seconds", "Age of the oldest job that counts in the queue's length.", "pool", waits)
+    yield _labelled("queue_length", f"Waiting jobs; at most {queries.DEPTH_CAP + 1} of each lane and language.", "pool", lengths)
+    yield _labelled("queue_oldest_wait_seconds", "Age of the oldest job that counts in the queue's length.", "pool", ages)
     yield _labelled("pool_runners", "Runners that answer and are given work.", "pool", connected)
     yield _gauge("jobs_paused", "Jobs that wait in paused lanes.", sum(kind.depth for kind in kinds if kind.paused))
+    blocked = {cause.name.lower(): sum(kind.depth for kind in kinds if kind.wait.first.obstacle is cause) for cause in sorted(LASTING)}
+    yield _labelled("jobs_blocked", "Jobs that no runner can claim now.", "cause", blocked)
 
 
 def _judging(counts: queries.Counts) -> Iterator[GaugeMetricFamily]:

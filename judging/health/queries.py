@@ -1,19 +1,17 @@
 """Queries of the operators' pages. Each is bounded for a queue of any size."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
-from uuid import UUID
 
 from django.db import connection
 from django.db.models import OuterRef, QuerySet, Subquery
 
 from judging.health.alerts import PausedRunner
-from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, sentence
-from judging.models import Delivery, Installation, Job, Lane
-from judging.queue.unfit import unfit_jobs
+from judging.health.why_waiting import Need, Squad
+from judging.models import Delivery, Job, Lane
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
 from runners.agent.running import RUN_TYPE
@@ -22,24 +20,10 @@ from runners.models import Runner, RunnerState
 from runners.silence import is_silent
 
 DEPTH_CAP = 1000
-KINDS_CAP = 100
 RUNNING_CAP = 50
 JUDGED_CAP = 20_000
 PAUSED_CAP = 10
 LANES_OF_RUNS = f"SELECT id FROM judging_lane WHERE problem_type = '{RUN_TYPE}'"
-
-# The lane's own index is walked for at most a thousand heads, so that a flood in one lane costs no more.
-_KINDS = f"""
-SELECT l.problem_type, l.external, l.pools, bool_and(l.paused_at IS NOT NULL), sum(w.depth)::int,
-       bool_or(w.depth > {DEPTH_CAP}), min(w.oldest)
-FROM judging_lane l CROSS JOIN LATERAL (
-    SELECT count(*) AS depth, min(o.head_created_at) AS oldest FROM (
-        SELECT t.head_created_at FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable
-        ORDER BY t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) w
-WHERE l.active AND w.depth > 0
-GROUP BY l.problem_type, l.external, l.pools, l.paused_at IS NOT NULL
-ORDER BY min(w.oldest) LIMIT {KINDS_CAP}
-"""
 
 _BEHIND = f"""
 SELECT count(*) FROM (
@@ -72,17 +56,6 @@ SELECT (SELECT count(*) FROM (SELECT 1 FROM judging_job WHERE state = 'running' 
 
 
 @dataclass(frozen=True, slots=True)
-class Kind:
-    """Waiting work of one kind: how much (`more`: at least that), and since when the oldest waits."""
-
-    need: Need
-    depth: int
-    more: bool
-    oldest: datetime
-    paused: bool
-
-
-@dataclass(frozen=True, slots=True)
 class Counts:
     """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour."""
 
@@ -104,26 +77,10 @@ class Minute:
     p95: float | None
 
 
-@dataclass(frozen=True, slots=True)
-class Why:
-    """Why one job waits."""
-
-    obstacle: Obstacle
-    words: str
-
-
 def _rows(statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
     with connection.cursor() as cursor:
         cursor.execute(statement, parameters or None)
         return list(cursor.fetchall())
-
-
-def kinds() -> list[Kind]:
-    """Return what may be claimed now, by kind, the longest waiting first."""
-    return [
-        Kind(Need(kind, external, frozenset(pools)), depth, more, oldest, paused)
-        for kind, external, pools, paused, depth, more, oldest in _rows(_KINDS)
-    ]
 
 
 def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
@@ -142,11 +99,11 @@ def squads() -> tuple[Squad, ...]:
     """Group the runners by the work that they may judge, without revoked keys."""
     found: dict[Squad, Any] = defaultdict(Counter)
     for runner in with_contact(Runner.objects.exclude(state=RunnerState.REVOKED).order_by()):
-        found[Squad(frozenset(runner.problem_types), runner.external, frozenset(runner.pools))].update(_counted_as(runner))
+        found[Squad(frozenset(runner.problem_types), runner.external, frozenset(runner.pools))].update(counted_as(runner))
     return tuple(replace(kind, **counted) for kind, counted in found.items())
 
 
-def _counted_as(runner: Any) -> Iterator[str]:
+def counted_as(runner: Any) -> Iterator[str]:
     """Yield the numbers of its squad in which a runner counts."""
     if runner.state == RunnerState.PENDING:
         yield "pending"
@@ -191,38 +148,6 @@ def running() -> list[Job]:
 def need_of(lane: Lane) -> Need:
     """Return what a lane's jobs ask of a runner."""
     return Need(lane.problem_type, lane.external, frozenset(lane.pools))
-
-
-def place_of(job: Job, switches: Installation) -> Place:
-    """Return what else decides whether a queued job can be judged now: what its thread and its lane do, and the maintenance."""
-    return Place(
-        is_head=job.thread.head == job.id,
-        sibling_running=job.thread.running is not None,
-        paused=job.lane.paused_at is not None,
-        level=switches.level,
-        external_judging=switches.external_judging,
-    )
-
-
-def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
-    """For each queued one of these jobs, why it waits. Three queries, none when nothing is queued.
-
-    The jobs come with their lane and thread.
-    """
-    queued = [job for job in jobs if job.state == JobState.QUEUED]
-    if not queued:
-        return {}
-    fleet, switches = squads(), Installation.read()
-    unfit = unfit_jobs(job.id for job in queued)
-    return {job.id: _why(job, fleet, switches, unfit.get(job.id, "")) for job in queued}
-
-
-def _why(job: Job, fleet: tuple[Squad, ...], switches: Installation, unfit: str) -> list[Why]:
-    need = need_of(job.lane)
-    found = [Why(what, sentence(what, need, fleet)) for what in obstacles(need, place_of(job, switches), fleet)]
-    if not unfit:
-        return found
-    return [Why(Obstacle.UNFIT, unfit), *(each for each in found if each.obstacle not in {Obstacle.IN_LINE, Obstacle.ALL_BUSY})]
 
 
 def silent_machines(now: datetime) -> int:

@@ -1,10 +1,14 @@
-"""PURE: why a queued job is not being judged, in words that an operator can act on."""
+"""PURE: the causes of a wait, and words for them that an operator can act on. judging/sql/obstacles.sql decides which hold."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
 from judging.text import many
+from runners.agent.errors import Unavailable
+from runners.agent.judging.language_table import find_language
+
+MOST_NAMES = 5
 
 
 class Obstacle(StrEnum):
@@ -18,6 +22,8 @@ class Obstacle(StrEnum):
     """Its lane is paused. An operator resumes it."""
     EXTERNAL_OFF = "external off"
     """The work is external, and external judging is switched off for the installation."""
+    NO_TESTS = "no tests"
+    """Its version's tests are still to be generated. It is carried over to the version that has them."""
     SIBLING_RUNNING = "sibling running"
     """Another job of the same thread is being judged; its report lets this one go."""
     BEHIND_SIBLING = "behind an earlier try"
@@ -28,8 +34,12 @@ class Obstacle(StrEnum):
     """Runners declare the type, but none with the same external flag."""
     NO_POOL = "no runner in these pools"
     """Runners could judge it, but none of them serves one of its pools. An operator retags."""
-    UNFIT = "no runner for its language or package"
-    """Runners serve its lane, but they lack its language or are too old for its package."""
+    NO_LIMIT = "no time limit"
+    """Runners serve its lane, but they need a time limit that neither the package nor the lane has."""
+    TOO_OLD = "no runner that is new enough"
+    """Runners serve its lane, but they are too old for its package."""
+    NO_LANGUAGE = "no runner with its language"
+    """Runners serve its lane, but they lack its language."""
     NONE_CONNECTED = "none connected"
     """Approved runners match, but none has been seen lately."""
     ALL_PAUSED = "all paused"
@@ -40,20 +50,36 @@ class Obstacle(StrEnum):
     """Nothing stands in the way: a runner that matches is free, and takes it when its turn comes."""
 
 
-URGENT = frozenset(
-    {
-        Obstacle.NO_TYPE,
-        Obstacle.NO_FLAG,
-        Obstacle.NO_POOL,
-        Obstacle.UNFIT,
-        Obstacle.NONE_CONNECTED,
-        Obstacle.ALL_PAUSED,
-        Obstacle.PAUSED,
-        Obstacle.EXTERNAL_OFF,
-        Obstacle.CLOSED,
-    }
-)
-"""The causes that do not end without a person."""
+class WaitsFor(StrEnum):
+    """What a team is told of a lasting cause."""
+
+    PROBLEM = "problem"
+    LANGUAGE = "language"
+    RUNNER = "runner"
+    PAUSE = "pause"
+
+
+WAITS_FOR = {
+    Obstacle.CLOSED: WaitsFor.PAUSE,
+    Obstacle.DRAINING: WaitsFor.PAUSE,
+    Obstacle.PAUSED: WaitsFor.PAUSE,
+    Obstacle.EXTERNAL_OFF: WaitsFor.PAUSE,
+    Obstacle.NO_TESTS: WaitsFor.PROBLEM,
+    Obstacle.NO_LIMIT: WaitsFor.PROBLEM,
+    Obstacle.NO_LANGUAGE: WaitsFor.LANGUAGE,
+    Obstacle.TOO_OLD: WaitsFor.RUNNER,
+    Obstacle.NO_TYPE: WaitsFor.RUNNER,
+    Obstacle.NO_FLAG: WaitsFor.RUNNER,
+    Obstacle.NO_POOL: WaitsFor.RUNNER,
+    Obstacle.NONE_CONNECTED: WaitsFor.RUNNER,
+    Obstacle.ALL_PAUSED: WaitsFor.RUNNER,
+}
+LASTING = frozenset(WAITS_FOR)
+"""While one of these holds, no runner can claim the job. The others end as the queue moves on."""
+URGENT = LASTING - {Obstacle.DRAINING}
+"""The causes that pages show in red."""
+STEPPED_OVER = frozenset({Obstacle.NO_TESTS, Obstacle.NO_LIMIT, Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE})
+"""Under these causes, later jobs of the same lane go first. Under the other lasting ones, the whole line stands still."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -101,14 +127,47 @@ class Strength:
 
 
 @dataclass(frozen=True, slots=True)
-class Place:
-    """The other facts about a waiting job: its thread's next job, the running job of the thread, and the maintenance level."""
+class Candidate:
+    """A runner that matches the lane. `fits` is the answer of judge_fits, and `counted` has the numbers of `Strength` that it is in."""
 
-    is_head: bool = True
-    sibling_running: bool = False
-    paused: bool = False
-    level: str = "open"
-    external_judging: bool = False
+    name: str
+    fits: str
+    counted: frozenset[str]
+    missing_features: frozenset[str] = frozenset()
+
+    @property
+    def is_able(self) -> bool:
+        return self.fits in {"yes", "unread"}
+
+
+@dataclass(frozen=True, slots=True)
+class Why:
+    """One reason for a wait."""
+
+    obstacle: Obstacle
+    words: str
+
+
+@dataclass(frozen=True, slots=True)
+class Wait:
+    """Why some work waits. `lasting` is empty if a runner can claim it. `able` counts the candidates that fit."""
+
+    lasting: tuple[Obstacle, ...]
+    need: Need
+    language: str = ""
+    candidates: tuple[Candidate, ...] = ()
+    able: Strength = Strength()
+
+    def reasons(self, in_thread: Obstacle | None = None) -> list[Why]:
+        """Return everything that keeps it waiting, what must be mended first in front."""
+        found = [*self.lasting, *filter(None, [in_thread])]
+        if self.able.connected and not self.able.idle:
+            found.append(Obstacle.ALL_BUSY)
+        return [Why(obstacle, sentence(obstacle, self)) for obstacle in found or [Obstacle.IN_LINE]]
+
+    @property
+    def first(self) -> Why:
+        return self.reasons()[0]
 
 
 def strength(need: Need, squads: Iterable[Squad]) -> Strength:
@@ -122,41 +181,6 @@ def strength(need: Need, squads: Iterable[Squad]) -> Strength:
         paused=sum(squad.paused for squad in match),
         resumable=sum(squad.resumable for squad in match),
     )
-
-
-def obstacles(need: Need, place: Place, squads: Iterable[Squad]) -> tuple[Obstacle, ...]:
-    """Everything that keeps this job waiting, what must be mended first in front; IN_LINE when nothing does."""
-    own = _of_fleet(need, tuple(squads))
-    found = [
-        (place.level == "closed", Obstacle.CLOSED),
-        (place.level == "draining", Obstacle.DRAINING),
-        (place.paused, Obstacle.PAUSED),
-        (need.external and not place.external_judging, Obstacle.EXTERNAL_OFF),
-        (own in URGENT, own),
-        (place.sibling_running, Obstacle.SIBLING_RUNNING),
-        (not place.sibling_running and not place.is_head, Obstacle.BEHIND_SIBLING),
-        (own is Obstacle.ALL_BUSY, own),
-    ]
-    return tuple(what for holds, what in found if holds) or (Obstacle.IN_LINE,)
-
-
-def _of_fleet(need: Need, squads: tuple[Squad, ...]) -> Obstacle:
-    """Return what the fleet lacks; each step narrows to the runners that passed the one before."""
-    able = strength(need, squads)
-    if (able.paused and not able.approved) or (able.resumable and not able.connected):
-        return Obstacle.ALL_PAUSED
-    approved = [squad for squad in squads if squad.approved]
-    declared = [squad for squad in approved if need.problem_type in squad.problem_types]
-    flagged = [squad for squad in declared if squad.external == need.external]
-    served = strength(need, flagged)
-    steps = (
-        (not declared, Obstacle.NO_TYPE),
-        (not flagged, Obstacle.NO_FLAG),
-        (not served.approved, Obstacle.NO_POOL),
-        (not served.connected, Obstacle.NONE_CONNECTED),
-        (not served.idle, Obstacle.ALL_BUSY),
-    )
-    return next((what for holds, what in steps if holds), Obstacle.IN_LINE)
 
 
 def stranded(needs: Iterable[Need], squads: Iterable[Squad]) -> list[Need]:
@@ -176,23 +200,55 @@ def without(squads: Iterable[Squad], leaving: Iterable[Squad]) -> list[Squad]:
     return left
 
 
-def sentence(obstacle: Obstacle, need: Need, squads: Iterable[Squad]) -> str:
-    """The obstacle in one sentence, with the names and numbers of this work."""
-    kind = f"{'external ' if need.external else ''}{need.problem_type}"
-    pools = ", ".join(sorted(need.pools))
-    able = strength(need, squads)
-    return _WORDS[obstacle].format(
-        kind=kind,
-        pools=pools,
-        approved=many(able.approved, "runner"),
-        connected=many(able.connected, "runner"),
-        other="non-external" if need.external else "external",
-        idle=many(able.idle, "runner"),
-        paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
-    ) + (f" {many(able.pending, 'runner')} waiting for approval would match." if obstacle in _APPROVAL_HELPS and able.pending else "")
+def sentence(obstacle: Obstacle, wait: Wait) -> str:
+    """Return the cause, with the names and numbers of this work."""
+    need, able = wait.need, wait.able
+    if obstacle in {Obstacle.TOO_OLD, Obstacle.NO_LANGUAGE}:
+        words = _of_unfit(obstacle, wait)
+    else:
+        words = _WORDS[obstacle].format(
+            kind=f"{'external ' if need.external else ''}{need.problem_type}",
+            pools=", ".join(sorted(need.pools)),
+            approved=many(able.approved, "runner"),
+            connected=many(able.connected, "runner"),
+            other="non-external" if need.external else "external",
+            idle=many(able.idle, "runner"),
+            paused=f"{many(able.paused, 'runner')} {'is' if able.paused == 1 else 'are'}",
+        )
+    if able.pending and obstacle in _APPROVAL_HELPS:
+        words += f" {many(able.pending, 'runner')} waiting for approval would match."
+    return words
 
 
-_APPROVAL_HELPS = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.NONE_CONNECTED, Obstacle.ALL_BUSY})
+def _of_unfit(obstacle: Obstacle, wait: Wait) -> str:
+    """Name what the runners lack, and those to mend: the ones that ask for work, if any do."""
+    approved = [each for each in wait.candidates if "pending" not in each.counted]
+    asking = [each for each in approved if "connected" in each.counted] or approved
+    resting = [each for each in approved if each.is_able]
+    other = f" Or start or resume {_names(resting)}." if resting else ""
+    if obstacle is Obstacle.NO_LANGUAGE:
+        which = "working runner" if resting else "runner"
+        return f"No {which} has {_title(wait.language)}. Install it on {_names(asking)}, and restart the runner.{other}"
+    old = [each for each in asking if each.fits == "old"]
+    missing = sorted({feature for each in old for feature in each.missing_features})
+    lacking = f" (missing: {', '.join(missing)})" if missing else ""
+    return f"The problem's package needs a newer runner{lacking}. Upgrade Assize on {_names(old)}.{other}"
+
+
+def _names(candidates: Sequence[Candidate]) -> str:
+    more = f" or one of {len(candidates) - MOST_NAMES} more" if len(candidates) > MOST_NAMES else ""
+    return " or ".join(each.name for each in candidates[:MOST_NAMES]) + more
+
+
+def _title(name: str) -> str:
+    try:
+        language = find_language(name)
+    except Unavailable:
+        return name
+    return language.title if language else name
+
+
+_APPROVAL_HELPS = {obstacle for obstacle, what in WAITS_FOR.items() if what in {WaitsFor.RUNNER, WaitsFor.LANGUAGE}} | {Obstacle.ALL_BUSY}
 _WORDS = {
     Obstacle.CLOSED: "The installation is closed for maintenance: no runner gets a job until it is reopened.",
     Obstacle.DRAINING: "The installation is draining: no runner gets another job until it is reopened.",
@@ -203,7 +259,8 @@ _WORDS = {
     Obstacle.NO_TYPE: "No approved runner can judge {kind}.",
     Obstacle.NO_FLAG: "Runners can judge this type, but all of them are {other}.",
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
-    Obstacle.UNFIT: "No runner both has its language and is new enough.",
+    Obstacle.NO_TESTS: "The problem's tests are not generated yet. The contest's list of problems says why.",
+    Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
     Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",

@@ -5,6 +5,7 @@ Participants
   submit                  store a submission and open its first job, once per idempotency key
 Runners
   claim                   take the next job that the runner may judge, under a new lease
+  give_way                take more urgent work, and keep the long job of the jury's that it interrupts
   undo_delivery           take a job back whose claim was never answered
   renew, progress         extend the lease
   note_tests              say how many tests are done
@@ -34,7 +35,8 @@ The clock
   work_off                open the attempts that rejudgings of many submissions ask for, some at a time
   verify                  send in, compare and end what verifications of problem versions ask for, some at a time
   end_cancelled           end a cancelled verification without waiting for the sweep
-  carry_over              give the jobs that waited for generated tests the version that has them
+  carry_over              give the jobs that waited for tests or a time limit the version that has them
+  lend_priority           give a job that generates tests the class of the work that waits for them
   pause_failing           pause runners whose jobs others judge after they failed at them
   prune                   remove finished jobs when their time is over
   delete_evidence         delete the files that finished jobs left, and keep the jobs
@@ -49,6 +51,8 @@ from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, fini
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
 from judging.queue.erase import erase_content, erase_whole
+from judging.queue.give_way import give_way
+from judging.queue.lend_priority import lend_priority
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
 from judging.queue.prioritise import prioritise
 from judging.queue.process_outcome import process

@@ -4,6 +4,7 @@ from uuid import UUID
 
 from judging.errors import JobStateWrong
 from judging.models import Job, Submission
+from judging.models.carried import was_carried_over
 from judging.notify import Judged, announce
 from judging.queue.lock import LockedThread, lock_job
 from judging.queue.submit import open_job
@@ -38,11 +39,13 @@ def _put_back(locked: LockedThread, job: UUID, *, by: str) -> UUID | None:
     """Open an attempt in the place of the one that this job had replaced, if there was one.
 
     Where one rejudge had replaced another, it is what waited before the first of them: the new attempt replaced nothing, so
-    cancelling it ends the submission's judging.
+    cancelling it ends the submission's judging. An attempt that was carried over is the job that it replaced, and no rejudge.
     """
-    replaced = None
-    while found := Job.objects.filter(thread=locked.thread.id, replaced_by=replaced.id if replaced else job).order_by("-attempt").first():
-        replaced = found
+    replaced, heir = None, job
+    while found := Job.objects.filter(thread=locked.thread.id, replaced_by=heir).order_by("-attempt").first():
+        if not was_carried_over(heir):
+            replaced = found
+        heir = found.id
     if replaced is None:
         return None
     submission = Submission.objects.get(id=replaced.submission_id)

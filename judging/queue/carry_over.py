@@ -1,11 +1,13 @@
-"""carry_over: a job that waits for generated tests or for a time limit is replaced by an attempt at the version that has them."""
+"""carry_over: a job that waits for generated tests or for a time limit is replaced by an attempt at the version that has them.
+
+The new attempt keeps the class and the place of the old one, and its part in a rejudging.
+"""
 
 from functools import partial
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef
-
 from judging.models import Job, Lane, RejudgingItem, Submission, facts_of, present_versions
+from judging.models.carried import HAS_LIMIT, HAS_TESTS
 from judging.models.facts import versions_without_tests
 from judging.models.present import lanes_without_tests
 from judging.queue.batches import each_safely
@@ -16,8 +18,6 @@ from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
 
 CHUNK = 500
-REASON = "the problem has its tests now"
-LIMIT_REASON = "the problem has a time limit now"
 
 
 def carry_over(most: int = CHUNK) -> int:
@@ -25,13 +25,13 @@ def carry_over(most: int = CHUNK) -> int:
     with one_read():
         with_tests = _have_tests_now(most)
         with_limit = _have_limit_now(most)
-    replaced = each_safely(with_tests, partial(_replace, reason=REASON), of="carry_over")
-    return replaced + each_safely(with_limit, partial(_replace, reason=LIMIT_REASON), of="carry_over")
+    replaced = each_safely(with_tests, partial(_replace, reason=HAS_TESTS), of="carry_over")
+    return replaced + each_safely(with_limit, partial(_replace, reason=HAS_LIMIT), of="carry_over")
 
 
 def _have_tests_now(most: int) -> list[UUID]:
     versions = list(versions_without_tests().values_list("id", flat=True))
-    stranded = Job.objects.filter(state=JobState.QUEUED, version__in=versions)
+    stranded = Job.objects.filter(state=JobState.QUEUED, admitted=False, version__in=versions)
     if not stranded.exists():
         return []
     ready = stranded.exclude(lane__in=lanes_without_tests()).order_by("place")
@@ -44,14 +44,12 @@ def _have_limit_now(most: int) -> list[UUID]:
     ready = []
     for lane, version in present_versions(without_limit.distinct()).items():
         facts = facts_of(version)
-        if facts and not facts.needs_time_limit:
+        if facts is None or not facts.needs_time_limit:
             ready.append(lane)
     if not ready:
         return []
-    stranded = Job.objects.filter(state=JobState.QUEUED, lane__in=ready, version__facts__needs_time_limit=True)
-    # A rejudging may hold its results back, and a new attempt would count at once.
-    in_rejudging = RejudgingItem.objects.filter(job=OuterRef("id"))
-    return list(stranded.exclude(Exists(in_rejudging)).order_by("place").values_list("id", flat=True)[:most])
+    stranded = Job.objects.filter(state=JobState.QUEUED, admitted=False, lane__in=ready, version__facts__needs_time_limit=True)
+    return list(stranded.order_by("place").values_list("id", flat=True)[:most])
 
 
 def _replace(job: UUID, *, reason: str) -> bool:
@@ -62,15 +60,19 @@ def _replace(job: UUID, *, reason: str) -> bool:
         if row.state is not JobState.QUEUED:
             return False
         submission = Submission.objects.get(id=row.submission)
+        heir = new_id()
         open_job(
             locked,
             submission,
-            job=new_id(),
+            job=heir,
             attempt=submission.attempts + 1,
             urgent=row.urgent,
             actor="system",
             reason=reason,
             priority=Priority(row.priority),
+            place=row.place,
         )
+        # Otherwise a result that is to be on hold would count at once.
+        RejudgingItem.objects.filter(job=job).update(job=heir)
         locked.write()
     return True

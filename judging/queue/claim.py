@@ -25,8 +25,10 @@ from runners.models import Runner
 
 CLAIM = "SELECT * FROM judge_claim(%s, %s, %s, %s)"
 """Pick, lease, record, delivery and what travels with the job: one statement, which is its own transaction."""
+CLAIM_URGENT = "SELECT * FROM judge_claim(%s, %s, %s, %s, %s::integer, %s::uuid[])"
 TIDY = f"""
-SELECT {COLUMNS}, p.answer FROM judge_claim(%s, NULL, false, %s) p LEFT JOIN LATERAL judge_lock(p.thread, NULL, false) h ON true
+SELECT {COLUMNS}, p.answer FROM judge_claim(%s, NULL, false, %s, %s::integer, %s::uuid[]) p
+LEFT JOIN LATERAL judge_lock(p.thread, NULL, false) h ON true
 """
 _LOOKS = 16
 """Maximum attempts per claim. Each failed attempt first expires an overdue lease, fails a job without deliveries, or reads a package."""
@@ -53,10 +55,15 @@ def waits_for(runner: Runner, answer: Nothing) -> Fits:
 
 @dataclass(frozen=True, slots=True)
 class Terms:
-    """On what terms a job is handed out: for how many seconds, and whether its runner is on the channel."""
+    """On what terms a job is handed out: for how many seconds, and whether its runner is on the channel.
+
+    A runner that gives way takes no class after `last_class`, and none of the jobs in `passed_over`.
+    """
 
     granted: int
     channel: bool
+    last_class: int | None = None
+    passed_over: tuple[UUID, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,7 +98,7 @@ def claim(runner: UUID, *, lease_seconds: float | None = None) -> ClaimedJob | N
     """
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
-    return _claim(runner, Terms(int(granted.total_seconds()), channel=False))
+    return claim_on(runner, Terms(int(granted.total_seconds()), channel=False))
 
 
 def claim_on_channel(runner: UUID) -> ClaimedJob | Nothing:
@@ -99,22 +106,27 @@ def claim_on_channel(runner: UUID) -> ClaimedJob | Nothing:
 
     Raises RunnerNotApproved.
     """
-    return _claim(runner, Terms(int(settings.LIMITS.channel_lease.total_seconds()), channel=True))
+    return claim_on(runner, Terms(int(settings.LIMITS.channel_lease.total_seconds()), channel=True))
 
 
-def _claim(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
+def claim_on(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
+    """Claim on these terms. Raises RunnerNotApproved."""
     for _ in range(_LOOKS):
         answer = _look(runner, terms)
         if answer is not None:
             return answer
-        _tidy(runner)
+        _tidy(runner, terms)
     return Nothing.PASSED_BY
 
 
 def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
     """One look at the queue; None when something stands in the way that must be tidied first."""
+    values = [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)]
     with one_statement(), prepared_cursor() as cursor:
-        cursor.execute(CLAIM, [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)])
+        if terms.last_class is None:
+            cursor.execute(CLAIM, values)
+        else:
+            cursor.execute(CLAIM_URGENT, [*values, terms.last_class, list(terms.passed_over)])
         answer, thread, *columns = cursor.fetchone()
     if answer == "unapproved":
         raise RunnerNotApproved
@@ -123,14 +135,14 @@ def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
     return _handed(columns) if answer == "held" else _NOTHING.get(answer)
 
 
-def _tidy(runner: UUID) -> None:
+def _tidy(runner: UUID, terms: Terms) -> None:
     """End what a claim met on its way and may not take: a lapsed lease, or a head whose deliveries are used.
 
     By the reaper's own function, so that recovery does not wait for cron. What was in the way may be gone by now: the
     pick is made again, under the lock, and nothing is done to what may be taken.
     """
     with one_transaction(), prepared_cursor() as cursor:
-        cursor.execute(TIDY, [runner, str(settings.LIMITS.connected_within)])
+        cursor.execute(TIDY, [runner, str(settings.LIMITS.connected_within), terms.last_class, list(terms.passed_over)])
         rows: Sequence[Sequence[Any]] = cursor.fetchall()
         locked, answer = read(rows), rows[0][-1]
         if locked is None:

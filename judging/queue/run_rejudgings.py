@@ -53,7 +53,7 @@ def _ready(batch: Rejudging) -> QuerySet[RejudgingItem]:
         rejudging__state=RejudgingState.CANCELLING,
     )
     waiting = RejudgingItem.objects.filter(Q(run=1) | ~Exists(held_up), rejudging=batch, state=ItemState.WAITING)
-    # An attempt at a version without tests would later be replaced by one that is not the rejudging's, and not on hold.
+    # An attempt at a version without tests would only be replaced by another.
     waiting = waiting.exclude(submission__lane__in=lanes_without_tests())
     return waiting.filter(~Exists(ending)).order_by("id")
 

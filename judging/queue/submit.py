@@ -17,12 +17,13 @@ from judging.models import Lane, ProblemVersion, Submission, SubmissionFile, Thr
 from judging.queue.lock import LockedThread, lock_thread
 from judging.queue.sending_limits import one_at_a_time, require_allowance
 from judging.rules.job import Scalar
-from judging.rules.limits import priority_of, superseded_by_new
+from judging.rules.limits import holding_up, priority_of, superseded_by_new
 from judging.rules.states import OPEN, Priority, RecordType
 from judging.transactions import one_transaction
 from runners.keys import new_id
 
 TOO_LATE = "It arrived after the end."
+WAITED_FOR = "more urgent work waits for it"
 
 
 def open_job(
@@ -36,11 +37,12 @@ def open_job(
     reason: str | None = None,
     priority: Priority | None = None,
     rivals: int = 0,
+    place: int | None = None,
 ) -> None:
     """Open a job on a held thread; attempts at the same submission that wait give way to it.
 
     `reason` is the operator's, None for a first judging; `priority` the class an operator chose, None: by the rule.
-    `rivals` is the new submission's own.
+    `rivals` is the new submission's own. `place` is that of a job that is carried over, None: a new one.
     """
     Submission.objects.filter(id=submission.id).update(attempts=attempt)
     lane = Lane.objects.only("priority", "version_id", "problem_id").get(id=submission.lane_id)
@@ -53,10 +55,12 @@ def open_job(
     chosen = priority_of(urgent=urgent, attempt=attempt, first=Priority(lane.priority), chosen=priority)
     ids = {"thread": locked.thread.id, "submission": submission.id, "lane": submission.lane_id, "version": version}
     numbers: dict[str, Scalar] = {"attempt": attempt, "priority": int(chosen), "urgent": urgent, "cap": cap, "timeout": timeout}
-    numbers["place"] = _next_place(locked, submission, rivals=rivals)
+    numbers["place"] = _next_place(locked, submission, rivals=rivals) if place is None else place
     data = {name: str(id_) for name, id_ in ids.items()} | numbers | {"reason": reason}
     sent: dict[str, Any] = {"sent": SUBMISSION.read(submission.id), "ticket": TICKET.read(submission.id)} if attempt == 1 else {}
-    locked.move(job, RecordType.SUBMITTED, actor=actor, **data, **sent)
+    new = locked.move(job, RecordType.SUBMITTED, actor=actor, **data, **sent)
+    for row in holding_up(new, locked.jobs.values()):
+        locked.move(row.id, RecordType.PRIORITISED, actor="system", priority=new.priority, reason=WAITED_FOR)
 
 
 def _next_place(locked: LockedThread, submission: Submission, *, rivals: int) -> int:

@@ -157,8 +157,18 @@ def head_of(jobs: Iterable[JobRow]) -> Head:
     waiting = [row for row in rows if row.state is JobState.QUEUED]
     if not waiting:
         return Head(None, None, None, None, running)
-    first = min(waiting, key=lambda row: (not row.started, not row.urgent, row.place))
+    first = min(waiting, key=_turn)
     return Head(first.id, first.priority, first.created_at, first.place, running)
+
+
+def _turn(row: JobRow) -> tuple[bool, bool, int]:
+    return not row.started, not row.urgent, row.place
+
+
+def holding_up(new: JobRow, jobs: Iterable[JobRow]) -> list[JobRow]:
+    """Return the open jobs of its thread that go before a new job, and have a lower class than it has. They get its class."""
+    before = (row for row in jobs if row.state in OPEN and _turn(row) < _turn(new))
+    return sorted((row for row in before if row.priority > new.priority), key=_turn)
 
 
 def superseded_by_new(jobs: Iterable[JobRow], *, submission: UUID) -> list[JobRow]:

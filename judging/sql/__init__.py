@@ -42,6 +42,8 @@ def install(folder: Path = FOLDER, *, using: str = "default") -> None:
             "SELECT current_setting('search_path'), set_config('search_path', quote_ident(current_schema()) || ', pg_temp', true)"
         )
         path = cursor.fetchone()[0]
+        # The first migration installs them too, before some of the columns that they read exist.
+        cursor.execute("SET LOCAL check_function_bodies = off")
         texts = [file.read_text() for file in sorted(folder.glob("*.sql"))]
         for text in texts:
             _create(cursor, text, using=using)

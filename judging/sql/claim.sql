@@ -13,10 +13,12 @@
 --
 -- With p_granted NULL nothing is leased: the answer says what a claim would find, and `ready` names the thread.
 -- p_seen is how recently a runner must have been seen for others_first.sql to leave a job to it.
+-- A runner that gives way gets nothing of a class after p_last_class, and none of the jobs in p_passed_over.
 --
 -- The rules are those of `leased` in the Python rules and of `canonical` in the ledger's records; a test and every audit
 -- compare them with this text.
-CREATE OR REPLACE FUNCTION judge_claim(p_runner uuid, p_granted integer, p_channel boolean, p_seen interval DEFAULT '2 minutes')
+CREATE OR REPLACE FUNCTION judge_claim(p_runner uuid, p_granted integer, p_channel boolean, p_seen interval DEFAULT '2 minutes',
+    p_last_class integer DEFAULT NULL, p_passed_over uuid[] DEFAULT '{}')
 RETURNS TABLE (answer text, thread uuid, leased text, problem_type varchar, package uuid, package_sha256 varchar, files text, props text,
     version_props text, config text)
 LANGUAGE plpgsql VOLATILE AS $$
@@ -52,11 +54,11 @@ BEGIN
         RETURN NEXT;
         RETURN;
     END IF;
-    others_first := CASE WHEN who.has_failed THEN judge_others_first(p_runner, p_seen) ELSE '{}' END;
+    others_first := CASE WHEN who.has_failed THEN judge_others_first(p_runner, p_seen) || p_passed_over ELSE p_passed_over END;
 
     -- Try the 16 oldest waiting threads in strict order, which is almost always enough. The lane is checked before the
     -- thread is locked, so work of other runners is never locked. OFFSET 0 keeps the planner from joining all lanes.
-    SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_needs, l.problem_type, l.config INTO held
+    SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO held
         FROM (SELECT o.id, o.lane_id FROM judging_thread o
                 WHERE o.claimable AND coalesce((SELECT i.level = 'open' AND (i.external_judging OR NOT who.external)
                     FROM judging_installation i WHERE i.id = 1), NOT who.external)
@@ -64,7 +66,7 @@ BEGIN
             LATERAL (SELECT n.id, n.problem_type, n.config FROM judging_lane n
                 WHERE n.id = c.lane_id AND n.problem_type = ANY (who.problem_types) AND n.external = who.external
                     AND n.pools && who.tags AND n.paused_at IS NULL OFFSET 0) l,
-            LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_needs FROM judging_thread f
+            LATERAL (SELECT f.id, f.n, f.tail, f.last_at, f.head, f.head_priority, f.head_needs FROM judging_thread f
                 WHERE judge_fits(f.head_needs, l.config, who.generation, who.features, who.languages, who.missing_languages)
                         IN ('yes', 'unread')
                     AND f.id = c.id AND f.lane_id = l.id AND f.claimable AND f.head <> ALL (others_first) FOR NO KEY UPDATE SKIP LOCKED) t
@@ -96,7 +98,7 @@ BEGIN
             ORDER BY h.head_priority, h.head_place, h.head
         LOOP
             -- BETWEEN, because with = the planner may walk the lane's other index, past all the jobs with other needs.
-            SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_needs, l.problem_type, l.config INTO held
+            SELECT t.id, t.n, t.tail, t.last_at, t.head, t.head_priority, t.head_needs, l.problem_type, l.config INTO held
                 FROM judging_thread t JOIN judging_lane l ON l.id = t.lane_id
                 WHERE t.lane_id = candidate.id AND t.claimable AND t.head <> ALL (others_first)
                     AND t.head_needs BETWEEN candidate.head_needs AND candidate.head_needs
@@ -118,6 +120,11 @@ BEGIN
         RETURN;
     END IF;
 
+    IF held.head_priority > p_last_class THEN
+        answer := 'nothing';
+        RETURN NEXT;
+        RETURN;
+    END IF;
     thread := held.id;
     IF judge_fits(held.head_needs, held.config, who.generation, who.features, who.languages, who.missing_languages) = 'unread' THEN
         answer := 'unread';

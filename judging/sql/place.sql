@@ -19,7 +19,9 @@ BEGIN
         PERFORM pg_advisory_xact_lock(hashtextextended(p_author::text, 0));
         SELECT max(j.place) INTO latest FROM judging_submission s
             JOIN judging_job j ON j.submission_id = s.id AND j.attempt = 1
-            WHERE s.author = p_author AND j.state = 'queued';
+            WHERE s.author = p_author AND (j.state = 'queued' OR j.state = 'superseded' AND EXISTS (
+                -- It was carried over, and waits in the same place.
+                SELECT 1 FROM judging_job o WHERE o.submission_id = s.id AND o.state = 'queued' AND o.place = j.place OFFSET 0));
     END IF;
     IF latest IS NULL THEN
         place := nextval('judging_place');

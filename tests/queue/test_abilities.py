@@ -9,10 +9,11 @@ from django.test import Client
 
 from judging import queue, verification
 from judging.files import facts, generations
-from judging.models import Lane, Verification
+from judging.health import waits
+from judging.health.why_waiting import STEPPED_OVER
+from judging.models import Job, Lane, Verification
 from judging.queue.claim import claim_on_channel
 from judging.queue.run_verifications import verify
-from judging.queue.unfit import unfit_jobs, unfit_lanes
 from runners import authentication
 from runners.agent import GENERATION, PRODUCT, VERSION
 from runners.agent.packages.features import FEATURES
@@ -57,6 +58,15 @@ def runner(version=VERSION, languages=("python3",), *, product=PRODUCT, box=None
     body |= {"name": "judge-1", "product": product, "version": version, "machine": {"languages": languages, **machine}}
     assert Client().post("/api/v1/runner/register", body, content_type="application/json").status_code == 200
     return box
+
+
+def unfit_jobs(jobs):
+    reasons = waits.why(Job.objects.filter(id__in=jobs))
+    return {job: first.words for job, (first, *_) in reasons.items() if first.obstacle in STEPPED_OVER}
+
+
+def unfit_lanes():
+    return [(heap.lane, heap.wait.first.words) for heap in waits.heaps() if heap.wait.first.obstacle in STEPPED_OVER]
 
 
 def test_each_package_needs_the_first_generation_that_reads_it_rightly():

@@ -118,7 +118,7 @@ def test_a_function_that_answers_another_type_by_now_fails_no_call(hall, box_1, 
     a_life(hall, box_1)
     definition = fresh.execute("SELECT pg_get_functiondef('judge_claim'::regproc)").fetchone()[0]
     assert definition.count("package_sha256 character varying") == 1
-    signature = "judge_claim(uuid, integer, boolean, interval)"
+    signature = "judge_claim(uuid, integer, boolean, interval, integer, uuid[])"
     try:
         with psycopg.connect(fresh.info.dsn, autocommit=True) as other, other.transaction():
             other.execute(f"DROP FUNCTION {signature}")

@@ -72,6 +72,7 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     [(0, "en", "Queued, next in line"), (1, "en", "Queued, 2nd in line"), (1, "de", "an 2. Stelle"), (1, "es", "2º en la fila")],
 )
 def test_a_queued_submission_tells_its_place_in_line(cup, team, others, language, shown):
+    factories.box()
     for number in range(others):
         cup.sent(cup.otters, f"print({number})".encode())
     cup.sent(cup.ravens)
@@ -103,6 +104,7 @@ def test_many_submissions_that_wait_or_are_judged_cost_no_more_queries_than_one(
 
 
 def test_only_the_next_of_a_teams_submissions_tells_its_place(cup, team):
+    factories.box()
     for number in range(3):
         cup.sent(cup.ravens, f"print({number})".encode())
 

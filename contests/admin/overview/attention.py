@@ -1,6 +1,6 @@
 """List the matters that need a person: the cause, the effect on a team, and the one button that leads to the cure."""
 
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator
 from datetime import datetime, timedelta
 from typing import Any
@@ -17,11 +17,12 @@ from contests.admin.overview.matter import Line
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.points import points_matters
 from contests.admin.overview.timetable import timetable_matters
+from contests.admin.overview.waits import waiting_matters
 from contests.admin.problems.detail_view import failing_tests
 from contests.admin.shared.replaced import not_rejudged
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.verdicts import length
-from contests.admin.submissions.waiting import Cure, after_silence, cause_of, cures_of, obstacle_of
+from contests.admin.submissions.waiting import after_silence
 from contests.comments.threads import unread_answers
 from contests.models import Activity, Assignment, Clarification, ContestSubmission, Participant, SubmissionKind
 from contests.onsite import balloons, printing
@@ -33,10 +34,7 @@ from contests.site.wording import worded
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.health import queries
-from judging.health.queries import need_of
-from judging.health.why_waiting import URGENT, Obstacle, strength
-from judging.models import Delivery, Installation, Job, ProblemVersion, RejudgingItem, RejudgingState, Thread, present_versions
-from judging.queue.unfit import unfit_lanes
+from judging.models import Delivery, Job, ProblemVersion, RejudgingItem, RejudgingState, present_versions
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
 from judging.rules.wording import reworded
@@ -56,7 +54,7 @@ LONG = timedelta(minutes=10)
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
     versions = _versions(contest)
-    stuck = [*_unjudgeable(contest), *_unfit(contest)]
+    stuck = list(waiting_matters(contest))
     found = [*_silent(contest, now), *stuck, *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
     found += [*_packages(contest, versions), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
     found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
@@ -145,38 +143,6 @@ def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
     found = contest.submissions.filter(id=submission).values_list("team__name", "assignment__slug").first()
     what = f"{found[0] or 'the jury'}'s {found[1]}" if found else "a submission of another contest"
     return f"It was judging {what}, which was taken from it." + (" Submissions wait for a runner." if waits else "")
-
-
-def _unjudgeable(contest: Activity) -> Iterator[Line]:
-    """Problems with waiting submissions that no machine takes. Those with one cause and one cure share a line."""
-    waiting: Counter[Assignment] = Counter()
-    threads = Thread.objects.filter(claimable=True, lane__assignment__round__activity=contest)
-    for thread in threads.select_related("lane__assignment__problem")[: queries.DEPTH_CAP]:
-        waiting[thread.lane.assignment] += 1
-    fleet, switches = queries.squads(), Installation.read()
-    stuck: dict[tuple[Obstacle, Cure], list[Assignment]] = defaultdict(list)
-    for task in sorted(waiting, key=lambda task: task.slug):
-        obstacle = obstacle_of(task.lane, fleet, switches)
-        if obstacle in URGENT:
-            stuck[obstacle, cures_of(obstacle, task.lane)[0]].append(task)
-    for (obstacle, cure), tasks in stuck.items():
-        count = sum(waiting[task] for task in tasks)
-        able = [strength(need_of(task.lane), fleet) for task in tasks]
-        new, paused = min(each.pending for each in able), min(each.paused for each in able)
-        more = f" {many(new, 'new runner')} could judge {'it' if len(tasks) == 1 else 'them'}." if new else ""
-        waits = f"{count} {'submission waits' if count == 1 else 'submissions wait'}.{more}"
-        cause = cause_of(obstacle, *(task.slug for task in tasks), paused=paused)
-        yield Line(f"waiting {tasks[0].id}", cause, waits, cure.words, cure.address)
-
-
-def _unfit(contest: Activity) -> Iterator[Line]:
-    """Yield a line for each language and each upgrade that submissions wait for."""
-    found = unfit_lanes()
-    tasks = Assignment.objects.filter(round__activity=contest, lane__in=[lane for lane, _ in found]).order_by("slug")
-    for remedy in dict.fromkeys(words for _, words in found):
-        if letters := ", ".join(task.slug for task in tasks if (task.lane_id, remedy) in found):
-            address = reverse("admin:runners_runner_changelist")
-            yield Line(f"unfit {remedy[:40]}", f"Submissions to {letters} wait.", remedy, "Open runners", address)
 
 
 def _languages(contest: Activity) -> Iterator[Line]:

@@ -1,7 +1,7 @@
 """The dashboard: whether judging is healthy, at a glance. Its two live parts are fetched again by HTMX."""
 
 import re
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from datetime import datetime, timedelta
 from typing import Any
 
@@ -16,11 +16,11 @@ from contests.admin.queue import reaper
 from contests.admin.queue.charts import Chart, chart
 from judging.health import blame, queries
 from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, alarms
-from judging.health.queries import Counts, Kind
-from judging.health.why_waiting import Obstacle, Place, Squad, Strength, obstacles, sentence, strength
+from judging.health.queries import Counts
+from judging.health.waits import Kind, kinds
+from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Obstacle, Squad, Strength, WaitsFor
 from judging.ledger.audit import Shown, shown
 from judging.models import Installation, Job
-from judging.queue.unfit import unfit_lanes
 
 SEE = "judging.view_job"
 ROUTES = {
@@ -34,17 +34,8 @@ ROUTES = {
 }
 _THREAD = re.compile(r"\bthread ([0-9a-f-]{36}), record")
 _TOLD = 300
-STUCK = frozenset({Obstacle.NO_TYPE, Obstacle.NO_FLAG, Obstacle.NO_POOL, Obstacle.NONE_CONNECTED, Obstacle.ALL_PAUSED})
-
-
-@dataclass(frozen=True, slots=True)
-class Waits:
-    """A kind of waiting work with the runners that may judge it, and the cause of the wait."""
-
-    kind: Kind
-    able: Strength
-    obstacle: Obstacle
-    words: str
+STUCK = {obstacle for obstacle, what in WAITS_FOR.items() if what is not WaitsFor.PAUSE}
+"""The causes that nobody chose. Pauses have alarms of their own."""
 
 
 def callback(request: HttpRequest, context: dict[str, Any]) -> dict[str, Any]:
@@ -89,7 +80,7 @@ def urls() -> list[Any]:
 
 def _live() -> dict[str, Any]:
     counts, switches, fleet, audits = queries.counts(), Installation.read(), queries.squads(), shown()
-    waits = [_waits(kind, switches, fleet) for kind in queries.kinds()]
+    waits = kinds()
     running = queries.running()
     overdue = sum(job.lease_until is not None and job.lease_until <= counts.now for job in running)
     blamed = blame.lately()
@@ -109,9 +100,9 @@ def _live() -> dict[str, Any]:
         "stuck": STUCK,
         "running": running,
         "behind": queries.behind_siblings(),
-        "waiting": sum(wait.kind.depth for wait in waits),
-        "waiting_more": any(wait.kind.more for wait in waits),
-        "oldest": min((wait.kind.oldest for wait in waits), default=None),
+        "waiting": sum(kind.depth for kind in waits),
+        "waiting_more": any(kind.more for kind in waits),
+        "oldest": min((kind.oldest for kind in waits), default=None),
         "fleet": fleet_now,
         "busy": fleet_now.connected - fleet_now.idle,
         "came_back": blamed.came_back,
@@ -124,27 +115,27 @@ def _is_over_time(job: Job, now: datetime) -> bool:
     return job.claimed_at is not None and job.claimed_at + limit < now
 
 
-def _waits(kind: Kind, switches: Installation, fleet: tuple[Squad, ...]) -> Waits:
-    place = Place(paused=kind.paused, level=switches.level, external_judging=switches.external_judging)
-    first = obstacles(kind.need, place, fleet)[0]
-    return Waits(kind, strength(kind.need, fleet), first, sentence(first, kind.need, fleet))
-
-
-def _facts(counts: Counts, switches: Installation, waits: list[Waits], *, overdue: int, audited: AuditFacts) -> Facts:
-    unfit = [f"Submissions wait. {words}" for _, words in unfit_lanes()]
+def _facts(counts: Counts, switches: Installation, waits: list[Kind], *, overdue: int, audited: AuditFacts) -> Facts:
     return Facts(
         now=counts.now,
         level=switches.level,
         last_sweep_at=switches.last_sweep_at,
         pending=counts.pending,
         paused_lanes=counts.paused_lanes,
-        stuck=tuple(dict.fromkeys([wait.words for wait in waits if wait.obstacle in STUCK] + unfit)),
-        oldest=min((wait.kind.oldest for wait in waits), default=None),
+        stuck=tuple(dict.fromkeys(_stuck(kind) for kind in waits if kind.wait.first.obstacle in STUCK)),
+        oldest=min((kind.oldest for kind in waits), default=None),
         overdue=overdue,
         failed=counts.failed,
         audit=audited,
-        external_waits=any(wait.obstacle is Obstacle.EXTERNAL_OFF for wait in waits),
+        external_waits=any(kind.wait.first.obstacle is Obstacle.EXTERNAL_OFF for kind in waits),
     )
+
+
+def _stuck(kind: Kind) -> Alarm:
+    first = kind.wait.first
+    if WAITS_FOR[first.obstacle] is WaitsFor.PROBLEM:
+        return Alarm(f"Submissions wait. {first.words}", Mend.JOBS, filter="state__exact=queued")
+    return Alarm(f"Submissions wait. {first.words}" if first.obstacle in STEPPED_OVER else first.words, Mend.RUNNERS)
 
 
 def _audited(audits: Shown) -> AuditFacts:

@@ -23,7 +23,7 @@ from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Reju
 from contests.admin.submissions.submission_filters import HeldBy
 from contests.pools.history import PoolHistory
 from judging import queue
-from judging.health import queries
+from judging.health import waits
 from judging.health.why_waiting import URGENT
 from judging.models import Delivery, Job
 from judging.rules.states import Cause, JobState
@@ -98,7 +98,7 @@ class JobPages(Prioritising):
     from_whom = column("From", "shared/sender_cell")
 
     def complete(self, rows: list[Any]) -> None:
-        why = queries.why(rows)
+        why = waits.why(rows)
         history = PoolHistory(row.lane for row in rows)
         for row in rows:
             row.why = why.get(row.id, [])
@@ -118,7 +118,7 @@ class JobPages(Prioritising):
             "title": html.job_name(row),
             "job_pools": _pools_of(row, PoolHistory([row.lane])),
             "job": row,
-            "why": queries.why([row]).get(row.id, []),
+            "why": waits.why([row]).get(row.id, []),
             "urgent": URGENT,
             "history": history_of(row, now=row.now),
             "siblings": siblings[:50],

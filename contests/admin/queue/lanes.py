@@ -19,7 +19,7 @@ from contests.admin.shared.json_preview import document
 from contests.admin.shared.senders import ACTIVITY
 from contests.runs.upkeep import cancel_waiting
 from judging import queue
-from judging.health import queries
+from judging.health import queries, waits
 from judging.health.queries import need_of
 from judging.health.why_waiting import strength
 from judging.models import Job, Lane, Thread
@@ -75,7 +75,7 @@ class LanePages(FoundById):
         """One lane: its waiting jobs, the runners that may judge it, and why its oldest jobs wait."""
         waiting = Job.objects.filter(lane=row, state=JobState.QUEUED).select_related("lane__problem", "submission", "thread")
         jobs = list(waiting.annotate(now=Clock()).order_by("priority", "place")[:50])
-        why = queries.why(jobs)
+        why = waits.why(jobs)
         return {
             "title": f"Queue of runs of {row.problem.slug}" if row.is_for_runs else f"Queue of {row.problem.slug}",
             "lane": row,

@@ -19,7 +19,7 @@ from contests.admin.shared.pool_choice import pool_name
 from contests.models import Activity, Reservation, Round
 from contests.pools import usage
 from judging import queue
-from judging.health import queries
+from judging.health import queries, waits
 from judging.health.why_waiting import URGENT
 from judging.models import Job
 from judging.rules.states import JobState
@@ -115,7 +115,7 @@ class PoolPages(Page):
         runners = [(runner, queries.answers(runner)) for runner in queries.with_contact(members)]
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
         jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
-        why = queries.why(jobs)
+        why = waits.why(jobs)
         return {
             "title": f"Pool {pool.name}",
             "pool": pool,

@@ -13,7 +13,7 @@ from contests.admin.shared.actions import Dialog, Note
 from contests.admin.shared.confirmation import Sworn
 from contests.admin.shared.pool_choice import PoolChoice
 from judging.files.images import IMAGE_TYPE
-from judging.health import queries
+from judging.health import queries, waits
 from judging.health.why_waiting import Need, Squad, stranded, strength, without
 from judging.models import Job
 from judging.rules.states import JobState
@@ -62,7 +62,7 @@ def alone(runner: Runner, *, pools: Iterable[str] | None = None) -> Squad:
 def newly_stranded(leaving: list[Squad], joining: list[Squad]) -> list[Need]:
     """Waiting work that some runner may take now, and none could after the change."""
     fleet = queries.squads()
-    served = [kind.need for kind in queries.kinds() if strength(kind.need, fleet).approved]
+    served = [kind.need for kind in waits.kinds() if strength(kind.need, fleet).approved]
     return stranded(served, [*without(fleet, leaving), *joining])
 
 
@@ -92,7 +92,7 @@ class Approval(Fleet):
     def effects(self) -> Iterable[object]:
         for runner in self.runners:
             yield html.part("runners/name_cell", row=runner, whole_key=True)
-        waiting = queries.kinds()
+        waiting = waits.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:
             yield f"May take {fitting} of the {len(waiting)} kinds of work that wait now."
@@ -183,7 +183,7 @@ class Retagging(PoolChoice, Note, Fleet):
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
         held = Job.objects.filter(runner__in=[runner.id for runner in self.runners], state=JobState.RUNNING).count()
         yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
-        waiting = queries.kinds()
+        waiting = waits.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:
             yield f"With their present pools they can take {fitting} of the {len(waiting)} kinds of work that wait."

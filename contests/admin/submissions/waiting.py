@@ -13,11 +13,12 @@ from django.utils.translation import override
 from contests.admin.shared import html
 from contests.admin.submissions.verdicts import length
 from judging.health import queries
+from judging.health.place_in_queue import waiting
 from judging.health.queries import need_of
-from judging.health.why_waiting import Need, Obstacle, Place, Squad, obstacles, strength
-from judging.models import Delivery, Installation, Job, Lane, Submission
-from judging.queue.place_in_queue import waiting
-from judging.queue.unfit import unfit_jobs
+from judging.health.waits import in_thread, waits_of
+from judging.health.why_waiting import STEPPED_OVER, WAITS_FOR, Need, Obstacle, WaitsFor, strength
+from judging.models import Delivery, Job, Lane, Submission
+from judging.models.carried import was_carried_over
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, RecordType
 from judging.rules.wording import reworded
@@ -109,28 +110,22 @@ def _when(at: datetime, now: datetime) -> SafeString:
     return format_html("at {}, <b>in {}</b>", html.moment(at), html.countdown(at, now))
 
 
-def obstacle_of(lane: Lane, fleet: tuple[Squad, ...], switches: Installation, *, place: Place | None = None) -> Obstacle:
-    """Return what keeps a problem's submissions waiting, the worst first."""
-    place = place or Place(paused=lane.paused_at is not None, level=switches.level, external_judging=switches.external_judging)
-    return obstacles(need_of(lane), place, fleet)[0]
-
-
 def _spoken(place: int) -> str:
     with override("en"):  # like the sentence around it
         return str(ordinal(place)) if place > 1 else "next"
 
 
 def _why_queued(job: Job) -> Why:
-    if remedy := unfit_jobs([job.id]).get(job.id):
-        return Why("No runner can judge it now.", remedy, (Cure("Open runners", reverse(RUNNERS), "runners.view_runner"),))
-    fleet, switches = queries.squads(), Installation.read()
-    obstacle = obstacle_of(job.lane, fleet, switches, place=queries.place_of(job, switches))
-    able = strength(need_of(job.lane), fleet)
+    wait = waits_of([job])[job.id]
+    first, able = wait.reasons(in_thread(job))[0], wait.able
+    obstacle = first.obstacle
+    if obstacle in STEPPED_OVER:
+        return Why("No runner can judge it now.", first.words, cures_of(obstacle, job.lane))
     cause = cause_of(obstacle, getattr(job.lane, "assignment", job.lane.problem).slug, paused=able.paused)
     if obstacle is Obstacle.ALL_BUSY:
         stands = waiting(job)
         soon = f" Verdicts come in about {stands.seconds} s at this pace." if stands.seconds else ""
-        before = f"It is {_spoken(stands.place)} in line."
+        before = f"It is {_spoken(stands.place or 1)} in line."
         return Why(f"All {able.connected} runners that can judge it are busy." if able.connected > 1 else cause, before + soon)
     if obstacle is Obstacle.IN_LINE:
         return Why("It was just sent.", f"{many(able.idle, 'free runner')} can judge it and will take it at any moment.")
@@ -160,6 +155,8 @@ CURES = {
     Obstacle.NO_TYPE: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_FLAG: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NO_POOL: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.TOO_OLD: ("Open runners", RUNNERS, "runners.view_runner"),
+    Obstacle.NO_LANGUAGE: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.NONE_CONNECTED: ("Open runners", RUNNERS, "runners.view_runner"),
     Obstacle.ALL_PAUSED: ("Open runners", RUNNERS, "runners.view_runner"),
 }
@@ -176,9 +173,12 @@ def cures_of(obstacle: Obstacle, lane: Lane) -> tuple[Cure, ...]:
     """Return the button that leads to the page where the cause can be removed."""
     if obstacle is Obstacle.PAUSED:
         return (Cure("Resume judging", reverse("admin:judging_lane_change", args=[lane.id]), "judging.pause_lane"),)
+    if WAITS_FOR.get(obstacle) is WaitsFor.PROBLEM and hasattr(lane, "assignment"):
+        problems = reverse("jury_problems", args=[lane.assignment.round.activity.slug])
+        return (Cure("Open problems", problems, "contests.view_assignment"),)
     if obstacle not in CURES:
         return ()
-    if CURES[obstacle][1] == RUNNERS and (helpful := _helpful(obstacle, need_of(lane))):
+    if CURES[obstacle][1] == RUNNERS and obstacle not in STEPPED_OVER and (helpful := _helpful(obstacle, need_of(lane))):
         return (helpful,)
     words, route, permission = CURES[obstacle]
     return (Cure(words, reverse(route), permission),)
@@ -209,7 +209,9 @@ _ENDINGS = {
 def history(submission: Submission, job: Job, team: str, *, now: datetime) -> Iterator[Event]:
     """Yield what happened to a submission and its present judging, in order, and what comes next."""
     yield Event(f"{team} sent the program.", submission.created_at)
-    if job.attempt > 1:
+    if job.attempt > 1 and was_carried_over(job.id):
+        yield Event("The problem got a new version, and it kept its place in the queue.", job.created_at)
+    elif job.attempt > 1:
         yield Event("Somebody asked for it to be judged again.", job.created_at)
     for delivery in job.delivery_set.select_related("runner").order_by("fence"):
         name = delivery.runner.name if delivery.runner else "A runner"

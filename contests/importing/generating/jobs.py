@@ -33,6 +33,7 @@ def follow_jobs() -> bool:
     changes = each_safely([run for run in running if run.version_id not in wanted], _cancel, of="generating")
     changes += each_safely(wanted, lambda version: _step(version, wanted[version]), of="generating")
     changes += queue.carry_over()
+    changes += queue.lend_priority()
     return changes > 0
 
 

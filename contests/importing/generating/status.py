@@ -8,8 +8,8 @@ from contests.importing.generating.runs import wanted_versions
 from contests.models.problems import GeneratorRun, GeneratorState
 from contests.problems.statements import statement_of
 from contests.tasks import why_tasks_wait
-from judging.health import queries
-from judging.health.why_waiting import URGENT, Obstacle
+from judging.health import waits
+from judging.health.why_waiting import URGENT, Obstacle, Why
 from judging.models import Job, ProblemVersion
 from judging.models.facts import lacks_tests
 from judging.queue.tests_done import at_test
@@ -46,7 +46,7 @@ def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
     wanted = wanted_versions()
     runs = GeneratorRun.objects.in_bulk([version.id for version in lacking])
     jobs = Job.objects.select_related("lane", "thread").prefetch_related("delivery_set").in_bulk([run.job for run in runs.values()])
-    reasons = queries.why(jobs.values())
+    reasons = waits.why(jobs.values())
     found = {}
     for version in lacking:
         run = runs.get(version.id)
@@ -71,7 +71,7 @@ def _of_model_solution(state: Generating) -> Generating:
     return replace(state, text=text)
 
 
-def _of_run(run: GeneratorRun, job: Job | None, reasons: list[queries.Why]) -> Generating:
+def _of_run(run: GeneratorRun, job: Job | None, reasons: list[Why]) -> Generating:
     if run.state == GeneratorState.FAILED:
         text = "The tests could not be generated. Try again, or replace the ZIP with a corrected or a full package."
         return Generating(FAILED, text, run.failure, job, can_try_again=True)
@@ -86,7 +86,7 @@ def _of_run(run: GeneratorRun, job: Job | None, reasons: list[queries.Why]) -> G
     return Generating(GENERATING, "The job has ended. Its outcome is shown in a few seconds.", job=job)
 
 
-def _why_waiting(reason: queries.Why) -> str:
+def _why_waiting(reason: Why) -> str:
     if reason.obstacle is Obstacle.NO_TYPE:
         return NO_CAPABLE_RUNNER
     if reason.obstacle in URGENT:

@@ -200,7 +200,7 @@ class Reading:
             thread_rules.require_successor(new, due, {row.id: row for row in format_1.rivals(new, self.open.values())})
         else:
             thread_rules.require_successor(new, self.due, self.open)
-            thread_rules.require_last_place(new, self.open)
+            thread_rules.require_last_place(new, self.due, self.open)
 
     def _settle(self, record: Record, kind: RecordType, before: JobRow | None, after: JobRow) -> None:
         """Keep the open rows, and note what the next record must be."""

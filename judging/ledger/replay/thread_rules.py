@@ -95,8 +95,10 @@ def require_attempt(new: JobRow, known: Collection[JobRow]) -> None:
         raise Illegal(f"attempt {new.attempt} after a later one")
 
 
-def require_last_place(new: JobRow, open_rows: Mapping[UUID, JobRow]) -> None:
-    """A new job goes behind every open job of its thread. Raises Illegal."""
+def require_last_place(new: JobRow, due: Due | None, open_rows: Mapping[UUID, JobRow]) -> None:
+    """A new job goes behind every open job of its thread, unless it keeps the place of one that it replaces. Raises Illegal."""
+    if due is not None and any(row.place == new.place for row in due.ended):
+        return
     if any(row.place >= new.place for row in open_rows.values()):
         raise Illegal("submitted before an older job of its thread")
 

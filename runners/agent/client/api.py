@@ -110,6 +110,13 @@ class Api:
         document = read(answer)
         return Claim.read(document, granted_s=granted_s(lease_s, document, answer.date)) if answer.status != 204 else None
 
+    def give_way(self, claim: Claim, *, lease_s: int, paused_s: float) -> Claim | None:
+        """Return a job that is more urgent than the held one, or None."""
+        body = {"leaseToken": claim.lease_token, "leaseSeconds": lease_s, "pausedSeconds": paused_s}
+        answer = self._post(f"runner/jobs/{claim.job_id}/give-way", body)
+        document = read(answer)
+        return Claim.read(document, granted_s=granted_s(lease_s, document, answer.date)) if answer.status != 204 else None
+
     def renew(self, claim: Claim, *, lease_s: int) -> float:
         """Push the deadline out. Answers for how many seconds it is now. Raises LeaseLost."""
         answer = self._post(f"runner/jobs/{claim.job_id}/lease", {"leaseToken": claim.lease_token, "leaseSeconds": lease_s})

@@ -44,6 +44,9 @@ class ChannelApi(Api):
         self._machine: Mapping[str, Any] = {}
         self._one = threading.RLock()
         self._running: Claim | None = None
+        self._over_rest: set[str] = set()
+        """The jobs to which the running one gave way. The channel carries one job at a time."""
+
         self._open = contextlib.ExitStack()
         self._line: ClientConnection | None = None
 
@@ -59,6 +62,7 @@ class ChannelApi(Api):
         match answer.get("event"):
             case "job":
                 self._running = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
+                self._over_rest.clear()
                 return self._running
             case "no_job":
                 return None
@@ -69,8 +73,17 @@ class ChannelApi(Api):
         self._hang_up()
         raise Unreachable(f"ready was answered by {answer.get('event')!r}")
 
+    def give_way(self, claim: Claim, *, lease_s: int, paused_s: float) -> Claim | None:
+        """As over REST, where all calls about that job go."""
+        urgent = super().give_way(claim, lease_s=lease_s, paused_s=paused_s)
+        if urgent:
+            self._over_rest.add(urgent.job_id)
+        return urgent
+
     def renew(self, claim: Claim, *, lease_s: int) -> float:
         """A heartbeat. Raises LeaseLost when it is answered by a cancel, which is confirmed."""
+        if claim.job_id in self._over_rest:
+            return super().renew(claim, lease_s=lease_s)
         with self._one:
             # The report may have gone first. The server does not answer a heartbeat after it.
             if claim == self._running:
@@ -79,7 +92,10 @@ class ChannelApi(Api):
 
     def progress(self, claim: Claim) -> None:
         """The run itself begins. Raises LeaseLost."""
-        self._live("running", claim)
+        if claim.job_id in self._over_rest:
+            super().progress(claim)
+        else:
+            self._live("running", claim)
 
     def _live(self, event: str, claim: Claim) -> None:
         if self._ask(event).get("event") != "cancel":
@@ -94,6 +110,8 @@ class ChannelApi(Api):
         On the channel a failed run is not given to another runner. A failure of this machine is not the run's: it is reported over REST,
         so that another runner gets the job. Raises LeaseLost, Refused for such a report.
         """
+        if job_id in self._over_rest:
+            return super().report(job_id, body)
         if body.get("infrastructureFailure"):
             taken = super().report(job_id, body)
             with contextlib.suppress(Unreachable):

@@ -1,7 +1,7 @@
 """Compile and run the programs of a plan: generators, validators, the solution and the interactor."""
 
 import contextlib
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from pathlib import Path, PurePosixPath
 
@@ -33,12 +33,13 @@ STOPPED = {
 
 
 class Programs:
-    """Each program is compiled when it is first needed. `stack` closes them.
+    """Each program is compiled when it is first needed. `stack` closes them. `pause` is called before each compiling and each run.
 
     A fault of the package raises Unjudgeable, with a message for the director.
     """
 
-    def __init__(self, root: Path, plan: Plan, trial: Trial, stack: contextlib.ExitStack) -> None:
+    def __init__(self, root: Path, plan: Plan, trial: Trial, stack: contextlib.ExitStack, pause: Callable[[], None]) -> None:
+        self._pause = pause
         self._root = root
         self._trial = trial
         self._stack = stack
@@ -65,6 +66,7 @@ class Programs:
 
     def run(self, command: Command, *, name: str) -> Outcome:
         """Run a command that must end well. `name` begins the message if it does not. The caller closes the outcome."""
+        self._pause()
         try:
             outcome = self._trial.box.run(command, self._trial.cancelled)
         except BadArtefact as error:
@@ -77,6 +79,7 @@ class Programs:
 
     def converse(self, solution: Command, interactor: Command, *, names: tuple[str, str]) -> Outcome:
         """Run a dialogue that must end well, and return the interactor's outcome. The caller closes it."""
+        self._pause()
         try:
             solved, outcome = self._trial.box.converse(solution, interactor, self._trial.cancelled)
         except BadArtefact as error:
@@ -106,6 +109,7 @@ class Programs:
 
     def _program(self, planned: PlannedProgram) -> Program:
         if planned.source not in self._compiled:
+            self._pause()
             program = self._compile(planned)
             self._stack.callback(program.close)
             self._compiled[planned.source] = program

@@ -21,12 +21,15 @@ WRITTEN = "assize-written"
 INTERACTOR_INPUT, INTERACTOR_OUTPUT = "assize-input", "assize-output"
 
 
-def generate_tests(root: Path, trial: Trial, store: Store) -> None:
-    """Generate what the package at `root` lacks. Raises Unjudgeable for a fault of the package, InfrastructureFailure, Interrupted."""
+def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], None] = lambda: None) -> None:
+    """Generate what the package at `root` lacks, and call `pause` before each program.
+
+    Raises Unjudgeable for a fault of the package, InfrastructureFailure, Interrupted.
+    """
     plan = read_plan(root)
     trial.progress(0, len(plan.tests))
     with contextlib.ExitStack() as stack:
-        programs = Programs(root, plan, trial, stack)
+        programs = Programs(root, plan, trial, stack, pause)
         inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs)))
         for done, (test, given) in enumerate(inputs, start=1):
             with holding(given):

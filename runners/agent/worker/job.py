@@ -66,6 +66,11 @@ class Claim:
         said = self.document.get("attempt", 0)
         return said if isinstance(said, int) else 0
 
+    @property
+    def gives_way(self) -> bool:
+        """Return True if the server lets more urgent jobs interrupt this one."""
+        return self.document.get("givesWay") is True
+
     def opaque(self, name: str) -> Mapping[str, Any]:
         """`props` or `config`; empty when absent. Raises InfrastructureFailure when it is not an object."""
         value = self.document.get(name, {})

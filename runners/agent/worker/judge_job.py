@@ -65,10 +65,26 @@ class Workshop:
         return Bench(self.box, self.toolchains, self.cache, self.missed)
 
     def work(
-        self, claim: Claim, fetch: Fetch, cancelled: Cancelled, progress: Progress, on_test: Callable[[Judged], None] = lambda _: None
+        self,
+        claim: Claim,
+        fetch: Fetch,
+        cancelled: Cancelled,
+        progress: Progress,
+        on_test: Callable[[Judged], None] = lambda _: None,
+        *,
+        pause: Callable[[], None] = lambda: None,
     ) -> Finished:
-        """Judge the job. Whatever is wrong with it becomes a failure with a reason; raises Interrupted when told to stop."""
-        trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places, on_test=on_test)
+        """Judge the job, and call `pause` before each test.
+
+        Whatever is wrong with it becomes a failure with a reason; raises Interrupted when told to stop.
+        """
+
+        def before_test(done: int, total: int) -> None:
+            progress(done, total)
+            if done < total:
+                pause()
+
+        trial = Trial(self.box, self.toolchains, self.bench, cancelled, before_test, places=self.places, on_test=on_test)
 
         def judge() -> Finished:
             notes, judgement = self._judge(claim, fetch, trial)
@@ -77,13 +93,22 @@ class Workshop:
 
         return self._reported(claim, judge)
 
-    def generate(self, claim: Claim, fetch: Fetch, attach: Attach, cancelled: Cancelled, progress: Progress) -> Finished:
+    def generate(
+        self,
+        claim: Claim,
+        fetch: Fetch,
+        attach: Attach,
+        cancelled: Cancelled,
+        progress: Progress,
+        *,
+        pause: Callable[[], None] = lambda: None,
+    ) -> Finished:
         """Generate the tests of the job's package, and attach them as they are made. Fails and raises as `work` does."""
         trial = Trial(self.box, self.toolchains, self.bench, cancelled, progress, places=self.places)
 
         def generate() -> Finished:
             with self._package(KINDS[icpc.TYPE], claim.package, fetch) as package, zipped_in_parts(attach) as store:
-                generate_tests(package.root, trial, store)
+                generate_tests(package.root, trial, store, pause)
             return Finished(claim.job_id, claim.lease_token, {"verdict": GENERATED, "runnerVersion": VERSION}, {})
 
         return self._reported(claim, generate)

@@ -17,6 +17,7 @@ from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted,
 from runners.agent.judging.judgement import Progress
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
+from runners.agent.worker.give_way import Pauses
 from runners.agent.worker.job import Claim, File
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.lease import Keeper
@@ -47,7 +48,7 @@ class Habits:
 
 
 class Worker:
-    """Holds at most one job at a time."""
+    """Works on one job at a time. A job that gives way is paused for others."""
 
     def __init__(
         self, *, api: Api, workshop: Workshop, outbox: Outbox, enrolment: Enrolment, habits: Habits, stop: threading.Event
@@ -84,10 +85,13 @@ class Worker:
         if claim is None:
             return
         self._backoff.reset()
+        self._take(claim, progress)
+
+    def _take(self, claim: Claim, progress: Progress) -> None:
         if self._stop.is_set():
             self._release(claim)
             return
-        self.phase = Phase.WORKING
+        before, self.phase = self.phase, Phase.WORKING
         try:
             self._hold(claim, progress)
         except AgentError:
@@ -97,7 +101,7 @@ class Worker:
             self._release(claim)
             raise
         finally:
-            self.phase = Phase.CLAIMING
+            self.phase = before
 
     def _claim(self) -> Claim | None:
         """A job; or None, having waited as long as is fit before the next asking."""
@@ -151,18 +155,34 @@ class Worker:
             self._say_it_arrived(claim)
             with Teller(self._api, claim, progress) as teller:
                 fetch = self._fetcher(claim, cancelled)
+                pause = self._pauses(claim, cancelled, progress)
                 if claim.problem_type == GENERATING_TYPE:
                     attach = partial(self._courier(keeper).attach_now, claim)
-                    return self._workshop.generate(claim, fetch, attach, cancelled, teller)
+                    return self._workshop.generate(claim, fetch, attach, cancelled, teller, pause=pause)
                 if claim.problem_type == RUN_TYPE:
                     return self._workshop.run(claim, fetch, cancelled)
-                return self._workshop.work(claim, fetch, cancelled, teller, teller.note_run)
+                return self._workshop.work(claim, fetch, cancelled, teller, teller.note_run, pause=pause)
         except LeaseLost as error:
             log.info("job %s is not ours any more: %s", claim.job_id, error.code)
             keeper.lose()
         except Interrupted:
             log.info("judging of job %s stopped", claim.job_id)
         return None
+
+    def _pauses(self, claim: Claim, cancelled: Callable[[], bool], progress: Progress) -> Callable[[], None]:
+        """Return what the job calls between two of its programs."""
+        if not claim.gives_way:
+            return lambda: None
+
+        def ask(paused_s: float) -> Claim | None:
+            return self._api.give_way(claim, lease_s=min(self._habits.lease_s, FIRST_LEASE_S), paused_s=paused_s)
+
+        def judge(urgent: Claim) -> None:
+            log.info("job %s gives way to job %s", claim.job_id, urgent.job_id)
+            self._workshop.box.discard_prepared()
+            self._take(urgent, progress)
+
+        return Pauses(ask, judge, cancelled)
 
     def _say_it_arrived(self, claim: Claim) -> None:
         """A claim that is heard of is told from one whose answer was lost. Raises LeaseLost."""

@@ -1,0 +1,90 @@
+"""Tell how long a job still waits: its place in the queue and an estimate from the latest verdicts, or why no runner can claim it."""
+
+import math
+from collections.abc import Iterable
+from dataclasses import dataclass
+from uuid import UUID
+
+from django.db import connection
+
+from judging.health.waits import silence_limits
+from judging.health.why_waiting import STEPPED_OVER, Obstacle
+from judging.models import Job
+from judging.rules.states import Priority
+
+MOST_AHEAD = 1000
+"""So many jobs are counted before one: each count costs the database a few of its pages a job."""
+
+# What competes for the same runners: lanes that have a pool in common. Of each thread only its next job is counted, which the
+# index of claims has in order. While the whole line stands still, the jobs with the same obstacles will go first.
+# The jury's long jobs give way, so they are no measure of the pace.
+_PLACE = f"""
+WITH own AS MATERIALIZED (
+    SELECT judge_obstacles_of(%(job)s, %(silent)s, %(connected)s) AS causes
+), rivals AS MATERIALIZED (
+    SELECT o.id, o.active FROM judging_lane o, judging_lane mine
+    WHERE mine.id = %(lane)s AND o.external = mine.external AND o.pools && mine.pools AND (o.paused_at IS NULL OR o.id = mine.id)
+), earlier AS MATERIALIZED (
+    SELECT r.id AS lane, w.needs FROM rivals r, judge_waiting_needs(r.id) w
+    WHERE r.active AND (w.priority, w.place) < (%(priority)s, %(place)s)
+), ahead AS (
+    SELECT count(*) AS jobs FROM (
+        SELECT 1 FROM earlier e, LATERAL (
+            SELECT 1 FROM judging_thread t WHERE t.lane_id = e.lane AND t.claimable AND t.head_needs = e.needs COLLATE "C"
+                AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s) LIMIT {MOST_AHEAD}) t
+        WHERE judge_obstacles(e.lane, e.needs, %(silent)s, %(connected)s) <@ (SELECT causes FROM own) LIMIT {MOST_AHEAD}) t
+), busy AS (
+    SELECT greatest(count(*) FILTER (WHERE j.priority <> {Priority.JURY:d}), least(count(*), 1)) AS runners
+    FROM judging_job j WHERE j.state = 'running' AND j.lane_id IN (SELECT id FROM rivals)
+), latest AS (
+    SELECT avg(extract(epoch FROM d.ended_at - d.claimed_at))::float AS took FROM (
+        SELECT j.id, j.fence FROM judging_job j
+        WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.state = 'completed' AND j.lane_id IN (SELECT id FROM rivals)
+            AND j.priority <> {Priority.JURY:d}
+        ORDER BY j.finished_at DESC LIMIT 20) j
+    JOIN judging_delivery d ON d.job_id = j.id AND d.fence = j.fence
+)
+SELECT own.causes, ahead.jobs, busy.runners, latest.took FROM own, ahead, busy, latest
+"""
+_OBSTACLES = "SELECT job, judge_obstacles_of(job, %(silent)s, %(connected)s) FROM unnest(%(jobs)s::uuid[]) job"
+
+
+@dataclass(frozen=True, slots=True)
+class Waiting:
+    """A job's place in the queue, where 1 is judged next, and the seconds until its verdict.
+
+    With an `obstacle` no runner can claim it now, and there is no estimate. If claims step over it, it has no place either.
+    """
+
+    place: int | None
+    seconds: int | None
+    obstacle: Obstacle | None = None
+
+
+def waiting(job: Job) -> Waiting:
+    """Return the place of a queued job as of now: urgent jobs can still overtake it, and others may be withdrawn."""
+    values = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
+    with connection.cursor() as cursor:
+        cursor.execute(_PLACE, {**values, **silence_limits()})
+        causes, ahead, runners, took = cursor.fetchone()
+    if causes:
+        place = ahead + 1 if STEPPED_OVER.isdisjoint(causes) else None
+        return Waiting(place, None, Obstacle(causes[0]))
+    rounds = 1 + ahead / runners if runners else 0
+    return Waiting(ahead + 1, math.ceil(rounds * took) if rounds and took is not None else None)
+
+
+def waiting_of(jobs: Iterable[Job]) -> dict[UUID, Waiting]:
+    """Return the obstacle of each of a team's queued jobs that has one, and the place of the first of the others.
+
+    Each place costs a query, and a team can have a hundred submissions that wait. All obstacles cost one.
+    """
+    in_order = sorted(jobs, key=lambda job: (job.priority, job.place))
+    if not in_order:
+        return {}
+    with connection.cursor() as cursor:
+        cursor.execute(_OBSTACLES, {"jobs": [job.id for job in in_order], **silence_limits()})
+        found = {job: Waiting(None, None, Obstacle(causes[0])) for job, causes in cursor.fetchall() if causes}
+    if first := next((job for job in in_order if job.id not in found), None):
+        found[first.id] = waiting(first)
+    return found

@@ -1,0 +1,159 @@
+"""Why waiting work is not being judged: the answer of judging/sql/obstacles.sql, with the runners that it is about."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, NamedTuple
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+
+from judging.health.queries import DEPTH_CAP, counted_as, with_contact
+from judging.health.why_waiting import Candidate, Need, Obstacle, Strength, Wait, Why
+from judging.models import Job
+from judging.rules.states import JobState
+from runners.models import Runner, RunnerState
+
+KINDS_CAP = 100
+MOST_HEAPS = 1000
+
+_EXPLAIN = """
+SELECT w.lane, w.needs, l.problem_type, l.external, l.pools, f.features, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
+    (SELECT json_object_agg(u.id, u.fits) FROM judge_runners_for(w.lane, w.needs) u)
+FROM unnest(%(lanes)s::uuid[], %(needs)s::text[]) w (lane, needs) JOIN judging_lane l ON l.id = w.lane
+LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')::uuid
+"""
+_NEEDS = "SELECT id, judge_needs(id) FROM unnest(%s::uuid[]) id"
+# The index is walked for at most a thousand heads of each heap, so that a flood in one lane costs no more.
+_HEAPS = f"""
+SELECT l.id, w.needs, h.depth, h.oldest FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
+    SELECT count(*) AS depth, min(o.head_created_at) AS oldest FROM (
+        SELECT t.head_created_at FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable AND t.head_needs = w.needs COLLATE "C"
+        ORDER BY t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
+WHERE l.active AND (%(lanes)s::uuid[] IS NULL OR l.id = ANY (%(lanes)s::uuid[]))
+ORDER BY h.oldest LIMIT {MOST_HEAPS}
+"""
+
+
+class Work(NamedTuple):
+    """The jobs of a lane that have the same needs (judging/sql/needs.sql). All of them wait for the same reason."""
+
+    lane: UUID
+    needs: str
+
+
+@dataclass(frozen=True, slots=True)
+class Heap:
+    """The next jobs of threads that are one `Work`: how many, since when the oldest waits, and why. A `depth` past DEPTH_CAP means more."""
+
+    lane: UUID
+    depth: int
+    oldest: datetime
+    wait: Wait
+
+
+@dataclass(frozen=True, slots=True)
+class Kind:
+    """Waiting work of one kind that waits for one reason: how much (`more`: at least that), and since when the oldest waits."""
+
+    wait: Wait
+    depth: int
+    more: bool
+    oldest: datetime
+
+    @property
+    def need(self) -> Need:
+        return self.wait.need
+
+    @property
+    def paused(self) -> bool:
+        return Obstacle.PAUSED in self.wait.lasting
+
+
+def silence_limits() -> dict[str, Any]:
+    """Return the parameters by which the SQL functions tell whether a runner answers."""
+    return {"silent": settings.LIMITS.silent_after, "connected": settings.LIMITS.connected_within}
+
+
+def explain(works: Iterable[Work]) -> dict[Work, Wait]:
+    """Return why each would wait now. Two queries for any number, and none for none."""
+    asked = list(set(works))
+    if not asked:
+        return {}
+    values = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
+    with connection.cursor() as cursor:
+        cursor.execute(_EXPLAIN, values | silence_limits())
+        rows = cursor.fetchall()
+    runners = with_contact(Runner.objects.exclude(state=RunnerState.REVOKED).order_by("name"))
+    fleet = [(str(runner.id), runner, frozenset(counted_as(runner))) for runner in runners]
+    found = {}
+    for lane, needs, problem_type, external, pools, features, causes, fits in rows:
+        candidates = [
+            Candidate(runner.name, fits[key], counted, frozenset(features or ()).difference(runner.features or ()))
+            for key, runner, counted in fleet
+            if fits and key in fits
+        ]
+        found[Work(lane, needs)] = Wait(
+            lasting=tuple(map(Obstacle, causes)),
+            need=Need(problem_type, external, frozenset(pools)),
+            language=needs.partition(" ")[2],
+            candidates=tuple(candidates),
+            able=Strength(**Counter(name for each in candidates if each.is_able for name in each.counted)),
+        )
+    return found
+
+
+def heaps(lanes: Iterable[UUID] | None = None) -> list[Heap]:
+    """Return what waits in these lanes, or in all, the longest waiting first."""
+    with connection.cursor() as cursor:
+        cursor.execute(_HEAPS, {"lanes": None if lanes is None else list(lanes)})
+        rows = cursor.fetchall()
+    waits = explain(Work(lane, needs) for lane, needs, _, _ in rows)
+    return [Heap(lane, depth, oldest, waits[Work(lane, needs)]) for lane, needs, depth, oldest in rows if (lane, needs) in waits]
+
+
+def kinds() -> list[Kind]:
+    """Return the next jobs of all threads, by kind and reason, the longest waiting first."""
+    alike: dict[tuple[Need, tuple[Why, ...]], list[Heap]] = defaultdict(list)
+    for heap in heaps():
+        alike[heap.wait.need, tuple(heap.wait.reasons())].append(heap)
+    return [_kind(found) for found in alike.values()][:KINDS_CAP]
+
+
+def _kind(found: list[Heap]) -> Kind:
+    depths = [heap.depth for heap in found]
+    return Kind(found[0].wait, sum(depths), max(depths) > DEPTH_CAP, found[0].oldest)
+
+
+def waits_of(jobs: Iterable[Job]) -> dict[UUID, Wait]:
+    """Return why each queued one of these jobs waits, as judging/sql/obstacles_of.sql decides it. The jobs come with their thread."""
+    queued = [job for job in jobs if job.state == JobState.QUEUED]
+    if not queued:
+        return {}
+    with connection.cursor() as cursor:
+        cursor.execute(_NEEDS, [list({each for job in queued for each in (job.id, job.thread.head or job.id)})])
+        needs = dict(cursor.fetchall())
+    own = {job.id: Work(job.lane_id, needs[job.id]) for job in queued}
+    of_head = {job.id: Work(job.lane_id, needs[job.thread.head or job.id]) for job in queued}
+    waits = explain([*own.values(), *of_head.values()])
+    found = {}
+    for job in queued:
+        wait, before = waits[own[job.id]], waits[of_head[job.id]]
+        found[job.id] = before if before.lasting and not wait.lasting else wait
+    return found
+
+
+def in_thread(job: Job) -> Obstacle | None:
+    """Return what a queued job waits for in its own thread."""
+    if job.thread.running is not None:
+        return Obstacle.SIBLING_RUNNING
+    return None if job.thread.head == job.id else Obstacle.BEHIND_SIBLING
+
+
+def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
+    """Return all reasons of each queued one of these jobs, which come with their thread. Three queries, none if nothing is queued."""
+    listed = list(jobs)
+    waits = waits_of(listed)
+    return {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}

@@ -1,0 +1,15 @@
+"""Tell an attempt that was carried over to another version from a rejudge. Only the record that opened it says which it is."""
+
+from uuid import UUID
+
+from judging.models.ledger import LedgerRecord
+from judging.rules.states import RecordType
+
+HAS_TESTS = "the problem has its tests now"
+HAS_LIMIT = "the problem has a time limit now"
+
+
+def was_carried_over(job: UUID) -> bool:
+    """Return True if the queue itself opened this attempt, in the place of one that could not be judged."""
+    opening = LedgerRecord.objects.filter(job=job, type=RecordType.SUBMITTED, actor="system")
+    return opening.filter(data__reason__in=[HAS_TESTS, HAS_LIMIT]).exists()

@@ -1,0 +1,62 @@
+"""give_way: the holder of a long job of the jury's asks for more urgent work, which it judges before it goes on.
+
+It keeps the long job and its lease, so no work is lost. A runner that never asks keeps its job as always.
+"""
+
+from datetime import timedelta
+from uuid import UUID
+
+from django.conf import settings
+
+from judging.models import Job
+from judging.queue.claim import ClaimedJob, Nothing, Terms, claim_on
+from judging.rules.limits import granted_lease
+from judging.rules.states import JobState, Priority
+from judging.transactions import one_read
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.database import database_now
+
+TURN_SECONDS = 60
+"""A job that generates tests for waiting submissions lets others of their class pass for so long. Then it has a turn itself."""
+
+
+def give_way(
+    job: UUID,
+    *,
+    token: UUID | None,
+    runner: UUID,
+    lease_seconds: float | None = None,
+    paused_seconds: float = 0,
+) -> ClaimedJob | Nothing:
+    """Lease the job that a claim would get, if the held `job` lets it pass. The holder has not worked on `job` for `paused_seconds`.
+
+    A caller that does not hold the job gets nothing. Raises RunnerNotApproved.
+    """
+    with one_read():
+        of_caller = Job.objects.filter(id=job, token=token, runner=runner, state=JobState.RUNNING)
+        held = of_caller.select_related("lane").first()
+        if held is None or not gives_way(held.lane.problem_type, held.priority) or _is_short_of_time(held):
+            return Nothing.WANT_OF_WORK
+        takes_turns = held.priority != Priority.JURY and paused_seconds < TURN_SECONDS
+        # A runner that began them all, one inside the other, would keep them from the other runners.
+        alike = _waiting_alike(held) if takes_turns else ()
+    limits = settings.LIMITS
+    granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
+    last_class = held.priority if takes_turns else held.priority - 1
+    return claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=alike))
+
+
+def gives_way(problem_type: str, priority: int) -> bool:
+    """Return True for the lowest class, and for generating in any class."""
+    return priority == Priority.JURY or problem_type == GENERATING_TYPE
+
+
+def _is_short_of_time(job: Job) -> bool:
+    """On the channel the pauses count towards the hard limit, which would cancel the job."""
+    assert job.claimed_at is not None
+    return job.channel and database_now() - job.claimed_at >= timedelta(seconds=job.timeout / 2)
+
+
+def _waiting_alike(job: Job) -> tuple[UUID, ...]:
+    generating = Job.objects.filter(lane__problem_type=GENERATING_TYPE, lane__active=True, state=JobState.QUEUED)
+    return tuple(generating.filter(priority=job.priority).values_list("id", flat=True))

@@ -1,0 +1,52 @@
+-- Why no runner can claim the jobs of a lane that have these needs (needs.sql). The answer is empty if one can.
+--
+-- Every page, place in line and metric asks this. The words are those of `Obstacle` in judging/health/why_waiting.py. What must
+-- be mended first is in front, and at most one is about runners. p_silent and p_connected are those of answers.sql.
+CREATE OR REPLACE FUNCTION judge_obstacles(p_lane uuid, p_needs text, p_silent interval, p_connected interval)
+RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    lane record;
+    fleet record;
+    causes text[];
+    asking text[];
+BEGIN
+    SELECT l.problem_type, l.external,
+            array_remove(ARRAY[
+                nullif(i.level::text, 'open'),
+                CASE WHEN l.paused_at IS NOT NULL THEN 'paused' END,
+                CASE WHEN l.external AND i.external_judging IS NOT TRUE THEN 'external off' END,
+                -- A runner that declares nothing fits every job that any runner can judge.
+                nullif(judge_fits(p_needs, l.config, NULL, NULL, NULL, NULL), 'yes')], NULL) AS causes,
+            EXISTS (SELECT 1 FROM judge_runners_for(p_lane, p_needs) u
+                WHERE u.approved AND NOT u.paused AND u.fits IN ('yes', 'unread')
+                    AND judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected)) AS is_served INTO lane
+        FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
+    causes := coalesce(lane.causes, '{}');
+    IF lane.is_served IS NOT FALSE THEN
+        RETURN causes;
+    END IF;
+
+    SELECT array_agg(m.fits) AS of_all, array_agg(m.fits) FILTER (WHERE m.answers AND NOT m.paused) AS of_working,
+            bool_and(m.paused) FILTER (WHERE m.fits IN ('yes', 'unread'))
+                OR bool_or(m.paused AND m.answers) FILTER (WHERE m.fits IN ('yes', 'unread')) AS needs_resuming INTO fleet
+        FROM (SELECT u.fits, u.paused, judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected) AS answers
+            FROM judge_runners_for(p_lane, p_needs) u WHERE u.approved OFFSET 0) m;
+    IF fleet.of_all IS NULL THEN
+        RETURN causes || (
+            SELECT CASE WHEN count(*) = 0 THEN 'no runner of this type'
+                WHEN bool_or(u.external = lane.external) THEN 'no runner in these pools'
+                ELSE 'no runner with this external flag' END
+            FROM runners_runner u WHERE u.state = 'approved' AND lane.problem_type = ANY (u.problem_types));
+    END IF;
+    IF 'no tests' = ANY (causes) THEN
+        RETURN causes;
+    END IF;
+    -- The remedy is nearest with the runners that ask for work.
+    asking := coalesce(fleet.of_working, fleet.of_all);
+    RETURN causes || CASE
+        WHEN asking && '{yes,unread}' THEN CASE WHEN fleet.needs_resuming THEN 'all paused' ELSE 'none connected' END
+        WHEN 'no limit' = ANY (asking) THEN 'no time limit'
+        WHEN 'old' = ANY (asking) THEN 'no runner that is new enough'
+        ELSE 'no runner with its language' END;
+END
+$$;

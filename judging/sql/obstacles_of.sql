@@ -1,0 +1,15 @@
+-- Why no runner can claim a waiting job: its own obstacles (obstacles.sql), or else those of the job that its thread runs next.
+CREATE OR REPLACE FUNCTION judge_obstacles_of(p_job uuid, p_silent interval, p_connected interval)
+RETURNS text[] LANGUAGE plpgsql STABLE AS $$
+DECLARE
+    job record;
+    causes text[];
+BEGIN
+    SELECT j.lane_id, t.head INTO job FROM judging_job j JOIN judging_thread t ON t.id = j.thread_id WHERE j.id = p_job;
+    causes := judge_obstacles(job.lane_id, judge_needs(p_job), p_silent, p_connected);
+    IF causes = '{}' AND job.head <> p_job THEN
+        RETURN judge_obstacles(job.lane_id, judge_needs(job.head), p_silent, p_connected);
+    END IF;
+    RETURN causes;
+END
+$$;

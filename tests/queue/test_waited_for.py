@@ -1,0 +1,202 @@
+"""Jobs that others wait for: lent priority, carrying over, and long work that gives way."""
+
+from uuid import uuid4
+
+import pytest
+
+from judging import queue, rejudging
+from judging.models import Job, Rejudging
+from judging.models.counting import counting_attempt
+from judging.queue import Nothing
+from judging.rejudging import Wanted
+from judging.rules.states import Priority
+from tests.support.ledger import equal
+from tests.support.queue import OPERATOR, WRONG, claimed, holder, report, stored
+from tests.support.versions import generating, next_version, other_problem, our_runner, waiting_attempt
+
+
+@pytest.fixture
+def runner(hall):
+    return our_runner(hall)
+
+
+def begin(submission, **wanted):
+    return rejudging.begin([submission], by=OPERATOR, wanted=Wanted(reason="new tests", **wanted))
+
+
+def passing(held, **more):
+    """Return the job to which a held one gives way, or None."""
+    answer = queue.give_way(held.row.id, token=held.row.token, runner=holder(held), **more)
+    return None if isinstance(answer, Nothing) else answer.row.id
+
+
+def test_generating_goes_before_runs_while_a_submission_waits_for_it(hall, runner):
+    runs = other_problem(hall, priority=Priority.PRACTICE)
+    next_version(hall, tests=False)
+    job = generating(hall)
+    runs.submit()
+    assert queue.lend_priority() == 0
+    hall.submit()
+
+    assert (queue.lend_priority(), queue.lend_priority()) == (1, 0)
+
+    assert claimed(runner).row.id == job
+    equal()
+
+
+def test_a_lent_class_is_given_back_and_an_operators_stays(hall):
+    next_version(hall, tests=False)
+    job, sent = generating(hall), hall.submit()
+    queue.prioritise(job, Priority.REJUDGE, by=OPERATOR, reason="soon")
+    queue.lend_priority()
+    assert stored(job).priority == Priority.CONTEST
+
+    queue.cancel(sent.job, by=OPERATOR, reason="a test")
+    queue.lend_priority()
+
+    assert stored(job).priority == Priority.REJUDGE
+
+
+@pytest.mark.parametrize(("wanted", "priority"), [({}, Priority.REJUDGE), ({"urgent": True}, Priority.URGENT)])
+def test_a_rejudging_that_waits_for_tests_lends_its_class(hall, runner, wanted, priority):
+    sent = hall.submit()
+    report(claimed(runner))
+    next_version(hall, tests=False)
+    job = generating(hall)
+    begin(sent.submission, **wanted)
+
+    queue.sweep()
+
+    assert stored(job).priority == priority
+
+
+def test_a_rejudge_that_a_new_try_waits_behind_gets_its_class(hall, runner):
+    runs = other_problem(hall, priority=Priority.PRACTICE)
+    earlier = hall.submit(thread_key="ada")
+    report(claimed(runner))
+    again = hall.rejudge(earlier.submission)
+    runs.submit()
+
+    hall.submit(thread_key="ada")
+
+    assert claimed(runner).row.id == again
+    equal()
+
+
+@pytest.mark.parametrize("lacking", [{"tests": False}, {"limit": False}])
+def test_a_job_that_is_carried_over_keeps_its_place(hall, runner, lacking):
+    next_version(hall, **lacking)
+    first = hall.submit(thread_key="ada")
+    version = next_version(hall)
+    later = [hall.submit(thread_key="ada"), hall.submit(thread_key="bob")]
+
+    assert queue.carry_over() == 1
+
+    for sent in (first, *later):
+        job = claimed(runner)
+        assert (job.row.submission, job.row.version) == (sent.submission, version)
+        report(job)
+    equal()
+
+
+def test_a_job_that_was_carried_over_still_lets_other_teams_pass(hall):
+    ada, bob = uuid4(), uuid4()
+    next_version(hall, tests=False)
+    hall.submit(author=ada, rivals=5)
+    next_version(hall)
+    queue.carry_over()
+
+    second, other = hall.submit(author=ada, rivals=5), hall.submit(author=bob, rivals=5)
+
+    assert stored(other.job).place < stored(second.job).place
+
+
+def test_cancelling_a_job_that_was_carried_over_twice_ends_it(hall):
+    next_version(hall, tests=False)
+    sent = hall.submit()
+    for lacking in ({"limit": False}, {}):
+        next_version(hall, **lacking)
+        assert queue.carry_over() == 1
+
+    assert queue.cancel(waiting_attempt(sent.submission).id, by=OPERATOR, reason="a test") is None
+    assert not Job.objects.filter(state="queued").exists()
+
+
+def test_cancelling_a_rejudge_that_was_carried_over_puts_back_what_it_had_replaced(hall):
+    sent = hall.submit()
+    next_version(hall, tests=False)
+    hall.rejudge(sent.submission)
+    next_version(hall)
+    queue.carry_over()
+
+    instead = queue.cancel(waiting_attempt(sent.submission).id, by=OPERATOR, reason="a test")
+
+    assert stored(instead).priority == Priority.CONTEST
+
+
+def test_a_rejudging_goes_on_at_the_version_that_brings_a_limit_and_stays_on_hold(hall, runner):
+    sent = hall.submit()
+    report(claimed(runner))
+    next_version(hall, limit=False)
+    batch = begin(sent.submission, aside=True)
+    queue.sweep()
+    assert queue.claim(runner) is Nothing.WANT_OF_WORK
+    version = next_version(hall)
+
+    queue.sweep()
+
+    job = claimed(runner)
+    report(job, WRONG)
+    assert (job.row.version, Rejudging.objects.get(id=batch).items.get().job) == (version, job.row.id)
+    assert counting_attempt(sent.submission).verdict == "Accepted"
+    equal()
+
+
+def test_the_lowest_class_gives_way_to_every_other_and_keeps_its_lease(hall, runner):
+    jury = other_problem(hall, priority=Priority.JURY)
+    for _ in range(2):
+        jury.submit()
+    long = claimed(runner)
+    assert passing(long) is None
+    run, sent = other_problem(hall, priority=Priority.PRACTICE).submit(), hall.submit()
+
+    assert [passing(long), passing(long, paused_seconds=999), passing(long)] == [sent.job, run.job, None]
+
+    assert report(long).state == "completed"
+    equal()
+
+
+def test_only_the_holder_of_long_work_can_give_way(hall, runner):
+    hall.submit()
+    other_problem(hall, priority=Priority.JURY).submit()
+    ordinary, long = claimed(runner), claimed(runner)
+    hall.submit(urgent=True)
+
+    assert passing(ordinary) is None
+    for token, caller in ((uuid4(), runner), (None, runner), (long.row.token, our_runner(hall))):
+        assert queue.give_way(long.row.id, token=token, runner=caller) is Nothing.WANT_OF_WORK
+
+
+def test_generating_for_a_submission_takes_turns_with_other_submissions_and_not_with_runs(hall, runner):
+    ready, second = other_problem(hall), other_problem(hall)
+    for each in (hall, second):
+        next_version(each, tests=False)
+        generating(each)
+        each.submit()
+    queue.lend_priority()
+    long = claimed(runner)
+    other_problem(hall, priority=Priority.PRACTICE).submit()
+    sent = ready.submit()
+
+    assert [passing(long, paused_seconds=60), passing(long), passing(long)] == [None, sent.job, None]
+
+
+def test_on_the_channel_a_job_stops_giving_way_before_its_hard_limit(hall, runner, clock):
+    other_problem(hall, priority=Priority.JURY).submit()
+    long = queue.claim_on_channel(runner)
+    first, _ = hall.submit(), hall.submit()
+    assert passing(long) == first.job
+
+    clock.forward(seconds=long.row.timeout // 2)
+
+    assert passing(long) is None
