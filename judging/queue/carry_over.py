@@ -6,6 +6,8 @@ The new attempt keeps the class and the place of the old one, and its part in a 
 from functools import partial
 from uuid import UUID
 
+from django.db.models import Q
+
 from judging.models import Job, Lane, RejudgingItem, Submission, facts_of, present_versions
 from judging.models.carried import HAS_LIMIT, HAS_TESTS
 from judging.models.facts import versions_without_tests
@@ -40,7 +42,9 @@ def _have_tests_now(most: int) -> list[UUID]:
 
 def _have_limit_now(most: int) -> list[UUID]:
     """Return the jobs that wait for a time limit (judging/sql/fits.sql), although a later version has brought one."""
-    without_limit = Lane.objects.filter(active=True, problem__versions__facts__needs_time_limit=True).exclude(config__contains='"timeMs"')
+    # A lane rests while all its waiting jobs are behind running ones.
+    in_use = Q(active=True) | Q(id__in=Job.objects.filter(state=JobState.RUNNING).values("lane"))
+    without_limit = Lane.objects.filter(in_use, problem__versions__facts__needs_time_limit=True).exclude(config__contains='"timeMs"')
     ready = []
     for lane, version in present_versions(without_limit.distinct()).items():
         facts = facts_of(version)

@@ -6,7 +6,7 @@ from uuid import uuid4
 
 import pytest
 
-from judging.health.alerts import AuditFacts, Facts, PausedRunner, alarms
+from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, PausedRunner, alarms
 from judging.health.blame import Blame, Blamed
 from judging.ledger.history import Told, tell
 from judging.rules.states import RecordType
@@ -127,7 +127,7 @@ def test_a_quiet_installation_raises_nothing():
         ({"audit": AuditFacts(None, behind=True)}, False),
         ({"pending": 1}, False),
         ({"paused_lanes": 2}, False),
-        ({"stuck": ("No approved runner can judge x.",)}, True),
+        ({"stuck": (Alarm("No approved runner can judge x.", Mend.RUNNERS),)}, True),
         ({"oldest": NOON - timedelta(minutes=11)}, True),
         ({"overdue": 1}, True),
         ({"overtime": 1}, False),

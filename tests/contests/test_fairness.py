@@ -9,6 +9,8 @@ from contests.models import Activity, Grain, Participant
 from judging import queue
 from judging.models import StoredFile, Submission
 from judging.queue import ClaimedJob, Report
+from runners.database import database_now
+from runners.models import Runner
 from tests import factories
 from tests.support.contests import Contest, at_once, participant, program, send
 from tests.support.ledger import equal
@@ -94,9 +96,10 @@ def test_who_waits_is_told_the_place_in_the_queue_and_about_how_long(contest, st
     queue.report(job.row.id, Report(verdict="Accepted"), token=job.row.token, runner=box.id)
     send(rival, contest)
     factories.claimed(box)
+    Runner.objects.update(last_seen_at=database_now())
     first, second = send(student, contest), send(rival, contest)
 
-    assert (alone["queuePlace"], "expectedSeconds" in alone) == (1, False)
+    assert (alone["queuePlace"], alone["waitsFor"], "expectedSeconds" in alone) == (1, "runner", False)
     assert [receipt["queuePlace"] for receipt in (first, second)] == [1, 2]
     assert 100 <= first["expectedSeconds"] < 150
     assert 200 <= second["expectedSeconds"] < 300

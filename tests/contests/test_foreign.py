@@ -113,6 +113,7 @@ DOORS = {
 OF_MACHINES = {
     "api/v1/runner/jobs/<str:job>/lease",
     "api/v1/runner/jobs/<str:job>/progress",
+    "api/v1/runner/jobs/<str:job>/give-way",
     "api/v1/runner/jobs/<str:job>/release",
     "api/v1/runner/jobs/<str:job>/report",
     "api/v1/runner/jobs/<str:job>/files",

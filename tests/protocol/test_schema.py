@@ -25,6 +25,7 @@ OPERATIONS = {
     "POST /api/v1/runner/jobs/releases": "releaseJobs",
     "POST /api/v1/runner/jobs/{job}/lease": "renewLease",
     "POST /api/v1/runner/jobs/{job}/progress": "noteProgress",
+    "POST /api/v1/runner/jobs/{job}/give-way": "giveWay",
     "POST /api/v1/runner/jobs/{job}/release": "releaseJob",
     "POST /api/v1/runner/jobs/{job}/report": "reportJob",
     "POST /api/v1/runner/jobs/{job}/files": "attachFileToJob",

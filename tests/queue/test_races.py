@@ -190,9 +190,9 @@ def test_a_claim_whose_lapsed_lease_a_sweep_ended_first_takes_the_job_all_the_sa
     clock.forward(seconds=601)
     tidy = claim_verb._tidy
 
-    def be_overtaken_then_tidy(runner):
+    def be_overtaken_then_tidy(runner, terms):
         in_threads(queue.sweep)
-        tidy(runner)
+        tidy(runner, terms)
 
     monkeypatch.setattr(claim_verb, "_tidy", be_overtaken_then_tidy)
     assert claimed(box_2).row.id == receipt.job

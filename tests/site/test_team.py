@@ -26,6 +26,7 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory
 from tests.support.reading import elements, links, texts, words
+from tests.support.runs import connected
 from tests.support.site import key_in
 
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
@@ -72,7 +73,7 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     [(0, "en", "Queued, next in line"), (1, "en", "Queued, 2nd in line"), (1, "de", "an 2. Stelle"), (1, "es", "2º en la fila")],
 )
 def test_a_queued_submission_tells_its_place_in_line(cup, team, others, language, shown):
-    factories.box()
+    connected()
     for number in range(others):
         cup.sent(cup.otters, f"print({number})".encode())
     cup.sent(cup.ravens)
@@ -104,7 +105,7 @@ def test_many_submissions_that_wait_or_are_judged_cost_no_more_queries_than_one(
 
 
 def test_only_the_next_of_a_teams_submissions_tells_its_place(cup, team):
-    factories.box()
+    connected()
     for number in range(3):
         cup.sent(cup.ravens, f"print({number})".encode())
 

@@ -92,6 +92,7 @@ CALLS = [
     ("POST", "runner/jobs/releases"),
     ("POST", "runner/jobs/{id}/lease"),
     ("POST", "runner/jobs/{id}/progress"),
+    ("POST", "runner/jobs/{id}/give-way"),
     ("POST", "runner/jobs/{id}/release"),
     ("POST", "runner/jobs/{id}/report"),
     ("POST", "runner/jobs/{id}/files"),
