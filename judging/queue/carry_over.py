@@ -36,7 +36,7 @@ def _have_tests_now(most: int) -> list[UUID]:
     stranded = Job.objects.filter(state=JobState.QUEUED, admitted=False, version__in=versions)
     if not stranded.exists():
         return []
-    ready = stranded.exclude(lane__in=lanes_without_tests()).order_by("place")
+    ready = stranded.exclude(lane__in=lanes_without_tests()).order_by("place", "id")
     return list(ready.values_list("id", flat=True)[:most])
 
 
@@ -53,7 +53,7 @@ def _have_limit_now(most: int) -> list[UUID]:
     if not ready:
         return []
     stranded = Job.objects.filter(state=JobState.QUEUED, admitted=False, lane__in=ready, version__facts__needs_time_limit=True)
-    return list(stranded.order_by("place").values_list("id", flat=True)[:most])
+    return list(stranded.order_by("place", "id").values_list("id", flat=True)[:most])
 
 
 def _replace(job: UUID, *, reason: str) -> bool:
