@@ -2,6 +2,7 @@
 
 interface  the verbs that a store offers
 channel    those of the second part, for a store with a runner channel
+needs      those of the third part, for a store that knows languages, versions, runs and generating
 cases      the tests
 model      a queue in memory that keeps all of it
 """

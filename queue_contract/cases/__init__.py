@@ -1,21 +1,24 @@
 """The cases of the contract, a class for each chapter of the documents; `QueueContract` is all of them.
 
-`ChannelContract` is the second part, for a store with a runner channel.
+`ChannelContract` is the second part, for a store with a runner channel. `NeedsContract` is the third, for one whose jobs
+need something of a runner or wait for another job.
 """
 
 from queue_contract.cases.claiming import Claiming, GoingElsewhere, Ordering, Recovering
 from queue_contract.cases.deleting import Deleting
+from queue_contract.cases.depending import CarryingOver, Generating, GivingWay, Lending
 from queue_contract.cases.ending import Ending, Overriding, Processing
 from queue_contract.cases.holding import Holding
 from queue_contract.cases.lasting import Lasting, Reclaiming
 from queue_contract.cases.living import Beating, Limited, Resuming, Silent
+from queue_contract.cases.needing import Explaining, Fitting, Running, TakingTurns
 from queue_contract.cases.operating import Operating, Rejudging
 from queue_contract.cases.racing import Racing
 from queue_contract.cases.reporting import Reporting
 from queue_contract.cases.returning import Returning
 from queue_contract.cases.submitting import Submitting
 
-__all__ = ["ChannelContract", "QueueContract"]
+__all__ = ["ChannelContract", "NeedsContract", "QueueContract"]
 
 
 class QueueContract(
@@ -39,3 +42,7 @@ class QueueContract(
 
 class ChannelContract(Beating, Resuming, Limited, Silent, Ending, Processing, Overriding):
     """Everything the runner channel asks of a queue, on top of that; clients of its store are `ChannelClient`s."""
+
+
+class NeedsContract(Fitting, Explaining, TakingTurns, Running, Lending, Generating, CarryingOver, GivingWay):
+    """Everything that languages, versions, runs and generating ask of a queue. Its store is a `NeedsStore`."""

@@ -10,6 +10,9 @@ store       what there is, which job is offered, what ends by the clock
 holders     the verbs of authors and runners
 channel     the verbs of the runner channel, the second part
 operators   the verbs of operators, and what anybody may read
+needs       the third part: what a job needs, its place, and the class that it lends
+causes      why no runner can claim a job
+dependent   the third part's verbs: runs, generating, carrying over
 """
 
 from collections.abc import Iterator
@@ -19,6 +22,8 @@ from typing import Any
 from queue_contract.channel import ChannelClient
 from queue_contract.interface import Act, Id, Refused
 from queue_contract.model.channel import Channel
+from queue_contract.model.dependent import ClientWithNeeds
+from queue_contract.model.needs import StoreWithNeeds
 from queue_contract.model.operators import Operators
 from queue_contract.model.store import Store
 
@@ -44,3 +49,11 @@ class Model(Store):
             except Refused as refused:
                 answers.append(refused)
         return answers
+
+
+class ModelWithNeeds(StoreWithNeeds, Model):
+    """The same queue with the rules of the third part too."""
+
+    @contextmanager
+    def client(self) -> Iterator[ClientWithNeeds]:
+        yield ClientWithNeeds(self)

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Container
 
-from queue_contract.interface import FREE_RELEASES, Answer, Delivery, Id, Receipt
+from queue_contract.interface import FREE_RELEASES, JURY, Answer, Delivery, Id, Receipt
 from queue_contract.model.store import GRACE, LONGEST_VERDICT, Store
 from queue_contract.model.things import Entry, Lease, Sent, Thread, refuse
 
@@ -22,10 +23,10 @@ class Holders:
 
     def submit(
         self, lane, *, organization=None, author=None, scope="", key=None, thread=None,
-        content="", source="", only_if_idle=False, urgent=False,
+        content="", source="", only_if_idle=False, urgent=False, language="", rivals=0,
     ) -> Receipt:  # fmt: skip
         store = self.store
-        asked = (thread, lane, content, source, only_if_idle, urgent)
+        asked = (thread, lane, content, source, only_if_idle, urgent, language)
         with store.lock:
             if key is not None and (organization, scope, key) in store.tickets:
                 before, receipt = store.tickets[organization, scope, key]
@@ -38,7 +39,7 @@ class Holders:
             held = known or Thread(store, store.lanes[lane])
             submission = store.new("submission")
             store.threads[(organization, thread) if thread is not None else submission] = held
-            store.submissions[submission] = Sent(held, author, lane)
+            store.submissions[submission] = Sent(held, author, lane, language, rivals)
             receipt = Receipt(submission, self.store.open(submission, urgent=urgent))
             if key is not None:
                 store.tickets[organization, scope, key] = (asked, receipt)
@@ -47,11 +48,21 @@ class Holders:
     def heartbeat(self, runner) -> None:
         with self.store.lock:
             self.store.runners[runner].seen = self.store.clock
+            for job in self.store.jobs.values():
+                job.lost_by.discard(runner)
 
     def claim(self, runner, *, lease_seconds=None) -> Delivery | None:
         return self._claim(runner, clamped(lease_seconds, DEFAULT_LEASE))
 
-    def _claim(self, runner: Id, granted: float, *, channel: bool = False) -> Delivery | None:
+    def _claim(
+        self,
+        runner: Id,
+        granted: float,
+        *,
+        channel: bool = False,
+        last_class: int = JURY,
+        passed_over: Container[Entry] = (),
+    ) -> Delivery | None:
         store = self.store
         with store.lock:
             asks = store.runners.get(runner)
@@ -60,12 +71,14 @@ class Holders:
             if asks.paused or store.level != "open" or (asks.external and not store.external):
                 return None
             while True:
-                if (offered := store.offered(runner)) is None:
+                job = next((job for job in store.in_line_for(runner) if job not in passed_over), None)
+                if job is None:
                     # Nothing waits: what lapsed is met one by one, longest lapsed first, until something does.
                     if not self.store.end_lapsed(most=1):
                         return None
                     continue
-                job = store.jobs[offered]
+                if job.priority > last_class:
+                    return None
                 if job.deliveries < job.cap:
                     return self._deliver(job, runner, granted, channel=channel)
                 job.give_up(job.cause)
@@ -75,7 +88,7 @@ class Holders:
         latest = now + job.thread.lane.timeout + GRACE if channel else math.inf
         number = self.store.number()
         token = self.store.new("token")
-        lease = Lease(token, runner, granted, now + granted, latest, claimed=number, moved=number, channel=channel)
+        lease = Lease(token, runner, granted, now, now + granted, latest, claimed=number, moved=number, channel=channel)
         job.hands.append((runner, token))
         job.state, job.lease, job.cause = "running", lease, ""
         job.fence += 1

@@ -29,10 +29,17 @@ class Operators:
             if row.outcome is not None:
                 refuse("job.state")
             row.end("cancelled", "cancelled")
-            first = row
-            while replaced := [other for other in self.store.submissions[row.submission].jobs if other.replaced_by == first.id]:
+            first = self._replaced_by_rejudges(row)
+            return self.store.open(row.submission, urgent=first.urgent, priority=first.priority) if first else None
+
+    def _replaced_by_rejudges(self, job: Entry) -> Entry | None:
+        """Return what waited before the first of the rejudges that led to this job. Carrying over is not a rejudge."""
+        first = None
+        while replaced := [other for other in self.store.submissions[job.submission].jobs if other.replaced_by == job.id]:
+            if not job.was_carried_over:
                 first = replaced[-1]
-            return None if first is row else self.store.open(row.submission, urgent=first.urgent, priority=first.priority)
+            job = replaced[-1]
+        return first
 
     def give_back(self, job) -> None:
         with self.store.lock:

@@ -73,20 +73,28 @@ class Store(Timed):
 
     def offered(self, runner: Id) -> Id | None:
         """The job this runner would be handed now if no lease lapsed and no cap were reached; None: nothing."""
+        return next((job.id for job in self.in_line_for(runner)), None)
+
+    def in_line_for(self, runner: Id) -> list[Entry]:
+        """Return the jobs that this runner may claim now, the next one first."""
         asks = self.runners[runner]
         if asks.standing != "approved" or asks.paused or self.level != "open" or (asks.external and not self.external):
-            return None
-        heads = [head for thread in self.threads.values() if self.fits(asks, thread.lane) and (head := self.head(thread))]
-        heads = [head for head in heads if not self.is_for_others(head, runner)]
-        first = min(heads, key=lambda job: (job.priority, job.age), default=None)
-        return first and first.id
+            return []
+        heads = [head for thread in self.threads.values() if (head := self.head(thread))]
+        heads = [head for head in heads if self.can_judge(asks, head) and not self.is_for_others(head, runner)]
+        return sorted(heads, key=lambda job: (job.priority, job.place, job.age))
 
     def is_for_others(self, job: Entry, runner: Id) -> bool:
         """Return True if another runner may judge it that failed at it less often and was seen lately."""
-        fitting = {name: other for name, other in self.runners.items() if self.fits(other, job.thread.lane)}
+        if not job.failed_lately(runner):
+            return False
+        fitting = {name: other for name, other in self.runners.items() if self.can_judge(other, job)}
         there = [name for name, other in fitting.items() if other.seen > self.clock - CONNECTED]
         takes = [name for name in there if self.runners[name].standing == "approved" and not self.runners[name].paused]
         return any(job.failed_lately(name) < job.failed_lately(runner) for name in takes)
+
+    def can_judge(self, runner: Runner, job: Entry) -> bool:
+        return self.fits(runner, job.thread.lane)
 
     def fits(self, runner: Runner, lane: Lane) -> bool:
         """The conditions of a claim that are about the lane."""
@@ -94,11 +102,11 @@ class Store(Timed):
         return same and bool(lane.pools & runner.pools) and not lane.paused
 
     def head(self, thread: Thread) -> Entry | None:
-        """Started before not started; then urgent; then age; nothing while one is held."""
+        """Return the next job of a thread; None while one is held."""
         if any(job.state == "running" for job in thread.jobs):
             return None
         waiting = (job for job in thread.jobs if job.state == "queued")
-        return min(waiting, key=lambda job: (not job.started, not job.urgent, job.age), default=None)
+        return min(waiting, key=lambda job: job.turn_in_thread, default=None)
 
     def open(self, submission: str, *, urgent: bool, priority: int | None = None) -> str:
         """Open a new job of a submission; what it replaces gives way."""
@@ -112,7 +120,8 @@ class Store(Timed):
             if other.state == "queued" and not other.admitted:
                 other.end("superseded")
                 other.replaced_by = name
-        job = Entry(name, self.issued, thread, submission, attempt, chosen, urgent, thread.lane.cap)
+        lane = thread.lane
+        job = Entry(name, self.issued, thread, submission, attempt, chosen, urgent, lane.cap, lane.newest, self.clock, place=self.issued)
         self.jobs[name] = job
         thread.jobs.append(job)
         sent.jobs.append(job)
@@ -143,6 +152,7 @@ class Store(Timed):
         """Let the runner that lost contact still complete a job that failed at its delivery cap."""
         assert job.lease is not None
         token = job.lease.token if job.lease.channel else None
+        job.lost_by.add(job.lease.runner)
         self.lose(job, "contact lost" if token else "lease expired")
         if job.state == "failed":
             job.lost = token

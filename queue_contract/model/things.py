@@ -18,6 +18,14 @@ class Timed:
     clock = 0.0
 
 
+@dataclass(eq=False, frozen=True)
+class Version:
+    number: int = 1
+    has_tests: bool = True
+    has_time_limit: bool = True
+    features: tuple[str, ...] = ()
+
+
 @dataclass(eq=False)
 class Lane:
     problem_type: str
@@ -27,6 +35,13 @@ class Lane:
     cap: int
     timeout: int
     paused: bool = False
+    has_time_limit: bool = False
+    versions: list[Version] = field(default_factory=lambda: [Version()])
+    """Those of its problem. The lanes of one problem share this list."""
+
+    @property
+    def newest(self) -> Version:
+        return self.versions[-1]
 
 
 @dataclass(eq=False)
@@ -37,6 +52,8 @@ class Runner:
     standing: str
     seen: float = -math.inf
     paused: bool = False
+    languages: tuple[str, ...] | None = None
+    features: tuple[str, ...] | None = None
 
 
 @dataclass(eq=False)
@@ -44,6 +61,7 @@ class Lease:
     token: str
     runner: Id
     granted: float
+    since: float
     until: float
     latest: float
     claimed: int
@@ -67,6 +85,8 @@ class Sent:
     thread: Thread
     author: Id | None
     lane: Id
+    language: str = ""
+    rivals: int = 0
     jobs: list[Entry] = field(default_factory=list)
     attempts: int = 0
     deleted: bool = False
@@ -94,6 +114,11 @@ class Entry:
     priority: int
     urgent: bool
     cap: int
+    version: Version
+    opened_at: float
+    place: int
+    """The lower one goes first within a class, and of two equal ones the older job."""
+    was_carried_over: bool = False
     state: str = "queued"
     lease: Lease | None = None
     fence: int = 0
@@ -110,6 +135,8 @@ class Entry:
     hands: list[tuple[Id, Id]] = field(default_factory=list)
     failures: list[tuple[Id, float]] = field(default_factory=list)
     """The runners that held it without bringing a verdict, and when each ended; without free returns and ends by operators."""
+    lost_by: set[Id] = field(default_factory=set)
+    """The runners that let its lease run out, and have said nothing since."""
     outcome: Id | None = None
     lost: Id | None = None
     kept: str = ""
@@ -121,6 +148,11 @@ class Entry:
     @property
     def started(self) -> bool:
         return self.deliveries > 0 or self.admitted
+
+    @property
+    def turn_in_thread(self) -> tuple[bool, bool, int]:
+        """Started before not started; then urgent; then by place."""
+        return not self.started, not self.urgent, self.place
 
     def held_on_channel(self, token: Id) -> bool:
         return self.lease is not None and self.lease.channel and self.lease.token == token

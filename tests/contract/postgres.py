@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import hashlib
+import json
 import threading
 from collections.abc import Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
@@ -42,10 +43,13 @@ class PostgresStore:
     @contextmanager
     def client(self) -> Iterator[Client]:
         try:
-            yield PostgresClient(self)
+            yield self.new_client()
         finally:
             if threading.current_thread() is not threading.main_thread():
                 connections.close_all()
+
+    def new_client(self) -> PostgresClient:
+        return PostgresClient(self)
 
     def reopen(self) -> None:
         connections.close_all()
@@ -116,20 +120,23 @@ class PostgresClient:
 
     def submit(
         self, lane, *, organization=None, author=None, scope="", key=None, thread=None,
-        content="", source="", only_if_idle=False, urgent=False,
+        content="", source="", only_if_idle=False, urgent=False, language="", rivals=0,
     ) -> Receipt:  # fmt: skip
+        # A repeat asks for the version of its first send, as at the doors.
+        before = queue.sent_before(organization, scope, key) if key else None
         new = NewSubmission(
             lane=lane,
-            version=self.store.versions[lane],
+            version=before[1] if before and before[0] == lane else self.store.versions[lane],
             files=(_file(source),) if source else (),
             organization=organization,
             author=author,
-            props=content,
+            props=json.dumps({"language": language, "content": content}) if language else content,
             thread_key=thread,
             key=key,
             scope=scope,
             only_if_idle=only_if_idle,
             urgent=urgent,
+            rivals=rivals,
         )
         with refusals():
             receipt = queue.submit(new, actor=OPERATOR)

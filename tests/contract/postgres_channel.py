@@ -3,12 +3,7 @@
 from __future__ import annotations
 
 import json
-import threading
-from collections.abc import Iterator
-from contextlib import contextmanager
 from uuid import UUID
-
-from django.db import connections
 
 from judging import queue
 from judging.channel import messages
@@ -16,7 +11,7 @@ from judging.files import run_outputs
 from judging.models import Job as JobRow
 from judging.models import Outcome
 from judging.rules.run_output import Iteration
-from queue_contract.channel import ChannelClient, Heard, Run, Silence
+from queue_contract.channel import Heard, Run, Silence
 from queue_contract.interface import Delivery, Refused
 from tests.contract.postgres import PostgresClient, PostgresStore, handed, refusals
 
@@ -71,13 +66,8 @@ class PostgresChannelClient(PostgresClient):
 class PostgresChannelStore(PostgresStore):
     """The store, with clients that have the channel's verbs too."""
 
-    @contextmanager
-    def client(self) -> Iterator[ChannelClient]:
-        try:
-            yield PostgresChannelClient(self)
-        finally:
-            if threading.current_thread() is not threading.main_thread():
-                connections.close_all()
+    def new_client(self) -> PostgresChannelClient:
+        return PostgresChannelClient(self)
 
 
 def run_of(row: JobRow, kept: str) -> Run:

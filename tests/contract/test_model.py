@@ -7,13 +7,13 @@ from typing import Any
 
 import pytest
 
-from queue_contract.cases import ChannelContract, QueueContract
+from queue_contract.cases import ChannelContract, NeedsContract, QueueContract
 from queue_contract.cases.claiming import Ordering
 from queue_contract.cases.operating import Rejudging
 from queue_contract.cases.racing import Racing
 from queue_contract.cases.returning import Returning
 from queue_contract.cases.submitting import Submitting
-from queue_contract.model import Model
+from queue_contract.model import Model, ModelWithNeeds
 
 
 class TestModel(QueueContract):
@@ -40,6 +40,14 @@ class TestModelOnTheChannel(ChannelContract):
     @pytest.fixture
     def store(self):
         return Model()
+
+
+class TestModelWithNeeds(NeedsContract):
+    """The third part."""
+
+    @pytest.fixture
+    def store(self):
+        return ModelWithNeeds()
 
 
 class Unlocked(Model):

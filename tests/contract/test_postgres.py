@@ -4,9 +4,10 @@ import pytest
 
 from judging.ledger.audit import audit
 from judging.models import AuditResult
-from queue_contract.cases import ChannelContract, QueueContract
+from queue_contract.cases import ChannelContract, NeedsContract, QueueContract
 from tests.contract.postgres import PostgresStore
 from tests.contract.postgres_channel import PostgresChannelStore
+from tests.contract.postgres_needs import PostgresNeedsStore
 
 
 class TestPostgres(QueueContract):
@@ -24,6 +25,15 @@ class TestPostgresOnTheChannel(ChannelContract):
     @pytest.fixture
     def store(self, clock):
         yield PostgresChannelStore(clock)
+        _is_explained()
+
+
+class TestPostgresWithNeeds(NeedsContract):
+    """The third part."""
+
+    @pytest.fixture
+    def store(self, clock):
+        yield PostgresNeedsStore(clock)
         _is_explained()
 
 

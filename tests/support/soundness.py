@@ -54,7 +54,10 @@ BREACHES = {
     "the open jobs of a thread are judged in the order in which the ledger opened them": """
         SELECT a.job FROM judging_ledgerrecord a JOIN judging_ledgerrecord b ON a.thread = b.thread AND a.n < b.n
         JOIN judging_job j ON j.id = a.job JOIN judging_job k ON k.id = b.job
-        WHERE a.type = 'submitted' AND b.type = 'submitted' AND j.state IN ('queued', 'running') AND j.place >= k.place""",
+        WHERE a.type = 'submitted' AND b.type = 'submitted' AND j.state IN ('queued', 'running') AND j.place >= k.place
+            -- A job that was carried over stands where its submission's earlier attempt was opened.
+            AND NOT EXISTS (SELECT FROM judging_ledgerrecord c WHERE c.thread = a.thread AND c.n < a.n AND c.type = 'submitted'
+                AND c.data->'submission' = b.data->'submission' AND c.data->'place' = b.data->'place')""",
     "creation follows the lock's order": """
         SELECT a.thread FROM judging_ledgerrecord a JOIN judging_ledgerrecord b ON a.thread = b.thread AND b.n = a.n + 1
         WHERE b.at < a.at""",
