@@ -7,6 +7,7 @@ decides nothing but the order of equal deadlines. That clock stands still otherw
 
 from __future__ import annotations
 
+import sys
 from collections.abc import Sequence
 from typing import Any, TypeVar
 
@@ -14,7 +15,9 @@ from django.test import TransactionTestCase
 from hypothesis import strategies as st
 from hypothesis.stateful import RuleBasedStateMachine, initialize, invariant, rule
 
-from queue_contract.interface import CONTEST, JURY, PRACTICE, URGENT, Delivery, Id, Receipt
+from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, URGENT, Delivery, Id, Receipt
+from queue_contract.model.things import Thread
+from tests.machine.progress import Progress, ask_both_sides, queued_jobs
 from tests.machine.twins import Twins
 from tests.support.soundness import assert_sound
 
@@ -23,6 +26,8 @@ MOST_THREADS = 8
 """Open work of one example; fewer than a claim of ours looks (judging/queue/claim.py), so that it meets all that lapsed."""
 MOST_RUNNERS = 7
 MINUTE = 60
+LONG_AGO = 16 * 3600
+"""From here on time goes slowly: after 25 hours a sweep removes runs, of which the model knows nothing."""
 SECONDS = [None, None, 60, 360, 3600]
 KEYS = [None, None, "k", "l"]
 POOLS: list[tuple[str, ...]] = [("default", "finals"), ("default", "finals"), ("finals",), ()]
@@ -59,9 +64,11 @@ class QueueMachine(RuleBasedStateMachine):
     """
 
     clock: Any
+    fleet: tuple[dict[str, Any], ...] = ({}, {"tags": ("finals", "default")}, {"external": True}, {"tags": ("finals", "default")})
 
-    @initialize()
-    def begin(self) -> None:
+    @initialize(ending=st.integers(0, 999))
+    def begin(self, ending: int = 0) -> None:
+        self.ending = ending
         self.twins = Twins(self.clock)
         make, do = self.twins.make, self.twins.do
         self.lanes = [
@@ -70,13 +77,12 @@ class QueueMachine(RuleBasedStateMachine):
             make("lane", priority=JURY, external=True, cap=1, timeout=610),
             make("lane", priority=URGENT, cap=1, timeout=45),
         ]
-        everything = ("finals", "default")
-        self.runners = [make("runner"), make("runner", tags=everything), make("runner", external=True), make("runner", tags=everything)]
+        self.runners = [make("runner", **declared) for declared in self.fleet]
         self.organizations = [None, None, make("unknown")]
         self.authors = [make("unknown"), make("unknown")]
         self.nobody = make("unknown")
         self.receipts: list[Receipt] = []
-        self.jobs: list[Id] = []
+        self.reordered: set[Thread] = set()
         self.deliveries: list[Delivery] = []
         self.outcomes: list[Id] = [self.nobody]
         do("external_judging", on=True)
@@ -85,11 +91,21 @@ class QueueMachine(RuleBasedStateMachine):
 
     def teardown(self) -> None:
         try:
-            if hasattr(self, "twins"):
+            # After a failure the stores differ, and Hypothesis may also have cut the example short.
+            if hasattr(self, "twins") and sys.exception() is None:
+                self.work_ends()
                 assert_sound()
         finally:
             self.clock.reset()
             TransactionTestCase._fixture_teardown(None)  # type: ignore[attr-defined]
+
+    def work_ends(self) -> None:
+        """The last step of every example: both sides read why jobs wait, and with the causes gone they end."""
+        for job in queued_jobs(self.twins)[self.ending % 3 :: 3]:
+            ask_both_sides(self.twins, job)
+        level = pick([JURY, REJUDGE, PRACTICE, CONTEST, CONTEST, CONTEST, CONTEST], self.ending)
+        progress = Progress(self.twins, self.lanes, reordered=self.reordered)
+        progress.check(level=level, by_runs=self.ending % 2 == 0, by_new_version=self.ending % 5 < 3)
 
     @invariant()
     def both_stand_the_same(self) -> None:
@@ -100,18 +116,20 @@ class QueueMachine(RuleBasedStateMachine):
     def go_on(self, step: str, which: int, other: int) -> None:
         getattr(self, step.replace(" ", "_"))(which, other)
 
+    @property
+    def jobs(self) -> list[Id]:
+        """All that were ever opened, also by a sweep."""
+        return [name for name in self.twins.real if str(name).startswith("job ")]
+
     def live(self) -> list[Delivery]:
         """The deliveries that are held now."""
         held = {job.lease.token for job in self.twins.model.jobs.values() if job.lease}
         return [delivery for delivery in self.deliveries if delivery.token in held]
 
     def opened(self, answer: Any) -> None:
-        """Remember what a submit or a rejudge answered."""
+        """Remember what a submit answered."""
         if isinstance(answer, Receipt) and not answer.existing:
             self.receipts.append(answer)
-            self.jobs.append(answer.job)
-        elif isinstance(answer, str):
-            self.jobs.append(answer)
 
     def submit(self, which: int, other: int) -> None:
         grain = pick(["a", "b", None, None], which)
@@ -242,13 +260,14 @@ class QueueMachine(RuleBasedStateMachine):
         do, verb = self.twins.do, pick(OPERATIONS, which)
         receipt, job = pick(self.receipts, other), pick(self.jobs, other)
         if verb in {"rejudge", "urgent"}:
-            self.opened(do("rejudge", receipt.submission, urgent=verb == "urgent"))
+            do("rejudge", receipt.submission, urgent=verb == "urgent")
         elif verb == "prioritise":
-            do("prioritise", job, other % 5)
+            if do("prioritise", job, other % 5) is None:
+                self.reordered.add(self.twins.model.jobs[job].thread)
         elif verb == "give back":
             do("give_back", pick(self.live(), other).job if self.live() else job)
         elif verb == "cancel":
-            self.opened(do("cancel", job))
+            do("cancel", job)
         elif verb == "void":
             do("void", job)
         elif verb == "all of":
@@ -262,10 +281,7 @@ class QueueMachine(RuleBasedStateMachine):
         do, what = self.twins.do, pick(WORLD, which)
         if what == "revoke":
             self.revoke(other)
-        elif what == "heartbeat":
-            # Always the same one: where two are connected, a sweep may pause one by itself, of which the model knows nothing.
-            do(what, self.runners[1])
-        elif what in {"approve", "pause runner", "resume runner"}:
+        elif what in {"heartbeat", "approve", "pause runner", "resume runner"}:
             do(what.replace(" ", "_"), pick(self.runners, other))
         elif what == "retag":
             do("retag", pick(self.runners, other), pick(POOLS, other // 8))
@@ -294,10 +310,11 @@ class QueueMachine(RuleBasedStateMachine):
         """A revoked key is gone for ever; a new one comes instead, perhaps not approved yet."""
         self.twins.do("revoke", pick(self.runners, other))
         if len(self.runners) < MOST_RUNNERS:
-            self.runners.append(self.twins.make("runner", tags=("finals", "default"), approved=other % 3 > 0))
+            self.runners.append(self.twins.make("runner", approved=other % 3 > 0, **pick(self.fleet, other // 3 * 2)))
 
     def wait(self, which: int, other: int) -> None:
-        self.twins.forward(pick([10, 10, 1, 1, 1.5, 5, 61], which) * MINUTE)
+        minutes = pick([10, 10, 1, 1, 1.5, 5, 61], which)
+        self.twins.forward(MINUTE if self.twins.model.clock > LONG_AGO else minutes * MINUTE)
 
     def sweep(self, which: int, other: int) -> None:
         """Leave unprocessed outcomes for a minute, which every store takes for interrupted."""

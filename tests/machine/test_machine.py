@@ -1,4 +1,4 @@
-"""Any sequence of verbs: the database and the model answer the same and stand the same after every step."""
+"""Any sequence of verbs: the database and the model answer the same and stand the same after every step, and all work ends."""
 
 import os
 import random
@@ -7,42 +7,44 @@ import pytest
 from hypothesis import HealthCheck, seed, settings
 from hypothesis.stateful import run_state_machine_as_test
 
+from judging.queue import reap
+from tests.machine.needs_rules import NeedsMachine
 from tests.machine.rules import QueueMachine
 
-QUICK = settings(
-    max_examples=8,
-    stateful_step_count=40,
-    deadline=None,
-    database=None,
-    derandomize=True,
-    suppress_health_check=list(HealthCheck),
-)
-LONG = settings(QUICK, max_examples=400, stateful_step_count=80, derandomize=False, print_blob=True)
+pytestmark = pytest.mark.slow
+STEPS = {QueueMachine: 80, NeedsMachine: 50}
+EXAMPLES = 200
+"""For each of the two machines."""
 
 
-def machine(clock):
-    return type("QueueMachine", (QueueMachine,), {"clock": clock})
+@pytest.fixture
+def on_database(still_clock, monkeypatch):
+    """Return a function that gives a machine its clock."""
+    # The model does not know when a sweep pauses a failing runner. tests/queue has the tests of that.
+    monkeypatch.setattr(reap, "pause_failing", lambda: 0)
+    return lambda rules: type(rules.__name__, (rules,), {"clock": still_clock})
 
 
-@pytest.mark.slow
-@pytest.mark.timeout(900)
-def test_database_and_model_agree_whatever_comes(still_clock):
-    run_state_machine_as_test(machine(still_clock), settings=QUICK)
-
-
-@pytest.mark.slow
 @pytest.mark.timeout(7200)
-def test_database_and_model_agree_for_much_longer(still_clock):
+@pytest.mark.parametrize("rules", STEPS)
+def test_database_and_model_agree_and_all_work_ends(on_database, rules):
     """Another seed each time; ASSIZE_MACHINE_SEED repeats one, ASSIZE_MACHINE_EXAMPLES says how many."""
     number = int(os.environ.get("ASSIZE_MACHINE_SEED") or random.SystemRandom().randrange(2**32))
-    print(f"ASSIZE_MACHINE_SEED={number}")  # noqa: T201 - pytest shows it with the failure
-    examples = int(os.environ.get("ASSIZE_MACHINE_EXAMPLES") or LONG.max_examples)
-    run_state_machine_as_test(seed(number)(machine(still_clock)), settings=settings(LONG, max_examples=examples))
+    examples = int(os.environ.get("ASSIZE_MACHINE_EXAMPLES") or EXAMPLES)
+    print(f"ASSIZE_MACHINE_SEED={number} ASSIZE_MACHINE_EXAMPLES={examples}")  # noqa: T201 - pytest shows it with the failure
+    chosen = settings(
+        max_examples=examples,
+        stateful_step_count=STEPS[rules],
+        deadline=None,
+        database=None,
+        derandomize=False,
+        suppress_health_check=list(HealthCheck),
+    )
+    run_state_machine_as_test(seed(number)(on_database(rules)), settings=chosen)
 
 
-@pytest.mark.slow
-def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(still_clock):
-    state, claim = machine(still_clock)(), ("claim on channel", 0)
+def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(on_database):
+    state, claim = on_database(QueueMachine)(), ("claim on channel", 0)
     state.begin()
     try:
         for step, which in (claim, ("wait", 595), claim, claim, ("beat on", 1), ("wait", 0), claim):

@@ -11,10 +11,11 @@ from typing import Any
 from judging.models import Job as JobRow
 from queue_contract.channel import Run
 from queue_contract.interface import Id, Job, Refused
-from queue_contract.model import Model
+from queue_contract.model import ModelWithNeeds
 from runners.database import prepared_cursor
 from tests.contract.postgres import answer_of, snapshot
-from tests.contract.postgres_channel import PostgresChannelStore, kept_of, run_of
+from tests.contract.postgres_channel import kept_of, run_of
+from tests.contract.postgres_needs import PostgresNeedsStore
 
 _MODELS_ID = re.compile(r"(lane|runner|submission|job|token|result|outcome|nobody) \d+")
 _TICK = "UPDATE test_clock SET ahead = ahead + interval '100 microseconds'"
@@ -22,15 +23,15 @@ _TICK = "UPDATE test_clock SET ahead = ahead + interval '100 microseconds'"
 _DRIFT = 1.0
 """Seconds that all ticks of one example stay below."""
 _COLUMNS = [field.attname for field in JobRow._meta.concrete_fields]
-Stored = namedtuple("Stored", [*_COLUMNS, "verdict", "outcomes"])  # type: ignore[misc]
+Stored = namedtuple("Stored", [*_COLUMNS, "verdict", "outcomes", "version"])  # type: ignore[misc]
 _JOBS = f"""
 SELECT {", ".join(f"j.{name}" for name in _COLUMNS)}, (SELECT r.verdict FROM judging_result r WHERE r.job_id = j.id),
-    (SELECT count(*) FROM judging_outcome o WHERE o.job = j.id)
+    (SELECT count(*) FROM judging_outcome o WHERE o.job = j.id), (SELECT v.number FROM judging_problemversion v WHERE v.id = j.version_id)
 FROM judging_job j
 """
 _OFFERS = """
 SELECT r.runner, t.head FROM unnest(%s::uuid[]) r (runner), LATERAL judge_claim(r.runner, NULL, false) p
-LEFT JOIN judging_thread t ON t.id = p.thread AND p.answer = 'ready'
+LEFT JOIN judging_thread t ON t.id = p.thread AND p.answer IN ('ready', 'unread')
 """
 
 
@@ -38,8 +39,8 @@ class Twins:
     """The model and the database. Everything outside speaks the model's ids."""
 
     def __init__(self, clock: Any) -> None:
-        self.model = Model()
-        self.store = PostgresChannelStore(clock)
+        self.model = ModelWithNeeds()
+        self.store = PostgresNeedsStore(clock)
         self.began = self.store.now()
         self.real: dict[Id, Any] = {None: None}
         self._taken: set[Any] = set()
@@ -68,7 +69,20 @@ class Twins:
             translated = {name: self.began + value if name == "before" else self.translate(value) for name, value in how.items()}
             met = answer_of(lambda: getattr(there, verb)(*map(self.translate, things), **translated))
         self.match(expected, met, f"{verb}{things}{how}")
+        if any(job not in self.real for job in self.model.jobs):
+            self._learn_opened()
         return expected
+
+    def _learn_opened(self) -> None:
+        """Pair the jobs that a verb opened without naming them. A job of an unknown submission is the one that generates tests."""
+        new = JobRow.objects.exclude(id__in=[self.real[job] for job in self.model.jobs if job in self.real])
+        rows = {(row.submission_id if row.submission_id in self._taken else None, row.attempt): row for row in new}
+        for job in self.model.jobs.values():
+            if job.id not in self.real:
+                row = rows.get((self.real.get(job.submission), job.attempt))
+                assert row is not None, f"attempt {job.attempt} at {job.submission} was not opened"
+                self.learn(job.id, row.id)
+                self.match(job.submission, row.submission_id, f"{job.id}.submission")
 
     def learn(self, here: Id, there: Any) -> None:
         assert there not in self._taken, f"{there} was issued twice"
@@ -126,6 +140,7 @@ class Twins:
             if self._equal.get(job.id) != (job, run, row):
                 self.match(job, snapshot(row, row.verdict), f"{job.id}")
                 self.match(run, run_of(row, kept_of(row.id) if row.outcomes else ""), f"{job.id}, its run")
+                self.match(self.model.jobs[job.id].version.number, row.version, f"{job.id}.version")
                 self._equal[job.id] = job, run, row
         assert not stored, f"jobs that should not be there: {stored}"
         offers = self._offers()
