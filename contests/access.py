@@ -67,7 +67,7 @@ def withheld_parts(level: str, timetable: Timetable, *, at: datetime) -> frozens
     """
     if level != Feedback.EXAM:
         return frozenset()
-    return frozenset(part.id for part in timetable.parts if not timetable.whole(part).has_ended(at))
+    return frozenset(part.id for part in timetable.parts if not timetable.is_over(part, at=at))
 
 
 class Scheduled(Protocol):
@@ -219,6 +219,11 @@ def has_started(contest: Scheduled, *, at: datetime) -> bool:
 def has_ended(contest: Scheduled, *, at: datetime) -> bool:
     """Return True from the end on. The end itself is too late."""
     return window_of(contest).has_ended(at)
+
+
+def is_over(contest: Timed, *, at: datetime) -> bool:
+    """Return True once no team can work any more. Extra time and late work can outlast the end."""
+    return has_ended(contest, at=at) and contest.timetable().is_over(at=at)
 
 
 def started_now(path: str = "") -> Q:

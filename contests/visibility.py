@@ -14,7 +14,7 @@ from django.contrib.auth.models import User
 from django.db import transaction
 from django.db.models import Count, F, Prefetch, Q, QuerySet, prefetch_related_objects
 
-from contests.access import Role, access_to, has_ended
+from contests.access import Role, access_to, ended_now, has_ended, is_over
 from contests.errors import EnrolmentClosed
 from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Operator, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
@@ -280,6 +280,14 @@ def look_into(user: User, slug: str, *, everything: bool, only: UUID | None = No
     now, times = database_now(), found.timetable(team)
     access = access_to(found, Role.JURY if is_jury else Role.TEAM if team else Role.PUBLIC, at=now, team=team, timetable=times)
     return Seen(found, frozenset(round_.id for round_ in found.rounds.all() if access.shows(round_, at=now)), times, team)
+
+
+def not_over(contests: QuerySet[Activity]) -> list[UUID]:
+    """Return those of these contests in which any team can still work."""
+    now = database_now()
+    may_go_on = Q(personal_times__extra_minutes__gt=0) | Q(rounds__late_period__isnull=False)
+    candidates = contests.filter(~ended_now() | may_go_on).distinct()
+    return [contest.id for contest in candidates if not is_over(contest, at=now)]
 
 
 def enrol(user: User, slug: str, *, everything: bool, only: UUID | None = None) -> tuple[Participant, bool]:

@@ -6,11 +6,11 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
-from contests.access import ended_now
 from contests.accounts.ownership import protected
 from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
+from contests.visibility import not_over
 from judging.transactions import one_transaction
 from runners.database import database_now
 
@@ -43,7 +43,8 @@ def other_contests(teams: Iterable[Participant], *, only: UUID | None) -> QueryS
     """Return the other contests, not over yet, that these teams' accounts take part in. For `only` see `renew`."""
     rows = list(teams)
     found = Activity.objects.filter(participants__user__in=[team.user_id for team in rows], practice_for=None)
-    found = found.exclude(id__in={team.activity_id for team in rows}).exclude(ended_now())
+    found = found.exclude(id__in={team.activity_id for team in rows})
+    found = Activity.objects.filter(id__in=not_over(found))
     return (found if only is None else found.filter(organization=only)).distinct().order_by("title")
 
 

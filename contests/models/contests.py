@@ -145,15 +145,16 @@ class Activity(models.Model):
         parts = tuple(part_of(self, one, minutes=one.minutes, late=one.late_penalty) for one in rounds)
         if not any(one.is_personal or one.late_penalty for one in rounds):
             return Timetable(parts)
-        times = self.personal_times.all()
+        times = self.personal_times.annotate(ruling=F("team__disqualification"))
         if not of_all:
-            times = times.filter(Q(team=team) | Q(team__in=times.filter(extra_minutes__gt=0).values("team")))
+            times = times.filter(Q(team=team) | Q(team__in=self.personal_times.filter(extra_minutes__gt=0).values("team")))
         rows = {(str(row.team_id), str(row.round_id) if row.round_id else None): row for row in times}
         return Timetable(
             parts,
             stops=tuple(self.interruptions.values_list("starts_at", "ends_at")),
             starts={key: row.started_at for key, row in rows.items() if row.started_at},
             extras={key: row.extra_minutes * MINUTE for key, row in rows.items() if row.extra_minutes},
+            disqualified=frozenset(str(row.team_id) for row in rows.values() if row.ruling),
         )
 
 

@@ -47,7 +47,7 @@ def is_secret(publication: Publication, *, at: datetime) -> bool:
     times = contest.timetable()
     # A team that has started no window sees least.
     access = access_to(contest, Role.TEAM, at=at, timetable=times)
-    if not access.ranking or not all(times.whole(part).has_ended(at) for part in times.parts):
+    if not access.ranking or not times.is_over(at=at):
         return True
     if not all(access.shows(part, at=at) for part in contest.rounds.exclude(assignments=None)):
         return True

@@ -170,4 +170,4 @@ def freeze_meets_windows(schedule: Schedule, now: datetime) -> bool:
     if schedule.freeze_at is None or (schedule.freeze_at <= now and not is_frozen(schedule, at=now)):
         return False
     times = schedule.timetable()
-    return any(part.length and not part.is_cancelled and not times.whole(part).has_ended(now) for part in times.parts)
+    return any(part.length and not part.is_cancelled and not times.is_over(part, at=now) for part in times.parts)

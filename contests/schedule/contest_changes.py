@@ -5,9 +5,9 @@ from datetime import datetime, timedelta
 
 from contests.access import has_ended, has_started, is_frozen
 from contests.errors import ContestHasBegun, ContestNotRunning, EndsTooSoon, ExtraTimeRuns, NotFrozen, TimesRefused
-from contests.schedule.part_changes import extra_minutes_until, new_long_windows
+from contests.schedule.part_changes import extra_minutes_until, new_long_windows, with_extra_time
 from contests.schedule.values import KEEP as KEEP  # noqa: PLC0414 - offered here too
-from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, TeamInPart, shifted
+from contests.schedule.values import Change, PartTimes, Pause, PlacedProblem, Schedule, shifted
 from contests.schedule.values import Keep as Keep  # noqa: PLC0414 - offered here too
 from contests.standings.compute import MINUTE, NO_TIME
 from contests.standings.timetable import Phase
@@ -171,19 +171,14 @@ class AddMinutes(Change):
         if not self.windows_too:
             return later
         times = schedule.timetable()
-        extras: dict[TeamInPart, int] = {}
         for own in times.personal():
             is_running = own.started_at is not None and times.phase(own.part, own.team, at=now) is Phase.OPEN
             if not is_running or own.ends_at is None:
                 continue
-            key: TeamInPart = (own.team, own.part.id)
-            if len(schedule.parts) == 1 and key not in schedule.extra_minutes:
-                # The dialog Extra time asks for no part here, and must find these minutes.
-                key = (own.team, None)
             needed = extra_minutes_until(later, own.team, own.part.id, until=own.ends_at + self.by)
             if needed > times.extra(own.part, own.team) // MINUTE:
-                extras[key] = needed
-        return later.with_extra_minutes(extras)
+                later = with_extra_time(later, own.team, own.part.id, needed)
+        return later
 
 
 class Reveal(Change):

@@ -45,6 +45,8 @@ class SavePart(Change):
             _check_part(new, schedule)
         if self.late_in_all_parts:
             schedule = schedule.with_parts([replace(part, late=late) for part in schedule.parts if not part.minutes])
+        if old is None:
+            schedule = _with_minutes_in_only_part(schedule)
         if self.first_title and old is None and len(schedule.parts) == 1:
             return schedule.with_parts([replace(schedule.parts[0], title=self.first_title), new])
         return schedule.with_parts([new])
@@ -115,11 +117,7 @@ class GiveExtraTime(Change):
         if part and self.minutes and schedule.timetable().part(part).is_cancelled:
             raise TimesRefused(f"{schedule.timetable().part(part).title} is called off. Give it new times first.")
         minutes = self._minutes_from(now, schedule) if self.from_now else self.minutes
-        changed: dict[TeamInPart, int] = {(team, part): minutes}
-        if part is None and len(schedule.parts) == 1:
-            # Minutes in the only part would override those for each part.
-            changed[team, str(schedule.parts[0].id)] = 0
-        return schedule.with_extra_minutes(changed)
+        return with_extra_time(schedule, team, part, minutes)
 
     def concerns(self, sent: SentSubmission, part: UUID) -> bool:
         return sent.team == str(self.team) and self.part in (None, part)
@@ -145,6 +143,24 @@ class KeepTimes(Change):
         return schedule
 
 
+def with_extra_time(schedule: Schedule, team: str, part: str | None, minutes: int) -> Schedule:
+    """Return the schedule in which a team has exactly these minutes in this part, or in each part for None.
+
+    Minutes that are given while there is one part belong to that part, and not to those that are added later.
+    """
+    parts = [str(one.id) for one in schedule.parts]
+    if part is None and len(parts) == 1:
+        [part] = parts
+    changed: dict[TeamInPart, int] = {}
+    if part is None:
+        changed = {(team, other): 0 for other in parts}
+    elif (in_each := schedule.extra_minutes.get((team, None))) and (not minutes or len(parts) == 1):
+        # No entry can say "none in this part", so the other parts get entries of their own.
+        changed = {(team, other): schedule.extra_minutes.get((team, other), in_each) for other in parts}
+        changed[team, None] = 0
+    return schedule.with_extra_minutes(changed | {(team, part): minutes})
+
+
 def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: datetime) -> int:
     """Return the fewest extra minutes with which a team can work in a part until this moment."""
     times = schedule.timetable()
@@ -156,6 +172,16 @@ def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: d
 
     # A search, because the deadline and interruptions make a window's end jump.
     return bisect_left(range(MOST_EXTRA_MINUTES + 1), True, key=is_enough)
+
+
+def _with_minutes_in_only_part(schedule: Schedule) -> Schedule:
+    """Before a second part is added, give the first one the minutes that earlier releases stored without a part."""
+    if len(schedule.parts) != 1:
+        return schedule
+    times = schedule.timetable()
+    for team in {team for team, part in schedule.extra_minutes if team and part is None}:
+        schedule = with_extra_time(schedule, team, None, times.extra(times.parts[0], team) // MINUTE)
+    return schedule
 
 
 def new_long_windows(before: Schedule, after: Schedule, now: datetime) -> list[PartTimes]:

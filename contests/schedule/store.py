@@ -163,6 +163,7 @@ def schedule_of(contest: Activity) -> Schedule:
         starts={key: own.started_at for key, own in personal.items() if own.started_at},
         extra_minutes={key: own.extra_minutes for key, own in personal.items() if own.extra_minutes},
         feedback_level=contest.feedback_level,
+        disqualified=frozenset(map(str, contest.participants.filter(disqualification__isnull=False).values_list("id", flat=True))),
     )
 
 

@@ -98,6 +98,7 @@ class Schedule:
     extra_minutes: Mapping[TeamInPart, int] = field(default_factory=dict)
     feedback_level: str = Feedback.EVERYTHING
     """No change writes it. An exam's results appear when its time is over, so a plan must know it."""
+    disqualified: frozenset[str] = frozenset()
 
     def timetable(self, team: UUID | None = None) -> Timetable:
         """Return when teams may work. It holds every team, whichever one is named."""
@@ -110,6 +111,7 @@ class Schedule:
             stops=tuple((stop.starts_at, stop.ends_at) for stop in self.stops),
             starts=self.starts,
             extras={key: minutes * MINUTE for key, minutes in self.extra_minutes.items()},
+            disqualified=self.disqualified,
         )
 
     def part(self, key: UUID) -> PartTimes:

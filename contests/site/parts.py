@@ -34,6 +34,7 @@ class PartView:
     minutes: int | None
     due_at: datetime | None = None
     lateness: Lateness | None = None
+    next_deduction: datetime | None = None
 
     @property
     def deadline(self) -> datetime | None:
@@ -51,7 +52,8 @@ def part_view(times: Timetable, part: Part, team: str | None, *, at: datetime) -
         state = PartState.READY
     minutes = (part.length + extra) // MINUTE if part.length else None
     due_at, lateness = times.window(part, team).end, times.lateness(part, team, at=at)
-    return PartView(part, state, window, times.started_at(part, team), extra // MINUTE, minutes, due_at, lateness)
+    rises_at = times.next_deduction(part, team, at=at)
+    return PartView(part, state, window, times.started_at(part, team), extra // MINUTE, minutes, due_at, lateness, rises_at)
 
 
 def end_if_started(times: Timetable, part: Part, team: str, *, at: datetime) -> datetime:

@@ -173,7 +173,7 @@ def _require_circumstances(document: Document, proved: Proved, published: Publis
     if document["auditedAt"] is not None and moment(document["auditedAt"]) > at:
         raise Difference(f"the results of {instant(at)} name an audit of {document['auditedAt']}")
     times = recorded_timetable(proved.rows)
-    if "open" not in despite and not all(times.whole(part).has_ended(at) for part in times.parts):
+    if "open" not in despite and not times.is_over(at=at):
         raise Difference("the results do not say that the contest still took submissions")
     if "unjudged" not in despite and any(_awaits_verdict(document, result, proved) for result in document["results"]):
         raise Difference("the results do not say that some submissions still waited for a verdict")

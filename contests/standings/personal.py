@@ -71,6 +71,7 @@ def recorded_timetable(rows: Mapping[str, Mapping[str, Mapping[str, Any]]]) -> T
         stops=tuple((read(row["starts_at"]), read(row["ends_at"])) for row in rows.get("interruption", {}).values()),
         starts={key: read(row["started_at"]) for key, row in own.items() if row["started_at"]},
         extras={key: int(row["extra_minutes"]) * MINUTE for key, row in own.items()},
+        disqualified=frozenset(row["team_id"] for row in rows.get("disqualification", {}).values()),
     )
 
 

@@ -7,7 +7,7 @@ from enum import IntEnum
 from typing import NamedTuple, Self
 
 from contests.standings.compute import NO_TIME, TeamClock
-from contests.standings.late import Lateness, LatePenalty, LateWork, clock_end
+from contests.standings.late import DAY, Lateness, LatePenalty, LateWork, clock_end
 
 
 class Phase(IntEnum):
@@ -85,12 +85,14 @@ class Timetable:
     """A contest's parts, interruptions and personal times. A `team` of None is one without any personal time.
 
     `starts` and `extras` are keyed by team and part. Extra time for the part None applies to each part that has none of its own.
+    A team that is `disqualified` keeps its times, but nothing waits for them.
     """
 
     parts: tuple[Part, ...] = ()
     stops: tuple[tuple[datetime, datetime], ...] = ()
     starts: Mapping[tuple[str | None, str | None], datetime] = field(default_factory=dict)
     extras: Mapping[tuple[str | None, str | None], timedelta] = field(default_factory=dict)
+    disqualified: frozenset[str] = frozenset()
 
     @property
     def takes_late_work(self) -> bool:
@@ -135,6 +137,18 @@ class Timetable:
             return None
         return part.late.lateness(deadline, at, self.stops)
 
+    def next_deduction(self, part: Part, team: str | None, *, at: datetime) -> datetime | None:
+        """Return when a team's late work begins to cost more than at this moment; None if it never does.
+
+        A late day has 24 hours, so this is another time of day than the deadline once the clocks have changed.
+        """
+        deadline, now = self.window(part, team).end, self.lateness(part, team, at=at)
+        if part.late is None or deadline is None or now is None:
+            return None
+        begins = clock_end(deadline, now.days * DAY, self.stops)
+        then = self.lateness(part, team, at=begins)
+        return begins if then and then.percent > now.percent else None
+
     def late_work(self, *, since: datetime) -> dict[str, LateWork]:
         """Return the terms of the parts that take late work, by their ids. Deadlines count from the start of the contest."""
         return {part.id: LateWork(part.period.end - since, part.late) for part in self.parts if part.late and part.period.end}
@@ -145,13 +159,17 @@ class Timetable:
             return part.period
         if part.period.end is None:
             return part.period
-        teams = {None, *(team for team, _ in self.extras)}
+        teams = {None, *(team for team, _ in self.extras if team not in self.disqualified)}
         ends = [self.counting_window(part, team).end for team in teams]
         return Window(part.period.start, max(filter(None, ends)))
 
+    def is_over(self, part: Part | None = None, *, at: datetime) -> bool:
+        """Return True once no team can work any more in this part, or in any part. All that waits for the last team asks this."""
+        return all(self.whole(one).has_ended(at) for one in ([part] if part else self.parts))
+
     def is_sealed(self, part: Part, team: str | None, *, at: datetime) -> bool:
         """Return True while a team may know nothing of a part: it has not started its window, and somebody still has time."""
-        return part.length is not None and self.started_at(part, team) is None and not self.whole(part).has_ended(at)
+        return part.length is not None and self.started_at(part, team) is None and not self.is_over(part, at=at)
 
     def may_start(self, part: Part, team: str | None, *, at: datetime) -> bool:
         """Return True if a team can start its window at this moment."""

@@ -183,8 +183,7 @@ def phase_of(assignment: Assignment, at: datetime, *, team: UUID | None = None) 
 def takes_submissions(activity: Activity) -> bool:
     """Return True while anything of an activity is open to any team, or will be, or an upload that began in time can still come in."""
     now, times = database_now() - LONGEST_UPLOAD, activity.timetable()
-    windows = [times.whole(part) for part in times.parts] or [window_of(activity)]
-    return not all(window.has_ended(now) for window in windows)
+    return not (times.is_over(at=now) if times.parts else window_of(activity).has_ended(now))
 
 
 def _version(assignment: Assignment) -> UUID:

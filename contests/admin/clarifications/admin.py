@@ -7,7 +7,6 @@ from typing import Any
 from django import forms
 from django.contrib import admin
 from django.core.validators import MaxLengthValidator
-from django.db.models import Q
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
@@ -15,18 +14,18 @@ from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
 
 from contests import clarifications
-from contests.access import ended_now, started_now
+from contests.access import started_now
 from contests.admin.menu import current_contest
 from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog, Said, act, actor
 from contests.admin.shared.base import Watched, WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
-from contests.models import Activity, Clarification, PersonalTime, WindowLength
+from contests.models import Activity, Clarification, WindowLength
 from contests.models.letters import letters_of, present_letters
 from contests.scoreboard.board import assignments_of
 from contests.site.clarifications import topics_in
 from contests.site.wording import worded
-from contests.visibility import JURY, may
+from contests.visibility import JURY, may, not_over
 from judging.text import many
 
 READY = [("", "None"), *((text, text) for text in clarifications.READY)]
@@ -140,9 +139,9 @@ class Announcement(Dialog):
         contests = page.get_queryset(self.request).order_by("-opens_at")
         self.fields["contest"].queryset = contests  # type: ignore[attr-defined]
         self.initial["contest"] = current_contest(self.request)
-        # Any of them can be chosen in the dialog. Extra time can outlast a contest's end.
-        may_run = ~ended_now() | Q(id__in=PersonalTime.objects.filter(extra_minutes__gt=0).values("activity"))
-        with_windows = contests.filter(started_now(), may_run, id__in=WindowLength.objects.values("activity"))
+        # Any of them can be chosen in the dialog.
+        begun = contests.filter(started_now(), id__in=WindowLength.objects.values("activity"))
+        with_windows = begun.filter(id__in=not_over(begun))
         counts = {contest: clarifications.teams_yet_to_start(contest) for contest in with_windows}
         self.waiting = {contest: count for contest, count in counts.items() if count}
         if self.waiting:

@@ -10,7 +10,7 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils.html import conditional_escape
 
-from contests.access import has_ended
+from contests.access import has_ended, is_over
 from contests.admin.overview.conversions import conversion_matters
 from contests.admin.overview.drops import drop_matters
 from contests.admin.overview.matter import Line
@@ -109,7 +109,7 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Line]:
 
     `waits` says whether submissions wait for a machine.
     """
-    if has_ended(contest, at=now):
+    if is_over(contest, at=now):
         return
     lately = Runner.objects.filter(serves(contest), state=RunnerState.APPROVED, paused_at=None, last_seen_at__gt=now - LATELY)
     idle = queries.with_contact(lately).exclude(held_jobs__state=JobState.RUNNING).order_by("last_seen_at")
@@ -165,7 +165,7 @@ def _versions(contest: Activity) -> Versions:
 
 def _without_limit(contest: Activity, versions: Versions, now: datetime) -> Iterator[Line]:
     """Problems of a running contest whose submissions wait for a time limit."""
-    if has_ended(contest, at=now):
+    if is_over(contest, at=now):
         return
     if letters := ", ".join(task.slug for task, version in versions.items() if _needs_limit(task, version)):
         rest = "Submissions wait until you set one."

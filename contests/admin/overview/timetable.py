@@ -36,6 +36,7 @@ def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
             icon="schedule",
             permission="contests.change_round",
         )
+    yield from _disqualified_with_time(contest, schedule, now)
     if late := could_count(schedule, store.submissions_of(contest, schedule, only_late=True)):
         yield Line(
             matter="late before deadline",
@@ -46,6 +47,23 @@ def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
             red=False,
             icon="more_time",
             permission=COUNT_PERMISSION,
+        )
+
+
+def _disqualified_with_time(contest: Activity, schedule: Schedule, now: datetime) -> Iterator[Line]:
+    """Yield the disqualified teams whose extra time would be all that is left of a part. Up to 0.3.1, results waited for them."""
+    times = schedule.timetable()
+    over = [part for part in times.parts if not part.is_cancelled and times.is_over(part, at=now)]
+    with_time = [team for team in times.disqualified if any(not times.counting_window(part, team).has_ended(now) for part in over)]
+    for team in contest.participants.filter(id__in=with_time):
+        yield Line(
+            matter=f"disqualified with time {team.id}",
+            bold=f"Nothing waits for the extra time of {team.name}, who is disqualified.",
+            rest="Results can be shown and published. After a reinstatement the time would go on.",
+            button=f"Open {team.name}",
+            address=reverse("jury_team", args=[contest.slug, team.id]),
+            red=False,
+            icon="more_time",
         )
 
 

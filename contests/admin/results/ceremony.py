@@ -11,7 +11,7 @@ from django.template.response import TemplateResponse
 from django.utils import timezone
 from django.views.decorators.http import require_POST, require_safe
 
-from contests.access import EVERYTHING, has_ended, is_frozen, who_sees_the_scoreboard
+from contests.access import EVERYTHING, is_frozen, is_over, who_sees_the_scoreboard
 from contests.admin.results.ceremony_script import Json, script_of
 from contests.admin.shared.page import contest_page, note
 from contests.publishing import held_rejudgings
@@ -71,7 +71,7 @@ def _read(viewer: Viewer) -> tuple[Board, Json, str]:
 
 
 def _is_over(viewer: Viewer) -> bool:
-    return has_ended(viewer.contest, at=viewer.now) and not viewer.contest.timetable().overtime_until(viewer.now)
+    return is_over(viewer.contest, at=viewer.now)
 
 
 def _unfinished(viewer: Viewer, board: Board) -> Iterator[str]:

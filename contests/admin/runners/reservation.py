@@ -7,12 +7,12 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
-from contests.access import ended_now
 from contests.admin.runners.pool_fields import runner_choices
 from contests.admin.runners.runner_dialogs import alone
 from contests.admin.shared.actions import Note
 from contests.admin.shared.pool_choice import pool_name
 from contests.models import Activity, Reservation, ReservedRunner
+from contests.visibility import not_over
 from judging.health import queries
 from judging.health.why_waiting import Need, stranded, strength, without
 from judging.models import Lane
@@ -82,7 +82,7 @@ class Room(Note):
         fleet = queries.squads()
         after = without(fleet, [alone(each) for each in machines])
         lanes = Lane.objects.filter(assignment__isnull=False).exclude(assignment__round__activity=self.row)
-        open_ = lanes.exclude(ended_now("assignment__round__activity__")).select_related("assignment__round__activity")
+        open_ = lanes.filter(assignment__round__activity__in=not_over(Activity.objects.all())).select_related("assignment__round__activity")
         needs = {(each.assignment.round.activity.title, queries.need_of(each)) for each in open_}
         return sorted({title for title, need in needs if strength(need, fleet).approved and stranded([need], after)})
 

@@ -14,6 +14,8 @@ from contests.admin.shared.time_change import TimeChange, switch
 from contests.models import Activity, Participant
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES, GiveExtraTime
 from contests.schedule.values import Change
+from contests.standings.compute import MINUTE
+from contests.standings.timetable import Part
 from judging.text import many
 from runners.database import database_now
 
@@ -34,8 +36,10 @@ class ExtraTimeForm(TimeChange, Reason):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         parts = self.contest.rounds.all()
-        if len(parts) > 1 or self.row.personal_times.filter(round__isnull=False, extra_minutes__gt=0):
-            self.fields["part"] = PartField(parts, required=False, empty_label="Each part")
+        self.has_parts = len(parts) > 1
+        if self.has_parts:
+            self.fields["part"] = PartField(parts, required=False, empty_label="Each part, also those that are added later")
+            self.initial["part"] = nearest.id if (nearest := self._nearest_part()) else None
         self.order_fields(["minutes", "from_now", "part"])
 
     @property
@@ -46,16 +50,21 @@ class ExtraTimeForm(TimeChange, Reason):
     def proposed(self) -> Change | None:
         return None
 
+    def _nearest_part(self) -> Part | None:
+        """Return the part whose deadline is nearest for this team. The jury most likely means that one."""
+        times, now, team = self.contest.timetable(self.row.id), database_now(), str(self.row.id)
+        distances = {part: abs(end - now) for part in times.parts if not part.is_cancelled and (end := times.window(part, team).end)}
+        return min(distances, key=distances.__getitem__, default=None)
+
     def facts(self) -> Iterator[str]:
         """Yield the extra time that the team has now, and its end in the part that concerns it most."""
         for own in self.row.personal_times.filter(extra_minutes__gt=0).select_related("round"):
-            yield f"It has {many(own.extra_minutes, 'extra minute')}{f' in {own.round.title}' if own.round else ''} now."
-        times, now = self.contest.timetable(self.row.id), database_now()
-        ends = [(end, part) for part in times.parts if not part.is_cancelled and (end := times.window(part, str(self.row.id)).end)]
-        if ends:
-            end, part = min(ends, key=lambda one: abs(one[0] - now))
-            where = f" in {part.title}" if len(times.parts) > 1 else ""
-            yield format_html("Its time{} {} at {}.", where, "ends" if end > now else "ended", html.minute(end))
+            where = f" in {own.round.title}" if own.round and self.has_parts else ""
+            yield f"It has {many(own.extra_minutes, 'extra minute')}{where} now."
+        part = self._nearest_part()
+        if part and (end := self.contest.timetable(self.row.id).window(part, str(self.row.id)).end):
+            where = f" in {part.title}" if self.has_parts else ""
+            yield format_html("Its time{} {} at {}.", where, "ends" if end > database_now() else "ended", html.minute(end))
 
     def describe(self, said: Said) -> Change:
         part = said.get("part")
@@ -66,7 +75,9 @@ def save_extra_time(team: Participant, said: Said) -> str:
     """Save what a valid ExtraTimeForm gave, and return the message."""
     part = said.get("part")
     saved = said["save"]()
-    minutes = saved.plan.after.extra_minutes.get((str(team.id), str(part.id) if part else None), 0)
-    where = f" in {part.title}" if part else ""
+    times = saved.plan.after.timetable()
+    given_in = times.part(part.id) if part else next(iter(times.parts), None)
+    minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"]
+    where = f" in {part.title}" if part else " in each part" * (len(times.parts) > 1)
     message: str = saved.message(f"{team.name} has {many(minutes, 'extra minute')}{where}.")
     return message

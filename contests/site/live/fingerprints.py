@@ -113,7 +113,7 @@ def setup_fingerprint(viewer: Viewer, setup: str) -> str:
     """Return what changes for many teams at once: by the jury's hand, or by the clock."""
     times = viewer.timetable
     # Verdicts of practice wait until the last team has finished.
-    finished = [times.whole(part).has_ended(viewer.now) for part in times.parts]
+    finished = [times.is_over(part, at=viewer.now) for part in times.parts]
     return _digest([setup, viewer.stage, viewer.parts, viewer.access, finished, viewer.stopped is None])
 
 
