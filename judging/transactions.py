@@ -24,6 +24,7 @@ UNANSWERED = (
 
 
 _signed: ContextVar[str] = ContextVar("signed", default="")
+_is_joint: ContextVar[bool] = ContextVar("is_joint", default=False)
 
 
 @contextmanager
@@ -44,15 +45,29 @@ def sign(by: str) -> None:
 
 @contextmanager
 def one_transaction() -> Iterator[None]:
-    """A durable transaction: it nests in no other, so what it answered is what is stored.
+    """A durable transaction: it nests in no other but a `joint_transaction`, so what it answered is what is stored.
 
     Raises StorageBusy when a lock or statement timeout ended it, StorageUnavailable when the database is gone.
     """
-    with one_read(), transaction.atomic(durable=True):
+    with one_read(), transaction.atomic(durable=not _is_joint.get()):
         yield
         # The triggers that write records run after this, at the end of the transaction.
+        if _signed.get() and not connection.needs_rollback:
+            sign(_signed.get())
+
+
+@contextmanager
+def joint_transaction() -> Iterator[None]:
+    """Make one transaction of all the verbs in this block. The caller answers nobody before the block has ended."""
+    with one_transaction():
+        # A trial has the triggers write their records before the end.
         if _signed.get():
             sign(_signed.get())
+        token = _is_joint.set(True)
+        try:
+            yield
+        finally:
+            _is_joint.reset(token)
 
 
 @contextmanager

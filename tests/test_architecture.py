@@ -33,7 +33,7 @@ JUDGING = [
 CONTESTS = [
     *("errors", "standings", "access", "models", "tasks"),
     *("audited", "visibility", "clarifications", "scoreboard", "pools", "accounts"),
-    *("apps", "login", "onsite", "problems"),
+    *("apps", "login", "onsite", "problems", "changes"),
     *("runs", "comments", "submissions", "schedule", "similarity"),
     *("publishing", "importing", "writing"),
     *("api", "site", "shadow", "admin"),

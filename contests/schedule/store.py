@@ -10,6 +10,7 @@ from uuid import UUID
 from django.db.models import F, Max, Q
 
 from contests.access import withheld_parts
+from contests.changes.path import make_change
 from contests.errors import ExtraTimeRuns, WindowClosed
 from contests.models import (
     AFTER_THE_END,
@@ -52,8 +53,12 @@ class Unconfirmed(Refusal, code="contest.unconfirmed"):
 
 def change_times(contest: UUID, change: Change, consent: Consent = AS_REQUESTED) -> Plan:
     """Lock the contest, plan the change under the lock, and save it. Raises what `plan_change` raises, Unconfirmed."""
-    with one_transaction():
-        return save_change(lock_contest(contest), change, consent)
+
+    def write() -> Plan:
+        with one_transaction():
+            return save_change(lock_contest(contest), change, consent)
+
+    return make_change([contest], write)
 
 
 def lock_contest(contest: UUID) -> Activity:

@@ -9,11 +9,11 @@ from uuid import UUID
 
 from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
-from contests.scoreboard.facts import present_points
+from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
 from contests.scoreboard.stored import assignments_of, read_teams, rules_of
-from contests.scoreboard.submissions import Reading, as_judged_by
+from contests.scoreboard.submissions import Reading, StoredSubmission, as_judged_by
 from contests.standings.compute import MINUTE, POINTS, Problem, Row, Rules, Scoring, Standings, standings
 
 __all__ = ["COLORS", "POINTS", "Balloon", "Board", "assignments_of", "balloon", "board_of", "rules_of", "standings_if"]
@@ -167,11 +167,19 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     teams = read_teams(activity, everybody, reading).values()
     stored = sorted((sent for team in teams for sent in team.submissions), key=lambda sent: (sent.created_at, sent.id))
     stored = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
+    problems = problems_with(tasks, versions, stored)
+    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
+
+
+def problems_with(
+    tasks: Mapping[str, Assignment], versions: Mapping[str, PresentVersion], sent: Sequence[StoredSubmission]
+) -> list[Problem]:
+    """Return what the problems of these lanes are worth. Without facts, the reports of these submissions tell it."""
     problems = []
     for lane, task in tasks.items():
-        reported = (sent.reported for sent in stored if sent.problem == lane and sent.reported)
+        reported = (one.reported for one in sent if one.problem == lane and one.reported)
         problems.append(versions[lane].problem(task, reported))
-    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
+    return problems
 
 
 def balloon(task: Assignment, place: int) -> Balloon:

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import NamedTuple
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.db import connection
@@ -34,7 +34,7 @@ SELECT pg_current_snapshot()::text, {SERVER_RUN},
 _CHANGES = """
 WITH new AS MATERIALIZED (
     SELECT r.thread, r.type, r.job, r.data->>'table' AS name FROM judging_ledgerrecord r
-    WHERE r.xid >= %(since)s::xid8 AND r.xid < %(until)s::xid8 OR r.xid = ANY (%(running)s::xid8[])
+    WHERE {is_new}
     LIMIT %(most)s)
 SELECT 'too many', NULL FROM new HAVING count(*) = %(most)s
 UNION
@@ -54,6 +54,8 @@ SELECT 'facts', NULL FROM new WHERE new.name IN ('version_facts', 'one_point') A
     SELECT FROM judging_lane l WHERE l.id = ANY (string_to_array(%(lanes)s, ',')::uuid[])
         AND (l.problem_id = new.thread OR EXISTS (SELECT FROM judging_submission s WHERE s.lane_id = l.id AND s.version_id = new.job)))
 """
+_UNSEEN = "r.xid >= %(since)s::xid8 AND r.xid < %(until)s::xid8 OR r.xid = ANY (%(running)s::xid8[])"
+_OWN = "r.xid = pg_current_xact_id_if_assigned() AND r.id > %(since)s"
 _SEES_COMMITTED = "SELECT pg_current_xact_id_if_assigned() IS NULL AND current_setting('transaction_isolation') = 'read committed'"
 
 
@@ -98,10 +100,35 @@ def changes_since(was: Position | None, activity: UUID, lanes: Sequence[str]) ->
         changes = Changes(setup=now.problems != was.problems)
         (_, since, running), (_, until, _) = was.snapshot.split(":"), now.snapshot.split(":")
         unseen = {"since": since, "until": until, "running": f"{{{running}}}"}
-        cursor.execute(_CHANGES, {**unseen, "most": MOST_RECORDS, "activity": activity, "lanes": ",".join(lanes)})
+        cursor.execute(_CHANGES.format(is_new=_UNSEEN), unseen | _scope(activity, lanes))
         for table, team in cursor.fetchall():
             changes.add(table, team)
     return now, changes
+
+
+def write_records() -> int:
+    """Have the triggers write their records now and not at the commit. Return the id of the newest record."""
+    with connection.cursor() as cursor:
+        cursor.execute("SET CONSTRAINTS ALL IMMEDIATE")
+        cursor.execute("SET CONSTRAINTS ALL DEFERRED")
+        cursor.execute("SELECT coalesce(max(id), 0) FROM judging_ledgerrecord")
+        return int(cursor.fetchone()[0])
+
+
+def own_changes(activity: UUID, lanes: Sequence[str], *, since_record: int) -> Changes:
+    """Return what the transaction under way has changed between two calls of `write_records`."""
+    changes = Changes()
+    with prepared_cursor() as cursor:
+        cursor.execute(_CHANGES.format(is_new=_OWN), {"since": since_record} | _scope(activity, lanes))
+        for table, team in cursor.fetchall():
+            # Those are of a new version, which has judged nothing yet.
+            if table != "facts":
+                changes.add(table, team)
+    return changes
+
+
+def _scope(activity: UUID, lanes: Sequence[str]) -> dict[str, Any]:
+    return {"most": MOST_RECORDS, "activity": activity, "lanes": ",".join(lanes)}
 
 
 def sees_committed_state() -> bool:

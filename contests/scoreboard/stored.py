@@ -11,6 +11,7 @@ from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import late_work_by_lane, team_clocks
 from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
 from contests.standings.compute import FREE, MINUTE, Rules, Scoring, Team
+from contests.standings.timetable import Timetable
 from runners.database import prepared_cursor
 
 _TEAMS = """
@@ -38,9 +39,9 @@ def assignments_of(activity: Activity) -> QuerySet[Assignment]:
     return found.order_by("round__position", "position", "slug")
 
 
-def rules_of(activity: Activity, start: datetime) -> Rules:
-    """Return the rules that an operator chose."""
-    times = activity.timetable(of_all=True)
+def rules_of(activity: Activity, start: datetime, *, timetable: Timetable | None = None) -> Rules:
+    """Return the rules that an operator chose. With a `timetable`, they have only the clocks of its teams."""
+    times = timetable or activity.timetable(of_all=True)
     return Rules(
         duration=None if activity.closes_at is None else activity.closes_at - start,
         scoring=Scoring(activity.scoring),

@@ -7,6 +7,7 @@ from typing import Any
 
 from django.utils.text import slugify
 
+from contests.changes.path import make_change
 from contests.errors import PackageRefused
 from contests.importing.generating.filling import EMPTY_ANSWER
 from contests.importing.problems.adding import adding_transaction
@@ -73,8 +74,11 @@ def shown_content(assignment: Assignment, opened: OpenedProblem) -> WrittenProbl
     return replace(content, time_limit=packages.time_limit(assignment) or content.time_limit)
 
 
-def save_edit(draft: Draft, edit: Edit) -> SavedEdit:
-    """Lay the form's changes over the present version, and end the draft. Raises EditedMeanwhile and other Refusals."""
+def save_edit(draft: Draft, edit: Edit, *, confirmed: str | None = None) -> SavedEdit:
+    """Lay the form's changes over the present version, and end the draft. `confirmed` is for `make_change`.
+
+    Raises EditedMeanwhile, EffectsUnconfirmed and other Refusals.
+    """
     assignment = draft.assignment
     assert assignment is not None
     present = present_version(assignment)
@@ -94,15 +98,23 @@ def save_edit(draft: Draft, edit: Edit) -> SavedEdit:
     # The package keeps its own title and limit, unless the operator changed them.
     before = replace(opened, content=theirs)
     package, file = _build(draft, before, content, name=present.package.name, versions=[present, edit.base])
-    with adding_transaction():
-        if not packages.use_instead(assignment, package, file, expected=present, props=present.props):
-            unshare(assignment)
-            Problem.objects.filter(id=assignment.problem_id).update(title=content.title)
-        else:
-            _inherit_origin(assignment, present, changes_judging=changes_judging)
-        if has_new_limit:
-            packages.set_time_limit(assignment, None)
-        draft.discard()
+
+    def write() -> None:
+        with adding_transaction():
+            if not packages.use_instead(assignment, package, file, expected=present, props=present.props):
+                unshare(assignment)
+                Problem.objects.filter(id=assignment.problem_id).update(title=content.title)
+            else:
+                _inherit_origin(assignment, present, changes_judging=changes_judging)
+            if has_new_limit:
+                packages.set_time_limit(assignment, None)
+
+    try:
+        make_change([draft.contest.id], write, confirmed=confirmed)
+    finally:
+        # A change that was rolled back has left its values in this object.
+        assignment.refresh_from_db()
+    draft.discard()
     return SavedEdit(True, changes_judging, was_combined=content != edit.content)
 
 

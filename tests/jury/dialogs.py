@@ -9,6 +9,8 @@ from bs4 import BeautifulSoup, Tag
 from django.contrib.messages import get_messages
 from django.test import Client
 
+from tests.support.open_forms import form_with, posted, values_in
+
 MOST_CONFIRMATIONS = 2
 
 
@@ -46,29 +48,6 @@ def page(client: Client, address: str) -> str:
     return answer.content.decode()
 
 
-def form_with(markup: str, name: str = "csrfmiddlewaretoken") -> Tag:
-    """Return the last form that has this field."""
-    forms = [form for form in re.findall(r"<form\b.*?</form>", markup, re.DOTALL) if f'name="{name}"' in form]
-    return parsed(forms[-1])
-
-
-def values_in(form: Tag) -> dict[str, object]:
-    """Return what a form sends if nobody touches it."""
-    values: dict[str, object] = {}
-    for box in form.select("input[name]:not([type=file])"):
-        if box.get("type") not in {"checkbox", "radio"}:
-            values[box["name"]] = box.get("value", "")
-        elif box.has_attr("checked"):
-            values.setdefault(box["name"], []).append(box.get("value", "on"))
-    for area in form.select("textarea[name]"):
-        values[area["name"]] = area.get_text().removeprefix("\n")
-    for choice in form.select("select[name]"):
-        option = choice.select_one("option[selected]") or choice.select_one("option")
-        values[choice["name"]] = option["value"] if option else ""
-    del values["csrfmiddlewaretoken"]
-    return values
-
-
 def typed_moment(moment: datetime | None) -> str:
     return f"{moment:%Y-%m-%dT%H:%M}" if moment else ""
 
@@ -90,17 +69,13 @@ def take_messages(answer) -> str:
     return " ".join(map(str, get_messages(answer.wsgi_request)))
 
 
-def _posted(values: dict[str, object]) -> dict[str, object]:
-    return {name: value for name, value in values.items() if value is not False}
-
-
 def send(client: Client, address: str, typed: dict[str, object], *, having: str = "csrfmiddlewaretoken") -> Outcome:
     """Send the form at this address. False unticks a box."""
     form = form_with(page(client, address), having)
     shown = form
     if typed and form.select_one("#consequences"):
         # A browser fetches them again with each key.
-        preview = client.get(address, _posted(values_in(form) | typed) | {"preview": 1})
+        preview = client.get(address, posted(values_in(form) | typed) | {"preview": 1})
         shown = form_with(preview.content.decode())
     facts = _said(shown, ".az-effects")
     promises = [_said(shown, "#consequences") if typed else facts]
@@ -111,7 +86,7 @@ def send(client: Client, address: str, typed: dict[str, object], *, having: str 
         if values == sent:
             break  # It asks nothing new, so it refuses.
         sent = values
-        answer = client.post(address, _posted(values))
+        answer = client.post(address, posted(values))
         if answer.status_code == 302:
             promises.append(_said(parsed(f"<p>{take_messages(answer)}</p>"), "p"))
             said = " ".join(dict.fromkeys(promises))

@@ -229,6 +229,7 @@ class ActivityPages(Settled):
         submit="Go on",
         form=Roster,
         icon="group_add",
+        is_long=True,
     )
     def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
@@ -244,6 +245,7 @@ class ActivityPages(Settled):
         form=Importing,
         icon="folder_zip",
         fits=lambda row: not has_started(row, at=database_now()),
+        is_long=True,
     )
     def import_package(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         """Import a contest of another contest system."""
@@ -426,6 +428,7 @@ class ActivityPages(Settled):
         form=Renewing,
         icon="print",
         variant=ActionVariant.DANGER,
+        is_long=True,
     )
     def print_passwords(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         return renew_all(request, row)
@@ -465,6 +468,7 @@ class ActivityPages(Settled):
         submit="Publish them",
         form=Publishing,
         icon="verified",
+        is_long=True,
     )
     def publish(self, request: HttpRequest, row: Activity, said: Said) -> str:
         publishing.check_log(row.id)
@@ -483,6 +487,7 @@ class ActivityPages(Settled):
         icon="restart_alt",
         variant=ActionVariant.DANGER,
         fits=lambda row: row.demo,
+        is_long=True,
     )
     def reset(self, request: HttpRequest, row: Activity, said: Said) -> str:
         withdrawn = reset_rehearsal(row.id, by=actor(request), reason=said["reason"])

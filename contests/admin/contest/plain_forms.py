@@ -3,11 +3,14 @@
 from typing import Any
 
 from django import forms
+from django.http import HttpRequest
 
 from contests.access import Window
 from contests.admin.runners.pool_fields import Pooled
-from contests.admin.shared.consequences import consequences_of
+from contests.admin.shared.consequences import consequences_of, topics_of
+from contests.admin.shared.one_path import refusal_of
 from contests.admin.shared.time_change import NO_PLAN, refusal_text
+from contests.changes.path import current_attempt
 from contests.models import Activity
 from contests.schedule import store
 from contests.schedule.contest_changes import SetTimes
@@ -37,6 +40,7 @@ class ActivityForm(PlannedForm):
 
     seen = forms.CharField(required=False, max_length=100, initial=NO_PLAN, widget=forms.HiddenInput)
     data: Any
+    request: HttpRequest
 
     class Meta:
         help_texts = {
@@ -55,10 +59,13 @@ class ActivityForm(PlannedForm):
         plan = self.plan_for(self.instance, SetTimes(start, end))
         if plan.stop_counting:
             raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. If you want that, use Change times."])
-        if not plan.is_confirmed_by(Consent(said["seen"])):
+        attempt, is_confirmed = current_attempt(), plan.is_confirmed_by(Consent(said["seen"]))
+        if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
             self.data = self.data.copy()
             self.data["seen"] = plan.mark
             raise forms.ValidationError([*consequences_of(plan), "Nothing is saved yet. Save again to confirm."])
+        attempt.must_ask = not is_confirmed
+        attempt.said |= topics_of(plan)
         self.plan = plan
         return said
 

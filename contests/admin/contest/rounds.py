@@ -64,6 +64,7 @@ class PartForm(TimeChange):
     def __init__(self, *given: Any, **about: Any) -> None:
         row = about["row"]
         self.part = row if isinstance(row, Round) else Round(activity=row)
+        self.shows_stored_values = self.part is row
         super().__init__(*given, **about)
         if self.part is not row:
             self.fields.pop("count_late", None)
@@ -157,6 +158,13 @@ class RoundsOf(TabularInline):
     can_delete = False
     show_change_link = True
     tab = False
+
+    def formfield_for_dbfield(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
+        """Let each field post what it showed, so that a form which was opened earlier saves only what its user changed."""
+        field = super().formfield_for_dbfield(db_field, request, **kwargs)
+        if field is not None:
+            field.show_hidden_initial = True
+        return field
 
 
 @admin.register(Round)

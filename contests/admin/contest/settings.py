@@ -18,6 +18,8 @@ from unfold.widgets import (
 from contests.admin.contest.options import OPTIONS, OptionsForm
 from contests.admin.shared.actions import make_optional
 from contests.admin.shared.dialog_wording import word_fields
+from contests.admin.shared.merging import MergingForm
+from contests.admin.shared.one_path import post_as_one_change
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity, options_of
 from contests.models.options import is_class
@@ -36,7 +38,7 @@ PLACES = (
 )
 
 
-class SettingsForm(forms.ModelForm, OptionsForm):
+class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
     """Who sees the contest, and how places are decided. After the start a change needs a reason."""
 
     time_zone = forms.ChoiceField(
@@ -49,6 +51,7 @@ class SettingsForm(forms.ModelForm, OptionsForm):
     reason = forms.CharField(
         max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
     )
+    shows_stored_values = True
     field_order = (
         "title",
         "kind",
@@ -105,7 +108,8 @@ class SettingsForm(forms.ModelForm, OptionsForm):
             "printing": UnfoldBooleanSwitchWidget,
         }
 
-    def __init__(self, *given: Any, has_started: bool, **more: Any) -> None:
+    def __init__(self, *given: Any, request: HttpRequest, has_started: bool, **more: Any) -> None:
+        self.request = request
         super().__init__(*given, **more)
         self.load_options(options_of(self.instance))
         if not has_started:
@@ -127,10 +131,20 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     may_change = request.user.has_perm(CHANGE)
     if request.method == "POST" and not may_change:
         raise PermissionDenied
+    return post_as_one_change(request, [viewer.contest.id], lambda: _show_or_save(request, viewer, may_change=may_change))
+
+
+def _show_or_save(request: HttpRequest, viewer: Viewer, *, may_change: bool) -> HttpResponse:
     # The form writes on its row even if it refuses: the page must show the contest as it is.
     row = Activity.objects.get(id=viewer.contest.id)
     # Its ids differ from those of the dialogs that this page opens.
-    form = SettingsForm(request.POST or None, instance=row, auto_id="setting_%s", has_started=viewer.phase != "before")
+    form = SettingsForm(
+        request.POST or None,
+        instance=row,
+        auto_id="setting_%s",
+        request=request,
+        has_started=viewer.phase != "before",
+    )
     if not form.is_valid():
         return shown(request, "operators/contest/settings.html", viewer, "Settings", form=form, may_change=may_change)
     changed = [name for name in form.changed_data if name != "reason"]

@@ -78,6 +78,7 @@ class Times(TimeChange, ContestTimes, Reason):
     field_order = ("title", "opens_at", "length", "freeze", "reveal")
     while_running = ("length", "freeze", "reveal", "title", "opens_at")
     offers_counting = True
+    shows_stored_values = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)

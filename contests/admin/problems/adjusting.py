@@ -16,6 +16,7 @@ from unfold.widgets import (
 from contests.access import has_started
 from contests.admin.problems.rows import rows_of
 from contests.admin.shared.actions import Dialog, Reason
+from contests.admin.shared.one_path import FORM_TOKEN
 from contests.models import HEX, Assignment, Round
 from contests.models.options import is_class
 from contests.problems.limits import limits_of
@@ -90,6 +91,7 @@ class Adjusting(Reason):
         label="Points", min_value=0, widget=UnfoldAdminDecimalFieldWidget, help_text="For solving it, where points decide the places."
     )
     field_order = ("letter", "color", "seconds", "tries", "points", "reason")
+    shows_stored_values = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -113,6 +115,12 @@ class Adjusting(Reason):
     def effects(self) -> Iterable[object]:
         """Return why the points cannot be set here, if they cannot."""
         return ["Its package says how many points it gives."] if self.has_own_points else []
+
+    def clean_color(self) -> str:
+        """A problem without a colour of its own gets none by being saved."""
+        color: str = self.cleaned_data["color"]
+        is_untouched = FORM_TOKEN in self.data and color.upper() == self.initial["color"].upper()
+        return self.row.color if is_untouched else color
 
     def clean_letter(self) -> str:
         """Refuse a letter that another problem of the contest has."""

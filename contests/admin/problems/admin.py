@@ -21,6 +21,7 @@ from contests.admin.shared.actions import Dialog, Note, Said, act, actor
 from contests.admin.shared.base import WithJuryPage, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField
+from contests.admin.shared.one_path import asking_in
 from contests.importing.generating import jobs as generating
 from contests.importing.problems import converting_again
 from contests.models import Assignment
@@ -202,6 +203,7 @@ class AssignmentPages(WithJuryPage):
         submit="Replace it",
         form=Replacing,
         icon="upload",
+        is_long=True,
     )
     def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
         return replace_package(request, row, said["package"], in_background=said["background"])
@@ -214,9 +216,11 @@ class AssignmentPages(WithJuryPage):
         form=ConvertAgainForm,
         icon="sync",
         fits=lambda row: converting_again.wrong_conversion(row) is not None,
+        is_long=True,
     )
     def convert_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        converting_again.convert_again(row)
+        with asking_in(request) as confirmed:
+            converting_again.convert_again(row, confirmed=confirmed)
         offer_rejudging(request, row)
         return f"Problem {row.slug} was converted again."
 
@@ -240,6 +244,7 @@ class AssignmentPages(WithJuryPage):
         submit="Save",
         form=StatementPdfForm,
         icon="picture_as_pdf",
+        is_long=True,
     )
     def upload_pdf(self, request: HttpRequest, row: Assignment, said: Said) -> str:
         save_pdf(row, said)

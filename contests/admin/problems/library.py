@@ -1,6 +1,7 @@
 """The library: problems and their immutable versions."""
 
 from collections.abc import Iterable
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -20,10 +21,12 @@ from contests.admin.shared.actions import Note, Reason, Said, Secret, act, actor
 from contests.admin.shared.base import Page, Watched, column
 from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.json_preview import JsonField, document
+from contests.admin.shared.one_path import change_from
+from contests.admin.shared.row_contest import contests_changed_by
 from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
-from judging.files import problem_versions
+from judging.files import problem_versions, store
 from judging.files.facts import read_facts_after_commit
 from judging.files.images import IMAGE_TYPE, archive
 from judging.files.package_check import faults
@@ -45,7 +48,8 @@ class NewVersion(Reason):
     package = forms.FileField(
         label="Package",
         required=False,
-        widget=UnfoldAdminFileFieldWidget,
+        # The file stays chosen when the dialog comes back with a question.
+        widget=UnfoldAdminFileFieldWidget({"hx-preserve": True}),
         help_text="A ZIP file. Without one no runner can judge the problem.",
     )
     image = forms.FileField(
@@ -192,18 +196,16 @@ class ProblemPages(Page):
         form=NewVersion,
         icon="upload",
         variant=ActionVariant.PRIMARY,
+        is_long=True,
     )
     def publish(self, request: HttpRequest, row: Problem, said: Said) -> str:
         package: UploadedFile | None = said["package"]
         image: Any = said.get("image")
-        made = problem_versions.publish(
-            row.id,
-            package=package.file if package else None,
-            name=(package.name if package else None) or "package.zip",
-            props=said["props"],
-            facts=said["facts"],
-            image=archive.take(row.id, image.file, by=actor(request)) if image else None,
-        )
+        name = (package.name if package else None) or "package.zip"
+        kept = store(package.file, name=name, most_bytes=max_package_bytes()) if package and package.file else None
+        taken = archive.take(row.id, image.file, by=actor(request)) if image else None
+        add = partial(problem_versions.add_version, row.id, package=kept, props=said["props"], facts=said["facts"], image=taken)
+        made = change_from(request, contests_changed_by(row), add)
         for note in said["notes"][:MOST_NOTES]:
             messages.warning(request, note)
         if len(said["notes"]) > MOST_NOTES:

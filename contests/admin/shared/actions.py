@@ -4,16 +4,18 @@ An Unfold action without a dialog runs on GET, so acts are made by nothing but `
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
 from functools import cached_property, wraps
 from typing import Any, TypeVar
 from urllib.parse import quote, urlsplit
+from uuid import UUID
 
 from django import forms
 from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model
-from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
 from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils.safestring import SafeString
@@ -21,7 +23,10 @@ from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget
 
 from contests.admin.shared.dialog_wording import word_fields
-from contests.admin.shared.row_contest import contest_of
+from contests.admin.shared.merging import MergingForm
+from contests.admin.shared.one_path import post_as_one_change, show_effects, with_messages_held
+from contests.admin.shared.row_contest import contest_of, contests_changed_by
+from contests.changes.path import find_effects
 from contests.models import Activity
 from contests.models.options import is_class
 from contests.site.not_done import IS_DONE
@@ -68,7 +73,7 @@ Act = Callable[[Any, HttpRequest, Any, Said], Done]
 """(page, request, row or None, what the form says) -> what was done, in a sentence. May raise a Refusal."""
 
 
-class Dialog(forms.Form):
+class Dialog(MergingForm, forms.Form):
     """The form of an act. `row` is its object (rows, for many), None when it is about the installation."""
 
     def __init__(self, data: Any = None, files: Any = None, *, request: HttpRequest, row: Any) -> None:
@@ -188,11 +193,14 @@ def act(
     fits: Callable[[Any], bool] = lambda row: True,
     then: str = "change",
     shared: bool = False,
+    is_long: bool = False,
 ) -> Callable[[Act], Callable[..., HttpResponse]]:
     """An act on one row, or on none. `fits` says whether the row is in a state that allows it; `then` where to go.
     `shared`: it tells of runners or pools, which are not for accounts that see one organization only.
 
     The permission is checked, the row looked up as its page would, and a refusal told in the dialog.
+    An act on a contest is one change, so its verb may only write to the database, and can be called twice. One that `is_long`
+    has transactions of its own, and passes what can alter points or secrets to `change_from`.
     """
 
     asking = Asking(title, permission, text, submit, form, variant)
@@ -203,7 +211,18 @@ def act(
             row = _row(page, request, object_id, permission)
             if shared and page.organization(request) is not None:
                 raise PermissionDenied
-            return _ask_or_do(verb, page, request, row, asking=asking, then=then)
+            contests = [] if is_long else contests_changed_by(row)
+            if not contests:
+                return _ask_or_do(verb, page, request, row, asking=asking, then=then)
+
+            def fresh_row() -> Model | None:
+                return _row(page, request, object_id, permission)
+
+            if request.method != "POST":
+                form = asking.form(request=request, row=row)
+                _preview(form, contests, lambda said: do(verb, page, request, said.row, said.cleaned_data), fresh_row)
+                return _dialog(request, asking, form)
+            return post_as_one_change(request, contests, lambda: _ask_or_do(verb, page, request, fresh_row(), asking=asking, then=then))
 
         return described(
             run, title, permission, shared=shared, fits=fits, icon=icon, variant=variant, url_path=verb.__name__.replace("_", "-"), attrs={}
@@ -225,13 +244,35 @@ def _ask_or_do(verb: Act, page: Any, request: HttpRequest, row: Model | None, *,
         except Refusal as refusal:
             said.add_error(None, refusal.detail)
     if done is None:
-        return TemplateResponse(request, "operators/shared/dialog.html", {**asking.shown_with(said), "row": row})
+        return _dialog(request, asking, said)
     if isinstance(done, Made):
         return go(request, done.address)
     address = _back(request, row) or _next(page, row, then)
     if isinstance(done, Secret):
         return TemplateResponse(request, "operators/shared/secret.html", {"secret": done, "next": address})
     return go(request, address)
+
+
+def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
+    return TemplateResponse(request, "operators/shared/dialog.html", {**asking.shown_with(form), "row": form.row})
+
+
+def _preview(form: Dialog, contests: list[UUID], save: Callable[[Dialog], object], fresh_row: Callable[[], Model | None]) -> None:
+    """Let a dialog that asks for nothing but a reason open with its effects, so that one click confirms them."""
+    if {field.name for field in form.visible_fields()} - {"reason"} or form.refusal():
+        return
+    untouched = QueryDict(mutable=True)
+    untouched.update({field.name: str(field.initial) for field in form.hidden_fields() if field.initial is not None})
+    untouched["reason"] = NO_REASON
+
+    def send() -> None:
+        sent = type(form)(untouched, request=form.request, row=fresh_row())
+        if sent.is_valid():
+            save(sent)
+
+    # Saving will tell of a refusal.
+    with suppress(Refusal):
+        show_effects(form.request, find_effects(contests, lambda: with_messages_held(form.request, send)))
 
 
 def offered(actions: Sequence[Any], request: HttpRequest, row: Any) -> list[Any]:

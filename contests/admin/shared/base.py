@@ -2,14 +2,17 @@
 
 import re
 from collections.abc import Callable, Sequence
-from functools import reduce
+from contextlib import suppress
+from functools import partial, reduce
 from operator import or_
 from typing import Any
 from uuid import UUID
 
+from django import forms
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.models import LogEntry
+from django.contrib.admin.utils import unquote
 from django.core.exceptions import BadRequest, ValidationError
 from django.core.paginator import Paginator
 from django.db import models
@@ -22,7 +25,11 @@ from unfold.views import ChangeList
 
 from contests.admin.shared import html
 from contests.admin.shared.actions import actor, offered
+from contests.admin.shared.merging import MergingForm
+from contests.admin.shared.one_path import post_as_one_change
+from contests.admin.shared.row_contest import contests_changed_by
 from contests.admin.shared.time_fields import Moment, MomentField
+from contests.models import Activity, Round
 from judging.transactions import sign
 
 HEX = frozenset("0123456789abcdef")
@@ -80,6 +87,7 @@ class Page(ModelAdmin):
     actions: Any = None
     when_empty = ""
     formfield_overrides = MOMENTS
+    change_form_before_template = "operators/shared/row_question.html"
     organization_path: str | None = None
     """From a row to the organization whose work it is; None for what all share, which limited accounts do not see."""
     can_delete = False
@@ -92,6 +100,26 @@ class Page(ModelAdmin):
         self._must_name_rows(request)
         title = {"title": str(self.opts.verbose_name_plural).capitalize()}
         return super().changelist_view(request, title | (extra_context or {}))
+
+    def changeform_view(self, request: HttpRequest, object_id: str | None = None, *more: Any, **options: Any) -> HttpResponse:
+        """Django's own form for a row, saved as one change of the contests that the row belongs to."""
+        view = partial(super().changeform_view, request, object_id, *more, **options)
+        contests = self._contests_changed(request, object_id) if request.method == "POST" else []
+        answer: HttpResponse = post_as_one_change(request, contests, view)
+        return answer
+
+    def _contests_changed(self, request: HttpRequest, object_id: str | None) -> list[UUID]:
+        """Return the contests of the row, and that of a contest or part which the form names as the row's place."""
+        rows = [self.get_object(request, unquote(object_id))] if object_id else []
+        for name, model in (("activity", Activity), ("round", Round)):
+            with suppress(ValidationError):
+                rows += model._default_manager.filter(id=forms.UUIDField().clean(request.POST.get(name)))
+        return list({contest for row in rows if row for contest in contests_changed_by(row)})
+
+    def get_form(self, request: HttpRequest, obj: Any = None, *more: Any, **options: Any) -> Any:
+        """Django's form, which saves only what its user changed."""
+        form = super().get_form(request, obj, *more, **options)
+        return type(form.__name__, (MergingForm, form), {"request": request, "shows_stored_values": obj is not None})
 
     def unreadable(self, request: HttpRequest) -> bool:
         """Return whether the question holds what PostgreSQL's text cannot."""

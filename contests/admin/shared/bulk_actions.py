@@ -18,6 +18,8 @@ from django.urls import reverse
 from unfold.enums import ActionVariant
 
 from contests.admin.shared.actions import Act, Asking, Dialog, Done, Reason, Said, described, do
+from contests.admin.shared.one_path import post_as_one_change
+from contests.admin.shared.row_contest import contests_changed_by
 from judging.errors import Refusal
 
 
@@ -113,6 +115,11 @@ def _on_ticked(verb: Act | OnRows, act: Callable[[Any, HttpRequest, list[Any], S
 
     @wraps(verb)
     def run(page: Any, request: HttpRequest, queryset: QuerySet[Any]) -> HttpResponse | None:
+        rows = _ticked(request, queryset, asking.permission)
+        contests = contests_changed_by(rows) if "confirmed" in request.POST else []
+        return post_as_one_change(request, contests, lambda: ask_or_do(page, request, queryset.all()))
+
+    def ask_or_do(page: Any, request: HttpRequest, queryset: QuerySet[Any]) -> HttpResponse | None:
         rows = _ticked(request, queryset, asking.permission)
         confirmed = "confirmed" in request.POST
         form = asking.form(request.POST if confirmed else None, request=request, row=rows)

@@ -8,6 +8,7 @@ from django.utils.html import format_html, format_html_join
 from contests.access import clock_start, has_ended, has_started
 from contests.admin.shared import html
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
+from contests.changes.effects import Topic
 from contests.models import Activity, Participant
 from contests.schedule.consequences import Exposure, PartChange, ProblemChange, WindowChange, frozen_since
 from contests.schedule.contest_changes import AddMinutes, EndNow
@@ -45,6 +46,16 @@ def consequences_of(plan: Plan, *, is_saved: bool = False, contest: Activity | N
     yield from _freeze(plan)
     if plan.freeze_meets_windows:
         yield FREEZE_IGNORES_WINDOWS
+
+
+def topics_of(plan: Plan) -> set[Topic]:
+    """Return the effects that these sentences name. The one path asks about all others."""
+    topics = {Topic.DEADLINES}
+    if plan.opened:
+        topics.add(Topic.OPENED_PROBLEMS)
+    if plan.ends_freeze or plan.exam_results_revealed:
+        topics.add(Topic.REVEALED_RESULTS)
+    return topics
 
 
 def effects_on_parts(plan: Plan) -> Iterator[str]:

@@ -50,6 +50,7 @@ class PoolChoice(Dialog):
     anyway = forms.BooleanField(
         label="Do it even if waiting work is left without a runner", required=False, widget=UnfoldBooleanSwitchWidget
     )
+    shows_stored_values = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)

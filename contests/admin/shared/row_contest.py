@@ -1,9 +1,10 @@
-"""The contest that a dialog is about."""
+"""The contests that a dialog is about."""
 
 from typing import Any
+from uuid import UUID
 
 from contests.models import Activity, Assignment
-from judging.models import Lane, Rejudging, Submission
+from judging.models import Job, Lane, Problem, Rejudging, Submission
 
 
 def contest_of(row: Any) -> Activity | None:
@@ -21,6 +22,20 @@ def contest_of(row: Any) -> Activity | None:
     contests = Activity.objects.filter(rounds__assignments__lane__in=lanes).select_related("options")
     found = list(contests.distinct()[:2])
     return found[0] if len(found) == 1 else None
+
+
+def contests_changed_by(row: Any) -> list[UUID]:
+    """Return every contest that an act on a row, or on a list of rows, can change."""
+    rows = row if isinstance(row, list) else [row]
+    if isinstance(row, Problem):
+        found = Assignment.objects.filter(problem=row)
+    elif isinstance(row, Rejudging):
+        found = Assignment.objects.filter(lane__in=row.items.values("submission__lane"))
+    elif all(isinstance(one, Job | Submission) for one in rows):
+        found = Assignment.objects.filter(lane__in=[one.lane_id for one in rows])
+    else:
+        return list({contest.id for one in rows if (contest := contest_of(one))})
+    return list(found.order_by().values_list("round__activity", flat=True).distinct())
 
 
 def _lanes_of(row: Any) -> Any:

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -12,7 +13,9 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from contests.admin.shared import html
 from contests.admin.shared.actions import Dialog, Said, actor
-from contests.admin.shared.consequences import consequences_of, late_but_in_time
+from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
+from contests.admin.shared.one_path import refusal_of
+from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
 from contests.models import Activity
 from contests.schedule import store
@@ -121,6 +124,8 @@ class TimeChange(Dialog):
         said = super().clean() or {}
         if not set(self.errors) - {"reason"}:
             self.described = self.describe(said)
+        if refusal_of(self.request) and (plan := self._plan_or_none(self.described)):
+            self._ask_again(plan)
         return said | {"save": self.save}
 
     def save(self, write: Callable[[Consent], Plan] | None = None) -> SavedChange:
@@ -128,10 +133,7 @@ class TimeChange(Dialog):
         assert self.described is not None
         consent = Consent(self.cleaned_data["seen"], self.cleaned_data.get("accepted_loss"))
         try:
-            plan = write(consent) if write else store.change_times(self.contest.id, self.described, consent)
-        except store.Unconfirmed as refusal:
-            self._ask_again(refusal.plan)
-            raise
+            plan = self._write(write or partial(store.change_times, self.contest.id, self.described), consent)
         except TimesRefused as refusal:
             if refusal.field not in self.fields:
                 raise
@@ -141,6 +143,20 @@ class TimeChange(Dialog):
             return SavedChange(plan)
         reason = self.cleaned_data.get("reason") or COUNT_REASON
         return SavedChange(plan, store.count_late(plan.could_count, by=actor(self.request), reason=reason))
+
+    def _write(self, write: Callable[[Consent], Plan], consent: Consent) -> Plan:
+        attempt = current_attempt()
+        try:
+            plan = write(consent)
+        except store.Unconfirmed as refusal:
+            if not attempt.can_ask:
+                self._ask_again(refusal.plan)
+                raise
+            # It is written all the same, and rolled back, so that one question has the plan's warnings and the effects.
+            plan = write(Consent(refusal.plan.mark))
+            attempt.must_ask = True
+        attempt.said |= topics_of(plan)
+        return plan
 
     def _ask_again(self, plan: Plan) -> None:
         """Show this plan, so that the same form, sent again, is saved."""

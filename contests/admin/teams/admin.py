@@ -200,6 +200,7 @@ class ParticipantPages(WithJuryPage):
         icon="person_remove",
         variant=ActionVariant.DANGER,
         then="changelist",
+        is_long=True,
     )
     def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
         require_no_overtime(row)

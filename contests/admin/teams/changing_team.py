@@ -55,6 +55,7 @@ class Changing(Reason):
     )
 
     field_order = ("name", "affiliation", "seat", *PROFILE_FIELDS, "ranked", "penalty_minutes", "penalty_reason", "reason")
+    shows_stored_values = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)

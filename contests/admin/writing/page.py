@@ -12,6 +12,7 @@ from django.views.decorators.http import require_http_methods
 from contests.access import has_started
 from contests.admin.problems.converting_again import offer_rejudging
 from contests.admin.shared.actions import actor
+from contests.admin.shared.one_path import EFFECTS_SEEN, FORM_TOKEN, asking_in
 from contests.admin.shared.page import contest_page, note, shown
 from contests.admin.writing.form import ProblemForm, data_of
 from contests.admin.writing.rows import TestRow
@@ -27,7 +28,7 @@ from judging.errors import Refusal
 from judging.models import ProblemVersion
 
 HIDDEN_FIELDS = ("problem", "base_version", "base_title", "base_time_limit")
-NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite"})
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN})
 NEW_ROW_KEY = "__key__"
 """The page's script replaces it in a copy of the empty row."""
 
@@ -109,7 +110,8 @@ def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, 
     assert present is not None
     # The button names the version that the operator was warned of. A still later one warns again.
     overwrites = present.number if request.POST.get("overwrite") == str(present.number) else None
-    saved = save_edit(subject.draft, Edit(base, start, content, overwrites))
+    with asking_in(request) as confirmed:
+        saved = save_edit(subject.draft, Edit(base, start, content, overwrites), confirmed=confirmed)
     if not saved.is_changed:
         messages.info(request, f"Problem {assignment.slug} is unchanged.")
         return
@@ -132,6 +134,8 @@ def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemF
     facts = {
         "form": form,
         "hidden": {name: form.data[name] for name in HIDDEN_FIELDS if name in form.data},
+        # An answer to the question about the effects must not lose the answer about the other operator's version.
+        "overwrite": "" if state.get("is_clash") else request.POST.get("overwrite", ""),
         "assignment": assignment,
         "version": subject.version,
         "opened": subject.opened,

@@ -4,7 +4,9 @@ import threading
 from collections.abc import Iterator
 from contextlib import closing, contextmanager
 from dataclasses import dataclass, replace
+from functools import partial
 
+from contests.changes.path import make_change
 from contests.errors import PackageRefused
 from contests.importing.formats import run_conversion
 from contests.importing.formats.mistakes import Mistake
@@ -84,10 +86,10 @@ def _problem_in(original: StoredFile) -> Iterator[Found]:
         yield found
 
 
-def convert_again(assignment: Assignment) -> None:
+def convert_again(assignment: Assignment, *, confirmed: str | None = None) -> None:
     """Judge a wrongly converted problem by a new conversion of its original. Verdicts stay until a rejudging.
 
-    Raises PackageRefused, and what storing a file raises.
+    `confirmed` is for `make_change`. Raises what that raises, PackageRefused, and what storing a file raises.
     """
     wrong = wrong_conversion(assignment)
     if wrong is None:
@@ -98,5 +100,6 @@ def convert_again(assignment: Assignment) -> None:
         package, kept = prepare(replace(found, entry=entry))
     # The jury may have changed the title since.
     package = replace(package, title=assignment.problem.title)
-    if not packages.replace(assignment, package, kept, expected=wrong.version):
+    use = partial(packages.replace, assignment, package, kept, expected=wrong.version)
+    if not make_change([assignment.round.activity_id], use, confirmed=confirmed):
         VersionOrigin.objects.filter(version=wrong.version).update(revision=CONVERSION_REVISION)

@@ -1,0 +1,101 @@
+"""How the jury's pages use the one path of changes (contests/changes): which request is asked, and how its form shows the question."""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import contextmanager
+from dataclasses import dataclass
+from functools import cached_property
+from typing import Any, TypeVar
+from uuid import UUID
+
+from django.contrib import messages
+from django.http import HttpRequest
+
+from contests.changes.effects import Effects, mark_of
+from contests.changes.path import EffectsUnconfirmed, make_change
+from contests.changes.sentences import sentences_of
+from judging.errors import Refusal
+
+T = TypeVar("T")
+FORM_TOKEN = "form_token"
+"""Every form of ours posts this. A program does not, so it is asked nothing, as in earlier releases."""
+EFFECTS_SEEN = "effects_seen"
+
+
+@dataclass(frozen=True)
+class Question:
+    """The effects that a form shows. Sending it with their `mark` confirms them."""
+
+    request: HttpRequest
+    effects: Sequence[Effects]
+
+    @property
+    def mark(self) -> str:
+        return mark_of(self.effects)
+
+    @cached_property
+    def contests(self) -> list[tuple[str, list[str]]]:
+        """Return the sentences about each contest, with its title if there are several."""
+        with_points = self.request.user.has_perm("judging.view_submission")
+        is_one = len(self.effects) == 1
+        return [("" if is_one else one.contest.title, list(sentences_of(one, with_points=with_points))) for one in self.effects]
+
+
+def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:
+    """Let this request's form show these effects: operators/shared/question.html."""
+    request.question = Question(request, effects)  # type: ignore[attr-defined]
+
+
+def refusal_of(request: HttpRequest) -> Refusal | None:
+    """Return why this request's form must be shown again, and must save nothing."""
+    return getattr(request, "refusal", None)
+
+
+@contextmanager
+def asking_in(request: HttpRequest) -> Iterator[str | None]:
+    """Provide what the request has `confirmed`, for `make_change`. After a Refusal, the caller shows its form with the question."""
+    try:
+        yield request.POST.get(EFFECTS_SEEN, "") if FORM_TOKEN in request.POST else None
+    except EffectsUnconfirmed as refusal:
+        show_effects(request, refusal.effects)
+        raise
+
+
+def change_from(request: HttpRequest, contests: Collection[UUID], change: Callable[[], T]) -> T:
+    """Make a change for a request. Raises what `make_change` raises."""
+    with asking_in(request) as confirmed:
+        return make_change(contests, change, confirmed=confirmed)
+
+
+def post_as_one_change(request: HttpRequest, contests: Collection[UUID], view: Callable[[], T]) -> T:
+    """Call a view as one change. It must read its rows itself, and save only if a `MergingForm` of this request is valid.
+
+    If the change is not confirmed yet, the view is called once more, and its form is not valid then.
+    """
+    if request.method != "POST" or not contests:
+        return view()
+    try:
+        answer, left = change_from(request, contests, lambda: with_messages_held(request, view))
+    except Refusal as refusal:
+        request.refusal = refusal  # type: ignore[attr-defined]
+        return with_messages_held(request, view)[0]
+    for level, message in left:
+        messages.add_message(request, level, message)
+    return answer
+
+
+class _HeldMessages(list[tuple[int, Any]]):
+    def add(self, level: int, message: Any, _extra_tags: str = "") -> None:
+        self.append((level, message))
+
+
+def with_messages_held(request: HttpRequest, view: Callable[[], T]) -> tuple[T, list[tuple[int, Any]]]:
+    """Call a view, and return its messages with its answer: what is rolled back must not report a success."""
+    for _, files in request.FILES.lists():
+        for file in files:
+            file.seek(0)
+    holder: Any = request
+    storage, holder._messages = holder._messages, _HeldMessages()
+    try:
+        return view(), holder._messages
+    finally:
+        holder._messages = storage

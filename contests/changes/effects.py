@@ -1,0 +1,115 @@
+"""What a change does to one contest: read while it is made, and worked out after it was rolled back."""
+
+import hashlib
+from collections.abc import Collection, Sequence
+from dataclasses import dataclass
+from datetime import datetime
+from enum import Enum, auto
+
+from contests.changes import points, samples, secrets
+from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, changed_deadlines, reached_by_extra_time
+from contests.changes.secrets import Secret
+from contests.changes.setup import Setup, read_setup
+from contests.models import Activity
+from contests.scoreboard.changes import own_changes
+from judging.models import StoredFile
+from runners.database import database_now
+
+MOST_NAMED = 300
+"""More teams than these are counted. Their points are no part of the mark: in a large contest that runs, it would never hold."""
+
+
+class Topic(Enum):
+    """What a dialog can say in its own words, so that it need not be asked again."""
+
+    DEADLINES = auto()
+    OPENED_PROBLEMS = auto()
+    REVEALED_RESULTS = auto()
+
+
+@dataclass(frozen=True, slots=True)
+class Effects:
+    """What somebody must have read before a change to this contest is saved."""
+
+    contest: Activity
+    teams: Sequence[points.TeamChange] = ()
+    disclosures: Sequence[secrets.Disclosure] = ()
+    new_samples: Sequence[samples.NewSamples] = ()
+    deadlines: Sequence[DeadlineChange] = ()
+    extra_time: Sequence[ReachedByExtraTime] = ()
+
+    def __bool__(self) -> bool:
+        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time))
+
+    @property
+    def identity(self) -> object:
+        """Return what is equal when the same change is made again: no moment, and no id of a new row."""
+        teams = self.teams if len(self.teams) <= MOST_NAMED else sorted({cell.letter for team in self.teams for cell in team.cells})
+        moved = [(one.team, one.part.id) for one in self.deadlines]
+        reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
+        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached
+
+
+def mark_of(effects: Sequence[Effects]) -> str:
+    """Return a text that differs when the effects do."""
+    return hashlib.sha256(repr([one.identity for one in effects]).encode()).hexdigest()[:32]
+
+
+@dataclass(frozen=True, slots=True)
+class Trial:
+    """A contest before and after a change."""
+
+    before: Setup
+    after: Setup
+    now: datetime
+    work: points.ChangedWork
+    openings: Sequence[secrets.Opening]
+    packages: dict[str, StoredFile]
+    deadlines: Sequence[DeadlineChange]
+    extra_time: Sequence[ReachedByExtraTime]
+
+    @property
+    def is_harmless(self) -> bool:
+        """Return True if it is known, without a ranking, that the change has no effects."""
+        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time))
+
+    @property
+    def basis(self) -> object:
+        """Return what must be equal in a second trial for the effects of the first to hold."""
+        work = {team: stored and list(stored.submissions) for team, stored in self.work.teams.items()}
+        return self.before, work, [one.sight for one in self.openings]
+
+    def effects(self) -> Effects:
+        """Work out the effects. Call it after the rollback: this takes long in a large contest, and must hold no lock."""
+        readable = secrets.readable_letters(self.after, now=self.now)
+        return Effects(
+            self.after.contest,
+            teams=points.changed_teams(self.before, self.after, self.work, now=self.now),
+            disclosures=secrets.disclosures(self.after, self.openings),
+            new_samples=[one for one in samples.new_samples(self.before, self.packages) if one.letter in readable],
+            deadlines=self.deadlines,
+            extra_time=self.extra_time,
+        )
+
+
+def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> Trial | None:
+    """Read a contest in the transaction that has changed it. None if that has deleted it."""
+    after = read_setup(before.contest.id)
+    if after is None:
+        return None
+    now = database_now()
+    written = own_changes(after.contest.id, list(after.problems), since_record=since_record)
+    return Trial(
+        before,
+        after,
+        now,
+        work=points.read_changed_work(before, after, written),
+        openings=[one for one in secrets.openings(before, after, now=now) if _topic_of(one.sight[1]) not in said],
+        packages=samples.read_new_packages(before, after),
+        deadlines=[] if Topic.DEADLINES in said else list(changed_deadlines(before, after)),
+        extra_time=list(reached_by_extra_time(before, after)),
+    )
+
+
+def _topic_of(secret: Secret) -> Topic:
+    return Topic.OPENED_PROBLEMS if secret in {Secret.STATEMENT, Secret.OUTPUT} else Topic.REVEALED_RESULTS

@@ -1,0 +1,118 @@
+"""Make a change to contests, once its effects are confirmed.
+
+A change is a function that only writes to the database. It is called in a transaction. If that can have effects, it is rolled back,
+the effects are worked out, and the function is called again to save.
+"""
+
+from collections.abc import Callable, Collection, Iterator, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from typing import TypeVar
+from uuid import UUID
+
+from django.db import connection, transaction
+
+from contests.changes.effects import Effects, Topic, Trial, mark_of, read_trial
+from contests.changes.setup import read_setup
+from contests.scoreboard.changes import write_records
+from judging.errors import Refusal, StorageBusy
+from judging.transactions import joint_transaction, one_read
+
+T = TypeVar("T")
+MOST_ATTEMPTS = 4
+"""Each further one means that somebody else changed the contest while the effects were worked out."""
+TAKE_TURNS = "SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))"
+
+
+class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
+    """Nothing is saved yet. Read what this change does, and confirm it."""
+
+    def __init__(self, effects: Sequence[Effects]) -> None:
+        super().__init__()
+        self.effects = effects
+        self.mark = mark_of(effects)
+
+
+@dataclass(slots=True)
+class Attempt:
+    """One call of a change. A dialog with a preview of its own notes here what that has `said`, and if it `must_ask`."""
+
+    can_ask: bool
+    said: set[Topic] = field(default_factory=set)
+    must_ask: bool = False
+
+
+_attempt: ContextVar[Attempt | None] = ContextVar("attempt", default=None)
+
+
+def current_attempt() -> Attempt:
+    """Return the attempt under way. Outside of one, nobody can be asked."""
+    return _attempt.get() or Attempt(can_ask=False)
+
+
+def make_change(contests: Collection[UUID], change: Callable[[], T], *, confirmed: str | None = None) -> T:
+    """Save a change in one transaction, and return its result. Inside another change it is a part of that.
+
+    `confirmed` is the mark of the effects that a person has read, or empty. With None, a program asks, and gets no question.
+    Raises what the change raises, EffectsUnconfirmed, StorageBusy.
+    """
+    if _attempt.get() is not None:
+        return change()
+    if confirmed is None:
+        with _turn(contests, Attempt(can_ask=False)):
+            return change()
+
+    checked: object = None
+    for _ in range(MOST_ATTEMPTS):
+        attempt = Attempt(can_ask=True)
+        with _turn(contests, attempt):
+            result, trials = _try(contests, change, attempt)
+            basis = [trial.basis for trial in trials]
+            is_settled = not attempt.must_ask and (not trials or basis == checked)
+            transaction.set_rollback(not is_settled)
+        if is_settled:
+            return result
+        effects = _effects_of(trials)
+        if attempt.must_ask or (effects and mark_of(effects) != confirmed):
+            raise EffectsUnconfirmed(effects)
+        checked = basis
+    raise StorageBusy("Others are changing this contest right now. Nothing was saved; try again.")
+
+
+def find_effects(contests: Collection[UUID], change: Callable[[], object]) -> list[Effects]:
+    """Return what a change would do, and save nothing. Raises what the change raises."""
+    attempt = Attempt(can_ask=True)
+    with _turn(contests, attempt):
+        _, trials = _try(contests, change, attempt)
+        transaction.set_rollback(True)
+    return _effects_of(trials)
+
+
+@contextmanager
+def _turn(contests: Collection[UUID], attempt: Attempt) -> Iterator[None]:
+    """Provide the transaction of a change. Changes to one contest take turns, by a lock that no submission or claim asks for."""
+    token = _attempt.set(attempt)
+    try:
+        with joint_transaction():
+            with connection.cursor() as cursor:
+                for contest in sorted(contests):
+                    cursor.execute(TAKE_TURNS, [f"change {contest}"])
+            yield
+    finally:
+        _attempt.reset(token)
+
+
+def _try(contests: Collection[UUID], change: Callable[[], T], attempt: Attempt) -> tuple[T, list[Trial]]:
+    """Make the change, and return its result with the trials of the contests in which it can have effects."""
+    newest_record = write_records()
+    setups = [setup for contest in sorted(contests) if (setup := read_setup(contest))]
+    result = change()
+    write_records()
+    trials = (read_trial(before, since_record=newest_record, said=attempt.said) for before in setups)
+    return result, [trial for trial in trials if trial and not trial.is_harmless]
+
+
+def _effects_of(trials: Sequence[Trial]) -> list[Effects]:
+    with one_read():
+        return [effects for trial in trials if (effects := trial.effects())]

@@ -1,0 +1,80 @@
+"""What a contest's points, deadlines and secrets follow from, apart from its submissions. Reading it takes a few small queries."""
+
+from collections.abc import Collection, Mapping
+from dataclasses import dataclass, field, replace
+from datetime import datetime
+from uuid import UUID
+
+from contests.access import clock_start
+from contests.models import Activity, Assignment, options_of
+from contests.models.problems import HiddenOutput
+from contests.scoreboard.facts import PresentVersion, present_points
+from contests.scoreboard.stored import assignments_of, rules_of
+from contests.scoreboard.submissions import Reading
+from contests.standings.compute import Rules
+from contests.standings.timetable import Timetable
+
+
+@dataclass(frozen=True, slots=True)
+class Setup:
+    """A contest as it is stored. `problems` and `versions` are keyed by lane.
+
+    The `timetable` and the `rules` know only the teams with extra time, because thousands can have started a window.
+    """
+
+    contest: Activity = field(compare=False)
+    problems: Mapping[str, Assignment] = field(compare=False)
+    start: datetime
+    timetable: Timetable
+    rules: Rules
+    versions: Mapping[str, PresentVersion]
+    started_parts: frozenset[str]
+    """The parts in which any team has started its window."""
+    hiding_output: frozenset[UUID]
+    columns: tuple[object, ...]
+    """The rows of the contest, its options and its problems, so that two setups are equal only if these are."""
+
+    @property
+    def reading(self) -> Reading:
+        return Reading.of(self.versions, self.rules.scoring)
+
+    def grading(self, lanes: Collection[str]) -> object:
+        """Return all that turns submissions to these problems into points. While it stays equal, no ranking need be computed."""
+        rules = replace(
+            self.rules,
+            personal={key: clock for key, clock in self.rules.personal.items() if key[1] in lanes},
+            late_work={lane: work for lane, work in self.rules.late_work.items() if lane in lanes},
+        )
+        problems = {lane: self._worth(lane) for lane in lanes}
+        return self.start, rules, problems
+
+    def _worth(self, lane: str) -> object:
+        problem = self.problems[lane]
+        part = self.timetable.part(problem.round_id)
+        # The clocks of the teams that have started follow from these, and are not in the rules.
+        window = (part.id, part.period, part.length) if part.length else None
+        return problem.points, self.versions[lane].facts, self.reading.groups[lane], window
+
+
+def read_setup(contest_id: UUID) -> Setup | None:
+    """Return None if there is no such contest."""
+    contest = Activity.objects.select_related("options").filter(id=contest_id).first()
+    if contest is None:
+        return None
+    assignments = list(assignments_of(contest))
+    start = clock_start(contest)
+    timetable = contest.timetable()
+    started = contest.personal_times.filter(started_at__isnull=False).values_list("round", flat=True)
+    hiding = HiddenOutput.objects.filter(assignment__in=assignments).values_list("assignment", flat=True)
+    rows = [contest, options_of(contest), *assignments]
+    return Setup(
+        contest=contest,
+        problems={str(one.lane_id): one for one in assignments},
+        start=start,
+        timetable=timetable,
+        rules=rules_of(contest, start, timetable=timetable),
+        versions=present_points(assignments),
+        started_parts=frozenset(map(str, started.distinct())),
+        hiding_output=frozenset(hiding),
+        columns=tuple(getattr(row, column.attname) for row in rows for column in row._meta.concrete_fields),
+    )

@@ -1,0 +1,201 @@
+"""A change that alters points or shows a secret says so first, and is saved only if that still holds."""
+
+import pytest
+from django.contrib.admin.models import LogEntry
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
+
+from contests.changes import points
+from contests.models import Activity, ContestOptions
+from contests.problems import hidden_output
+from judging.models import Job, LedgerRecord
+from runners.database import database_now
+from tests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
+from tests.support.contests import operator_with
+from tests.support.open_forms import OpenForm
+from tests.support.reading import texts, told
+from tests.support.writing import Form
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+def set_options(**values):
+    ContestOptions.objects.update(**values)
+
+
+def test_new_points_are_named_first_and_the_question_leaves_no_trace(lesson, teacher):
+    judged(lesson, lesson.otters)
+    records = LedgerRecord.objects.count()
+    form = OpenForm(teacher, dialog(problem(), "adjust"))
+
+    assert not form.send(points=40)
+
+    assert form.effects == ["The points of 1 pupil change, and get worse for 1.", "Otters: A from 100 points to 40 points."]
+    assert (points_of(lesson.otters), LedgerRecord.objects.count(), LogEntry.objects.count()) == (100, records, 0)
+    assert told(teacher) == []
+    assert form.send()
+    assert (points_of(lesson.otters), LogEntry.objects.count()) == (40, 1)
+    assert told(teacher) == ["Problem A was changed."]
+
+
+def test_a_confirmation_holds_only_for_what_was_shown(lesson, teacher):
+    judged(lesson, lesson.otters)
+    form = OpenForm(teacher, dialog(problem(), "adjust"))
+    form.send(points=40)
+    judged(lesson, lesson.ravens)
+
+    assert not form.send()
+    assert "Ravens: A from 100 points to 40 points." in form.effects
+    assert not form.send(points=30)
+    assert form.send()
+
+
+def test_a_program_without_the_token_is_not_asked(lesson, teacher):
+    judged(lesson, lesson.otters)
+
+    answer = teacher.post(dialog(problem(), "adjust"), {"letter": "A", "color": "#112233", "points": 40, "reason": "Too easy"})
+
+    assert (answer.status_code, points_of(lesson.otters)) == (302, 40)
+
+
+def test_a_harmless_change_gets_no_question_and_computes_no_ranking(lesson, teacher, monkeypatch):
+    judged(lesson, lesson.otters)
+    monkeypatch.setattr(points, "board_of", None)
+
+    assert OpenForm(teacher, SETTINGS).send(title="Autumn", printing="on", feedback="verdict")
+    assert OpenForm(teacher, dialog(lesson.otters, "adjust")).send(name="Sea otters")
+    assert OpenForm(teacher, dialog(problem(), "adjust")).send(letter="B", tries=5, seconds=3)
+    assert OpenForm(teacher, dialog(week(), "adjust")).send(title="Week 1")
+    assert OpenForm(teacher, dialog(lesson.activity, "add-part")).send(title="Week 2")
+
+
+def test_the_ranking_is_computed_after_the_rollback_without_any_lock(lesson, teacher, monkeypatch):
+    sent = judged(lesson, lesson.otters)
+    in_transaction, board_of = [], points.board_of
+    monkeypatch.setattr(
+        points, "board_of", lambda *given, **more: in_transaction.append(connection.in_atomic_block) or board_of(*given, **more)
+    )
+
+    OpenForm(teacher, dialog(problem(), "adjust")).save(points=40)
+    OpenForm(teacher, dialog(sent, "leave-out")).save()
+
+    assert in_transaction == [False] * 4
+
+
+def test_a_dialog_without_fields_opens_with_its_effects_and_one_click_confirms_them(lesson, teacher):
+    sent = judged(lesson, lesson.otters)
+
+    leaving_out = OpenForm(teacher, dialog(sent, "leave-out"))
+    disqualifying = OpenForm(teacher, dialog(lesson.otters, "disqualify"))
+
+    assert leaving_out.effects[1:] == ["Otters: A from 100 points to 0 points."]
+    assert disqualifying.effects[1:] == ["Otters leaves the scoreboard: A from 100 points to 0 points."]
+    assert points_of(lesson.otters) == 100
+    assert leaving_out.send()
+    assert points_of(lesson.otters) == 0
+
+
+def test_late_work_that_lowers_a_grade_is_named_in_the_one_question(lesson, teacher, clock):
+    Activity.objects.update(scoring="last")
+    OpenForm(teacher, dialog(week(), "adjust")).save(closes_at=typed(database_now() + HOUR))
+    judged(lesson, lesson.otters)
+    clock.forward(hours=2)
+    judged(lesson, lesson.otters, "Wrong answer")
+    form = OpenForm(teacher, dialog(week(), "adjust"))
+
+    assert not form.send(late_days=3, late_percent=10, count_late="on")
+
+    assert "Otters: A from 100 points to 0 points." in form.effects
+    assert "came too late" in form.form.get_text()
+    assert points_of(lesson.otters) == 100
+    assert form.send()
+    assert points_of(lesson.otters) == 0
+
+
+def test_icpc_minutes_are_results_too(lesson, teacher):
+    Activity.objects.update(scoring="icpc")
+    judged(lesson, lesson.otters, "Wrong answer")
+    judged(lesson, lesson.otters)
+    form = OpenForm(teacher, SETTINGS)
+
+    assert not form.send(penalty_minutes=5)
+    assert form.effects[1:] == ["Otters: A from solved in 20 minutes to solved in 5 minutes."]
+
+
+def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
+    judged(lesson, lesson.otters)
+    form = OpenForm(operator_with("contests.view_assignment", "contests.change_assignment"), dialog(problem(), "adjust"))
+
+    assert not form.send(points=40)
+    assert form.effects == ["The points of 1 pupil change, and get worse for 1."]
+
+
+def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
+    judged(lesson, lesson.otters)
+    voiding = OpenForm(teacher, dialog(Job.objects.get(), "void"))
+    assert not voiding.send(password="wrong")
+    assert not voiding.effects
+
+    publishing = OpenForm(teacher, dialog(problem().problem, "publish"))
+    assert not publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
+    assert publishing.effects[1:] == ["Otters: A from 100 points to 60 points."]
+    assert publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
+
+    pinning = OpenForm(teacher, f"{dialog(problem(), 'change')}?edit")
+    assert not pinning.send(version=problem().problem.versions.get(number=1).id)
+    assert pinning.effects[1:] == ["Otters: A from 60 points to 100 points."]
+    assert pinning.send()
+    assert points_of(lesson.otters) == 100
+
+
+@pytest.mark.parametrize(
+    ("options", "sent", "effects"),
+    [
+        (
+            {"feedback": "exam"},
+            {"feedback": "failed test"},
+            [
+                "Pupils can then see their verdicts and points in problem A.",
+                "Pupils can then see the result of each secret test in problem A.",
+                "Pupils can then see the input and expected output of a failed secret test in problem A.",
+            ],
+        ),
+        ({"feedback": "verdict"}, {"feedback": "subtasks"}, ["Pupils can then see the result of each subtask in problem A."]),
+        ({"simplified_verdicts": True}, {"simplified_verdicts": False}, ["Pupils can then see the exact verdicts in problem A."]),
+        ({}, {"scoreboard_hidden": False}, ["Pupils can then see results in problem A on the scoreboard that were hidden."]),
+        ({}, {"public": "on"}, ["Everybody can then see problem A."]),
+    ],
+)
+def test_settings_name_the_secrets_that_they_show(lesson, teacher, options, sent, effects):
+    set_options(**options)
+    judged(lesson, lesson.otters, "Wrong answer")
+    form = OpenForm(teacher, SETTINGS)
+
+    assert not form.send(**sent)
+    assert form.effects == effects
+    assert form.send()
+
+
+def test_without_submissions_no_result_is_a_secret(lesson, teacher):
+    set_options(feedback="exam")
+
+    assert OpenForm(teacher, SETTINGS).send(feedback="failed test", scoreboard_hidden=False)
+
+
+def test_showing_output_is_named(lesson, teacher):
+    hidden_output.mark(problem())
+    judged(lesson, lesson.otters)
+
+    assert OpenForm(teacher, dialog(problem(), "show-output")).effects == ["Pupils can then see what their programs printed in problem A."]
+    assert hidden_output.is_marked(problem().id)
+
+
+def test_an_edit_that_makes_a_secret_test_a_sample_asks(lesson, teacher):
+    form = Form(teacher, "/admin/contest/cup/problems/A/edit").row(2, sample="on")
+
+    asked = form.post()
+
+    assert texts(asked, "#effects li") == ["Pupils can then read 1 secret test of problem A among its samples."]
+    assert problem().problem.versions.count() == 1
+    form.save()
+    assert problem().problem.versions.count() == 2
