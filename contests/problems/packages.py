@@ -345,7 +345,9 @@ def adjust(task: Assignment, said: Mapping[str, Any]) -> None:
         Assignment.objects.filter(id=task.id).update(
             slug=said["letter"], color=said["color"].upper(), points=said["points"], submission_limit=said["tries"]
         )
-        set_time_limit(task, said["seconds"])
+        # Writing the limit locks the lane, which a submission may need.
+        if (float(said["seconds"]) if said["seconds"] else None) != time_limit(task):
+            set_time_limit(task, said["seconds"])
 
 
 def remove(task: Assignment) -> None:

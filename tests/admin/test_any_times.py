@@ -60,7 +60,7 @@ class Director:
         answer = self.client.post(address, filled(self.client.get(address)) | typed | {"reason": "A test"})
         assert says in words(answer)
         if "Nothing is saved yet." in words(answer):
-            answer = self.client.post(address, filled(answer) | {"reason": "A test"})
+            answer = self.client.post(address, filled(answer) | typed | {"reason": "A test"})
         assert answer.status_code == 302, words(answer)
 
     def just_now(self, column):

@@ -313,7 +313,9 @@ def test_a_later_deadline_offers_to_count_what_came_before_it(cup, practised, cl
 
     asked = send(client, address, **fields)
     assert "1 submission came too late, but now lies before the deadline." in said(asked)
-    send(client, address, asked, count_late="on")
+    asked = send(client, address, asked, count_late="on")
+    assert "Otters: A from not solved to solved" in words(asked)
+    send(client, address, asked)
 
     assert "1 late submission counts now." in told(client)[0]
     assert solved(cup) == 1
