@@ -8,6 +8,7 @@ from hypothesis import strategies as st
 from hypothesis.stateful import rule
 
 from queue_contract.interface import CONTEST, JURY, Delivery, Id
+from queue_contract.model.needs import is_generating
 from queue_contract.needs import LONGEST_PAUSE, RUN_TYPE
 from tests.machine.progress import ALL_TYPES, FEATURES, ask_both_sides, judge, queued_jobs
 from tests.machine.rules import STEPS, QueueMachine, pick
@@ -26,17 +27,16 @@ VERSIONS: list[dict[str, Any]] = [
 WEIGHTS = {
     "send": 14,
     "publish": 9,
-    "sweep": 8,
+    "sweep": 9,
     "judge one": 9,
     "claim": 4,
     "hold": 3,
-    "ask": 4,
+    "ask": 5,
     "start run": 3,
     "rejudge many": 4,
     "cancel waiting": 3,
     "follow generating": 4,
     "give way": 4,
-    "all answer": 3,
     "set time limit": 1,
 }
 """The steps of the first two parts come on top, with a third of the whole weight."""
@@ -76,11 +76,16 @@ class NeedsMachine(QueueMachine):
     def publish(self, which: int, other: int) -> None:
         lane, version = self.problem(which), pick(VERSIONS, other)
         model = self.twins.model
+        now = model.lanes[lane].newest
+        if not (now.has_tests and now.has_time_limit) and which % 5 < 2:
+            version = {}
         newest = [model.lanes[name].newest for name in self.lanes if name != lane]
         if any(not one.has_tests and one not in model.generatings for one in newest):
             # No rule says which of two generating jobs a sweep sends first.
             self.sweep(0, 0)
         self.twins.do("publish", lane, **version)
+        if which % 4 == 0:
+            self.send(which, other // len(VERSIONS))
 
     def set_time_limit(self, which: int, other: int) -> None:
         self.twins.do("set_time_limit", self.problem(which))
@@ -98,8 +103,10 @@ class NeedsMachine(QueueMachine):
             self.twins.do("rejudge_many", chosen, priority=pick([None, None, CONTEST, JURY], other))
 
     def cancel_waiting(self, which: int, other: int) -> None:
-        if waiting := queued_jobs(self.twins):
-            self.twins.do("cancel", pick(waiting, which))
+        waiting = queued_jobs(self.twins)
+        carried = [job for job in waiting if self.twins.model.jobs[job].was_carried_over]
+        if waiting:
+            self.twins.do("cancel", pick(carried or waiting, which))
 
     def judge_one(self, which: int, other: int) -> None:
         delivery = self.twins.do("claim", pick([*self.runners, *2 * self.runners[:1]], which))
@@ -114,17 +121,22 @@ class NeedsMachine(QueueMachine):
                 self.twins.do("store_tests" if other % 3 else "generate_again", lane)
 
     def give_way(self, which: int, other: int) -> None:
-        if held := self.live() or self.deliveries:
-            delivery = pick(held, which)
-            paused = pick([0, LONGEST_PAUSE], other)
-            answer = self.twins.do("give_way", delivery.job, delivery.token, delivery.runner, paused_seconds=paused)
-            if isinstance(answer, Delivery):
-                self.deliveries.append(answer)
-
-    def all_answer(self, which: int, other: int) -> None:
-        for runner in self.runners:
-            self.twins.do("heartbeat", runner)
+        """Few held jobs are long work by chance, so an operator often gives one the lowest class first."""
+        if not self.live():
+            self.claim(-1, 0)
+        if not self.deliveries:
+            return
+        delivery = pick(self.live() or self.deliveries, which)
+        held = self.twins.model.jobs.get(delivery.job)
+        if held and not is_generating(held) and other % 3:
+            self.prioritise(delivery.job, JURY)
+        paused = pick([0, LONGEST_PAUSE], other)
+        answer = self.twins.do("give_way", delivery.job, delivery.token, delivery.runner, paused_seconds=paused)
+        if isinstance(answer, Delivery):
+            self.deliveries.append(answer)
 
     def ask(self, which: int, other: int) -> None:
+        if other % 3:
+            self.all_answer()
         if waiting := queued_jobs(self.twins):
             ask_both_sides(self.twins, pick(waiting, which))

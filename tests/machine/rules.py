@@ -101,6 +101,8 @@ class QueueMachine(RuleBasedStateMachine):
 
     def work_ends(self) -> None:
         """The last step of every example: both sides read why jobs wait, and with the causes gone they end."""
+        if self.ending % 11 > 2:
+            self.all_answer()
         for job in queued_jobs(self.twins)[self.ending % 3 :: 3]:
             ask_both_sides(self.twins, job)
         level = pick([JURY, REJUDGE, PRACTICE, CONTEST, CONTEST, CONTEST, CONTEST], self.ending)
@@ -262,8 +264,7 @@ class QueueMachine(RuleBasedStateMachine):
         if verb in {"rejudge", "urgent"}:
             do("rejudge", receipt.submission, urgent=verb == "urgent")
         elif verb == "prioritise":
-            if do("prioritise", job, other % 5) is None:
-                self.reordered.add(self.twins.model.jobs[job].thread)
+            self.prioritise(job, other % 5)
         elif verb == "give back":
             do("give_back", pick(self.live(), other).job if self.live() else job)
         elif verb == "cancel":
@@ -275,6 +276,14 @@ class QueueMachine(RuleBasedStateMachine):
                 do("delete_work_of", authors=(pick(self.authors, other // 4),), lanes=(pick(self.lanes, other // 8),))
         elif other % 2 == 0:
             do("delete", pick(self.receipts, other // 2).submission, forget_keys=verb == "forget")
+
+    def prioritise(self, job: Id, priority: int) -> None:
+        if self.twins.do("prioritise", job, priority) is None:
+            self.reordered.add(self.twins.model.jobs[job].thread)
+
+    def all_answer(self) -> None:
+        for runner in self.runners:
+            self.twins.do("heartbeat", runner)
 
     def world(self, which: int, other: int) -> None:
         """Runners, lanes, switches, retention."""

@@ -5,6 +5,7 @@ import random
 
 import pytest
 from hypothesis import HealthCheck, seed, settings
+from hypothesis.internal.conjecture.engine import ConjectureRunner
 from hypothesis.stateful import run_state_machine_as_test
 
 from judging.queue import reap
@@ -22,6 +23,8 @@ def on_database(still_clock, monkeypatch):
     """Return a function that gives a machine its clock."""
     # The model does not know when a sweep pauses a failing runner. tests/queue has the tests of that.
     monkeypatch.setattr(reap, "pause_failing", lambda: 0)
+    # Hypothesis would make two of three examples by repeating a part of the one before. New ones find more in the same time.
+    monkeypatch.setattr(ConjectureRunner, "generate_mutations_from", lambda *_: None)
     return lambda rules: type(rules.__name__, (rules,), {"clock": still_clock})
 
 

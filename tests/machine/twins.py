@@ -46,6 +46,7 @@ class Twins:
         self._taken: set[Any] = set()
         self._equal: dict[Id, tuple[Job, Run, Stored]] = {}
         self._has_acted = True
+        self._places_before: int | None = None
 
     def make(self, kind: str, **how: Any) -> Id:
         """A lane, a runner or an unknown id in both."""
@@ -133,6 +134,9 @@ class Twins:
         with prepared_cursor() as cursor:
             cursor.execute(_JOBS)
             stored = {row.id: row for row in map(Stored._make, cursor.fetchall())}
+        if self._places_before is None:
+            # The database's sequence goes on from earlier examples.
+            self._places_before = min(row.place for row in stored.values()) - 1
         for job, run in self._jobs():
             row = stored.pop(self.real[job.id], None)
             assert row is not None, f"{job.id} is missing"
@@ -140,7 +144,9 @@ class Twins:
             if self._equal.get(job.id) != (job, run, row):
                 self.match(job, snapshot(row, row.verdict), f"{job.id}")
                 self.match(run, run_of(row, kept_of(row.id) if row.outcomes else ""), f"{job.id}, its run")
-                self.match(self.model.jobs[job.id].version.number, row.version, f"{job.id}.version")
+                entry = self.model.jobs[job.id]
+                self.match(entry.version.number, row.version, f"{job.id}.version")
+                self.match(entry.place, row.place - self._places_before, f"{job.id}.place")
                 self._equal[job.id] = job, run, row
         assert not stored, f"jobs that should not be there: {stored}"
         offers = self._offers()
