@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from django.conf import settings
+from django.db import connection
 
 from contests.models import Assignment
 from contests.problems.statements import Sample, statement_of
@@ -14,18 +15,22 @@ from runners.database import prepared_cursor
 
 RUNNABLE_TYPES = (icpc.TYPE, standard_io.TYPE)
 
-# The conditions are those of judging/sql/claim.sql. Both lanes have the same pools and configuration, and pausing either stops runs.
+# Both lanes have the same pools and configuration, and pausing either stops runs.
 _HAS_RUNNER = """
 SELECT EXISTS (
-    SELECT FROM judging_lane l, runners_runner u
-    WHERE l.id = %(lane)s AND l.paused_at IS NULL AND NOT l.external AND NOT u.external
-        AND u.state = 'approved' AND u.paused_at IS NULL AND u.last_seen_at > (SELECT judge_now()) - %(seen)s::interval
-        AND %(type)s = ANY (u.problem_types) AND l.problem_type = ANY (u.problem_types)
-        AND l.pools && CASE WHEN u.tags = '{}' THEN '{default}' ELSE u.tags END
-        AND judge_fits(%(needs)s, l.config, u.generation, u.features, u.languages, u.missing_languages) IN ('yes', 'unread'))
+    SELECT FROM judge_runners_for(%(lane)s, %(needs)s) m JOIN runners_runner u ON u.id = m.id
+    WHERE m.approved AND NOT m.paused AND m.seen_at > (SELECT judge_now()) - %(seen)s::interval
+        AND %(type)s = ANY (u.problem_types) AND m.fits IN ('yes', 'unread'))
+    AND EXISTS (SELECT FROM judging_lane l WHERE l.id = %(lane)s AND l.paused_at IS NULL AND NOT l.external)
     AND NOT EXISTS (SELECT FROM contests_runlane r JOIN judging_lane l ON l.id = r.lane_id
         WHERE r.assignment_id = %(assignment)s AND l.paused_at IS NOT NULL)
     AND NOT EXISTS (SELECT FROM judging_installation i WHERE i.level <> 'open')
+"""
+_WITHOUT_RUNS = """
+SELECT l.id FROM judging_lane l, judge_runners_for(l.id, '') m JOIN runners_runner u ON u.id = m.id
+WHERE l.id = ANY (%(lanes)s::uuid[]) AND NOT l.external
+    AND m.approved AND NOT m.paused AND m.seen_at > (SELECT judge_now()) - %(seen)s::interval
+GROUP BY l.id HAVING NOT bool_or(%(type)s = ANY (u.problem_types))
 """
 
 
@@ -59,6 +64,15 @@ def samples_of(version: ProblemVersion) -> dict[int, Sample]:
     numbered = enumerate(statement_of(version).samples, 1)
     shown = [(number, sample) for number, sample in numbered if sample.is_test]
     return dict(shown[:MOST_SAMPLES])
+
+
+def lanes_without_runs(lanes: list[UUID]) -> list[UUID]:
+    """Return those of these problems' lanes that runners judge, although none of them takes runs."""
+    if not lanes:
+        return []
+    with connection.cursor() as cursor:
+        cursor.execute(_WITHOUT_RUNS, {"lanes": lanes, "type": RUN_TYPE, "seen": settings.LIMITS.connected_within})
+        return [lane for (lane,) in cursor.fetchall()]
 
 
 def _has_runner(assignment: Assignment, version: ProblemVersion, language: str) -> bool:

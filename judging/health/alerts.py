@@ -27,6 +27,7 @@ class Mend(StrEnum):
     REAPER = "reaper"
     RUNNERS = "runners"
     PROBLEMS = "problems"
+    CONTEST = "contest"
     LANES = "lanes"
     JOBS = "jobs"
     LEDGER = "ledger"
@@ -42,6 +43,7 @@ _PAGES = {
     Mend.REAPER: "the reaper",
     Mend.RUNNERS: "runners",
     Mend.PROBLEMS: "the problem library",
+    Mend.CONTEST: "problems",
     Mend.LANES: "queues",
     Mend.JOBS: "jobs",
     Mend.LEDGER: "the audit log",

@@ -45,24 +45,26 @@ FROM (SELECT j.finished_at, j.state, extract(epoch FROM j.finished_at - j.create
 GROUP BY 1 ORDER BY 1
 """
 
-_COUNTS = """
+_COUNTS = f"""
 SELECT (SELECT count(*) FROM (SELECT 1 FROM judging_job WHERE state = 'running' LIMIT 10001) r),
        (SELECT count(*) FROM runners_runner WHERE state = 'pendingApproval'),
        (SELECT count(*) FROM judging_lane WHERE paused_at IS NOT NULL AND active),
-       (SELECT count(*) FROM (SELECT state FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour'
-                              ORDER BY finished_at DESC LIMIT 20000) f WHERE state = 'failed'),
-       judge_now()
+       count(*), count(*) FILTER (WHERE lane_id IN ({LANES_OF_RUNS})), judge_now()
+FROM (SELECT state, lane_id FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour'
+      ORDER BY finished_at DESC LIMIT {JUDGED_CAP}) f
+WHERE state = 'failed'
 """
 
 
 @dataclass(frozen=True, slots=True)
 class Counts:
-    """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour."""
+    """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour, `failed_runs` among them."""
 
     running: int
     pending: int
     paused_lanes: int
     failed: int
+    failed_runs: int
     now: datetime
 
 

@@ -11,13 +11,15 @@ from django.conf import settings
 from django.db import connection
 
 from judging.health.queries import DEPTH_CAP, counted_as, with_contact
-from judging.health.why_waiting import Candidate, Need, Obstacle, Strength, Wait, Why
-from judging.models import Job
+from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, Strength, Wait, Why
+from judging.models import ItemState, Job, Rejudging, RejudgingState
+from judging.models.present import lanes_without_tests
 from judging.rules.states import JobState
 from runners.models import Runner, RunnerState
 
 KINDS_CAP = 100
 MOST_HEAPS = 1000
+MOST_ASKED = 100
 
 _EXPLAIN = """
 SELECT w.lane, w.needs, l.problem_type, l.external, l.pools, f.features, judge_obstacles(w.lane, w.needs, %(silent)s, %(connected)s),
@@ -91,7 +93,7 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
     found = {}
     for lane, needs, problem_type, external, pools, features, causes, fits in rows:
         candidates = [
-            Candidate(runner.name, fits[key], counted, frozenset(features or ()).difference(runner.features or ()))
+            Candidate(runner.id, runner.name, fits[key], counted, frozenset(features or ()).difference(runner.features or ()))
             for key, runner, counted in fleet
             if fits and key in fits
         ]
@@ -157,3 +159,13 @@ def why(jobs: Iterable[Job]) -> dict[UUID, list[Why]]:
     listed = list(jobs)
     waits = waits_of(listed)
     return {job.id: waits[job.id].reasons(in_thread(job)) for job in listed if job.id in waits}
+
+
+def obstacles_of_rejudging(batch: Rejudging) -> list[str]:
+    """Return the lasting causes for which a rejudging does not go on, in words."""
+    unopened = batch.items.filter(state=ItemState.WAITING, rejudging__state=RejudgingState.WORKING)
+    lacks_tests = unopened.filter(submission__lane__in=lanes_without_tests()).exists()
+    queued = Job.objects.filter(id__in=batch.items.values("job"), state=JobState.QUEUED).select_related("thread")
+    waits = waits_of(queued.order_by("place")[:MOST_ASKED]).values()
+    causes = [NO_TESTS_YET] * lacks_tests + [wait.first.words for wait in waits if wait.lasting]
+    return list(dict.fromkeys(causes))

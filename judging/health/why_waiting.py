@@ -3,12 +3,14 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
 from enum import StrEnum
+from uuid import UUID
 
 from judging.text import many
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language
 
 MOST_NAMES = 5
+NO_TESTS_YET = "The problem's tests are not generated yet. The contest's list of problems says why."
 
 
 class Obstacle(StrEnum):
@@ -130,6 +132,7 @@ class Strength:
 class Candidate:
     """A runner that matches the lane. `fits` is the answer of judge_fits, and `counted` has the numbers of `Strength` that it is in."""
 
+    id: UUID
     name: str
     fits: str
     counted: frozenset[str]
@@ -259,7 +262,7 @@ _WORDS = {
     Obstacle.NO_TYPE: "No approved runner can judge {kind}.",
     Obstacle.NO_FLAG: "Runners can judge this type, but all of them are {other}.",
     Obstacle.NO_POOL: "No approved runner for {kind} serves the pool {pools}.",
-    Obstacle.NO_TESTS: "The problem's tests are not generated yet. The contest's list of problems says why.",
+    Obstacle.NO_TESTS: NO_TESTS_YET,
     Obstacle.NO_LIMIT: "The problem has no time limit. Set one in the contest's list of problems, and judging begins.",
     Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",

@@ -196,6 +196,7 @@ def test_the_reapers_page_keeps_what_it_did_and_tells_whether_cron_runs(client, 
     assert "Last run Never" in words(client.get(REAPER))
     clock.forward(hours=1)
     assert "Waiting for the next run 1 expired lease" in words(client.get(REAPER))
+    assert texts(client.get(REAPER), "#live td:last-child") == ["waits for the reaper"]
 
     queue.sweep()
     queue.sweep()

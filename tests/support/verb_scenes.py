@@ -19,6 +19,7 @@ from judging.rules.states import Priority
 from runners import registration
 from tests.factories import LaneFactory, ProblemFactory, ProblemVersionFactory
 from tests.support.queue import ACCEPTED, BROKEN, OPERATOR, Hall, claimed, release, renew, report
+from tests.support.versions import generating, next_version
 
 WHY = "the kill tests"
 OUTPUT = b'{"results": [{"exit_code": 0, "stdout": "{\\"verdict\\": \\"Accepted\\"}"}]}'
@@ -77,6 +78,23 @@ class Scene(Hall):
         self.submit()
         queue.give_back(job.row.id, by=OPERATOR, reason=WHY)
         return lambda: queue.claim(self.box)
+
+    def give_way_call(self) -> Call:
+        long = self.held(lane=self.other_lane(priority=Priority.JURY))
+        self.submit()
+        return lambda: queue.give_way(long.row.id, token=long.row.token, runner=self.box)
+
+    def lend_priority_call(self) -> Call:
+        next_version(self, tests=False)
+        generating(self)
+        self.submit()
+        return queue.lend_priority
+
+    def carry_over_call(self) -> Call:
+        next_version(self, tests=False)
+        self.submit()
+        next_version(self)
+        return queue.carry_over
 
     def undo_call(self) -> Call:
         job = self.held()

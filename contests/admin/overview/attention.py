@@ -10,14 +10,14 @@ from django.db.models import Q
 from django.urls import reverse
 from django.utils.html import conditional_escape
 
-from contests.access import has_ended, is_over
+from contests.access import has_ended, has_started, is_over
 from contests.admin.overview.conversions import conversion_matters
 from contests.admin.overview.drops import drop_matters
 from contests.admin.overview.matter import Line
 from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.points import points_matters
 from contests.admin.overview.timetable import timetable_matters
-from contests.admin.overview.waits import waiting_matters
+from contests.admin.overview.waits import blocked_matters, holding_matters, side_matters
 from contests.admin.problems.detail_view import failing_tests
 from contests.admin.shared.replaced import not_rejudged
 from contests.admin.shared.senders import sender
@@ -34,6 +34,7 @@ from contests.site.wording import worded
 from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.health import queries
+from judging.health.waits import heaps
 from judging.models import Delivery, Job, ProblemVersion, RejudgingItem, RejudgingState, present_versions
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
@@ -53,10 +54,17 @@ LONG = timedelta(minutes=10)
 
 def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     """Return all matters that need a person, the worst first."""
-    versions = _versions(contest)
-    stuck = list(waiting_matters(contest))
-    found = [*_silent(contest, now), *stuck, *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
-    found += [*_packages(contest, versions), *_questions(contest, now), *_lost(contest, now, waits=bool(stuck))]
+    tasks = list(assignments_of(contest).select_related("lane"))
+    versions = _versions(tasks)
+    waiting = heaps(task.lane_id for task in tasks)
+    is_running = has_started(contest, at=now) and not has_ended(contest, at=now)
+    found = [*_silent(contest, now), *blocked_matters(tasks, waiting, is_running=is_running), *holding_matters(waiting, now)]
+    found += [*side_matters(contest, now), *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
+    found += [
+        *_packages(contest, versions),
+        *_questions(contest, now),
+        *_lost(contest, now, waits=any(heap.wait.lasting for heap in waiting)),
+    ]
     found += [*conversion_matters(contest, now), *points_matters(contest, now), *timetable_matters(contest, now)]
     found += [*drop_matters(contest), *_unread_answers(contest)]
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
@@ -156,9 +164,8 @@ def _languages(contest: Activity) -> Iterator[Line]:
         yield Line("languages", f"No runner can judge {names}.", rest, "Open runners", address, red=False)
 
 
-def _versions(contest: Activity) -> Versions:
+def _versions(tasks: list[Assignment]) -> Versions:
     """Return the version that judges each problem now."""
-    tasks = list(assignments_of(contest).select_related("lane"))
     present = present_versions(tasks)
     return {task: present[task.id] for task in tasks if task.id in present}
 

@@ -14,6 +14,7 @@ from django.urls import path, reverse
 
 from contests.admin.queue import reaper
 from contests.admin.queue.charts import Chart, chart
+from contests.admin.queue.side_work import troubles
 from judging.health import blame, queries
 from judging.health.alerts import Alarm, AuditFacts, Facts, Mend, alarms
 from judging.health.queries import Counts
@@ -106,8 +107,17 @@ def _live() -> dict[str, Any]:
         "fleet": fleet_now,
         "busy": fleet_now.connected - fleet_now.idle,
         "came_back": blamed.came_back,
-        "alarms": [(alarm, _address(alarm)) for alarm in alarms(facts)],
+        "alarms": _with_side_work(alarms(facts), counts.now),
     }
+
+
+def _with_side_work(found: list[Alarm], now: datetime) -> list[tuple[Alarm, str]]:
+    """Return all alarms with their addresses, the red ones first."""
+    linked = [(alarm, _address(alarm)) for alarm in found]
+    for trouble in troubles(None, now=now):
+        where = f"{trouble.where}: " if trouble.where else ""
+        linked.append((Alarm(f"{where}{trouble.bold} {trouble.rest}", trouble.mend, trouble.red), trouble.address))
+    return sorted(linked, key=lambda pair: not pair[0].red)
 
 
 def _is_over_time(job: Job, now: datetime) -> bool:
@@ -125,7 +135,7 @@ def _facts(counts: Counts, switches: Installation, waits: list[Kind], *, overdue
         stuck=tuple(dict.fromkeys(_stuck(kind) for kind in waits if kind.wait.first.obstacle in STUCK)),
         oldest=min((kind.oldest for kind in waits), default=None),
         overdue=overdue,
-        failed=counts.failed,
+        failed=counts.failed - counts.failed_runs,
         audit=audited,
         external_waits=any(kind.wait.first.obstacle is Obstacle.EXTERNAL_OFF for kind in waits),
     )

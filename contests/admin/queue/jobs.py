@@ -7,7 +7,7 @@ from django.contrib import admin
 from django.db.models import OuterRef, QuerySet, Subquery
 from django.http import HttpRequest
 from django.utils.html import format_html
-from unfold.contrib.filters.admin import ChoicesCheckboxFilter
+from unfold.contrib.filters.admin import ChoicesCheckboxFilter, DropdownFilter
 from unfold.enums import ActionVariant
 
 from contests.admin.queue.priorities import Prioritising, is_open
@@ -25,6 +25,7 @@ from contests.pools.history import PoolHistory
 from judging import queue
 from judging.health import waits
 from judging.health.why_waiting import URGENT
+from judging.json_body import identifier
 from judging.models import Delivery, Job
 from judging.rules.states import Cause, JobState
 from judging.rules.wording import reworded
@@ -43,6 +44,26 @@ def _pools_of(job: Any, history: PoolHistory) -> list[str]:
     if job.state == JobState.QUEUED:
         return list(job.lane.pools)
     return history.pools_at(job.lane, job.last_claimed_at or job.finished_at)
+
+
+class Runs(DropdownFilter):
+    """List teams' runs instead of all other jobs. A contest's overview links to its own, by its id."""
+
+    title = "runs"
+    all_option = ["", "hidden"]
+    parameter_name = "runs"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        asked = request.GET.get(self.parameter_name, "")
+        of_contest = [(asked, "only those of one contest")] if identifier(asked) else []
+        return [("all", "only runs"), *of_contest]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        if not self.value():
+            return queryset
+        runs = queryset.filter(lane__problem_type=RUN_TYPE)
+        contest = identifier(str(self.value()))
+        return runs.filter(lane__runs_of__assignment__round__activity=contest) if contest else runs
 
 
 class EndingLease(Dialog):
@@ -74,6 +95,7 @@ class JobPages(Prioritising):
         ("runner", HeldBy),
         ("created_at", MomentFilter),
         (f"lane__{ACTIVITY}", SeenSelectFilter),
+        Runs,
     ]
     list_filter_submit = True
     search_help_text = "A submission such as s12, or an id"
@@ -87,13 +109,18 @@ class JobPages(Prioritising):
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Job]:
         found = super().get_queryset(request).select_related("lane__problem", "runner", "thread", "result__runner")
-        if not request.resolver_match or "object_id" not in request.resolver_match.kwargs:
-            # Runs would fill the list. The pages of runners, leases and queues still lead to a run's job.
+        is_list = not request.resolver_match or "object_id" not in request.resolver_match.kwargs
+        if is_list and not request.GET.get(Runs.parameter_name):
+            # Runs would fill the list.
             found = found.exclude(lane__problem_type=RUN_TYPE)
         last_lease = Delivery.objects.filter(job=OuterRef("id")).order_by("-fence")
         return found.select_related(f"lane__{ACTIVITY}", "submission").annotate(
             now=Clock(), sender=sender("submission_id"), last_claimed_at=Subquery(last_lease.values("claimed_at")[:1])
         )
+
+    def get_actions(self, request: HttpRequest) -> dict[str, Any]:
+        """A run cannot be rejudged, and ends by itself within minutes."""
+        return {} if request.GET.get(Runs.parameter_name) else super().get_actions(request)
 
     from_whom = column("From", "shared/sender_cell")
 

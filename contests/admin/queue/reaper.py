@@ -27,13 +27,15 @@ def page(request: HttpRequest) -> HttpResponse:
     now = database_now()
     last_run = installation.last_sweep_at
     expired = Delivery.objects.filter(failure=LEASE_RAN_OUT).select_related("job__lane__problem", "job__submission", "runner")
+    overdue = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=now, outcome=None)
     context = {
         **admin.site.each_context(request),
         "title": "Reaper",
         "installation": installation,
         "now": now,
         "is_late": last_run is None or now - last_run > SWEEP_LATE,
-        "overdue": Job.objects.filter(state=JobState.RUNNING, lease_until__lte=now).count(),
+        "overdue": overdue.count(),
+        "not_ended": list(overdue.select_related("lane__problem", "submission", "runner").order_by("lease_until")[:MOST_EXPIRED]),
         "expired": list(expired.order_by("-ended_at")[:MOST_EXPIRED]),
         "cron_line": cron_line(),
         "has_own_database": settings.EMBEDDED,

@@ -33,6 +33,7 @@ from contests.standings.compute import Row, Scoring, Standings
 from contests.visibility import organization_of
 from judging import rejudging
 from judging.errors import Refusal
+from judging.health.waits import obstacles_of_rejudging
 from judging.models import ItemState, Rejudging, RejudgingState, Result, Submission
 from judging.rejudging.compare import CHANGES_NOTHING, NOTHING, Change, Verdict
 from judging.text import many
@@ -205,6 +206,7 @@ def facts_of(request: HttpRequest, batch: Rejudging, found: rejudging.Comparison
         "progress": progress,
         "over": progress.judged + progress.given_up + progress.ended,
         "working": bool(progress.waiting or progress.queued or progress.running),
+        "obstacles": obstacles_of_rejudging(batch),
         "found": found,
         "counts_already": counts_already(batch),
         "is_discarded": batch.state in (RejudgingState.CANCELLING, RejudgingState.CANCELLED),

@@ -95,7 +95,9 @@ def countdown(until: datetime | None, now: datetime) -> SafeString:
     if until is None:
         return NOTHING
     left = int((until - now).total_seconds())
-    return format_html('<span class="az-left" data-left="{}">{}</span>', left, spoken(left) if left > 0 else f"over by {spoken(-left)}")
+    if left <= 0:
+        return format_html('<span class="az-left az-over" data-left="{}">over by {}</span>', left, spoken(-left))
+    return format_html('<span class="az-left" data-left="{}">{}</span>', left, spoken(left))
 
 
 def code(text: object) -> SafeString:

@@ -40,6 +40,7 @@ from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, one_of, submissions_in
 from judging.files.file_responses import saved_text
 from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
+from judging.models.carried import was_carried_over
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import SKIPPED
 from runners.database import database_now
@@ -178,6 +179,10 @@ class Judging:
     took: str
     rejudging: RejudgingItem | None
     by: str
+
+    @property
+    def was_carried_over(self) -> bool:
+        return was_carried_over(self.job.id)
 
     @property
     def hold(self) -> tuple[str, str] | None:

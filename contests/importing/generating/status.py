@@ -32,10 +32,16 @@ class Generating:
     output: str = ""
     job: Job | None = None
     can_try_again: bool = False
+    is_blocked: bool = False
 
     @property
     def has_failed(self) -> bool:
         return self.label == FAILED
+
+    @property
+    def needs_person(self) -> bool:
+        """Return True if the tests will not come by themselves."""
+        return self.has_failed or self.is_blocked
 
 
 def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:
@@ -76,7 +82,7 @@ def _of_run(run: GeneratorRun, job: Job | None, reasons: list[Why]) -> Generatin
         text = "The tests could not be generated. Try again, or replace the ZIP with a corrected or a full package."
         return Generating(FAILED, text, run.failure, job, can_try_again=True)
     if reasons:
-        return Generating(WAITING, _why_waiting(reasons[0]))
+        return Generating(WAITING, _why_waiting(reasons[0]), is_blocked=reasons[0].obstacle in URGENT)
     if job and job.state == JobState.RUNNING:
         progress = at_test(job)
         text = f"A runner generates test {progress[0]} of {progress[1]}." if progress else "A runner generates the tests."

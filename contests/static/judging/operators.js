@@ -20,11 +20,12 @@
   const deadlines = new WeakMap();
   function countDown() {
     for (const node of document.querySelectorAll(".az-left")) {
-      if (!deadlines.has(node)) deadlines.set(node, performance.now() + Number(node.dataset.left) * 1000);
+      const told = Number(node.dataset.left);
+      // Only the server knows that a lease is overdue. Since it wrote the page, the runner may have renewed or reported.
+      if (told <= 0) continue;
+      if (!deadlines.has(node)) deadlines.set(node, performance.now() + told * 1000);
       const left = (deadlines.get(node) - performance.now()) / 1000;
-      node.textContent = left > 0 ? spoken(left) : `over by ${spoken(-left)}`;
-      node.classList.toggle("az-over", left <= 0);
-      node.classList.toggle("az-soon", left > 0 && left < 30);
+      node.textContent = left > 0 ? spoken(left) : "renewed or ended";
     }
   }
 
