@@ -136,6 +136,7 @@ def test_balloons_that_teams_wait_for_are_named_where_teams_have_seats(cup, jury
     Participant.objects.update(seat=seat)
     cup.judged(cup.ravens, "Accepted")
     clock.forward(minutes=minutes)
+    Runner.objects.update(last_seen_at=clock.now())
 
     page, told = words(jury.get(OVERVIEW)), (seat, minutes) == ("B 12", 11)
 

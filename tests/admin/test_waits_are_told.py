@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
 from contests.models import Assignment
@@ -17,7 +18,7 @@ from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.database import database_now
 from runners.models import Runner
 from tests import factories
-from tests.support.dropping import drop, problem
+from tests.support.dropping import archive, drop, problem
 from tests.support.queue import OPERATOR, report
 from tests.support.reading import elements, links, texts, words
 from tests.support.runs import ADD, connected, lesson
@@ -96,9 +97,11 @@ def test_both_sides_read_why_nobody_takes_a_submission(lesson, teacher, *, prepa
 
 
 def test_a_rejudging_that_waits_for_tests_that_failed_is_told(lesson, teacher):
-    sent = send(lesson, dropped(lesson, teacher, full()))
+    task = dropped(lesson, teacher, full())
+    sent = send(lesson, task)
     report(factories.claimed(lesson.runner.box))
-    print(words(drop(teacher, lesson.contest, other=standard())))
+    replace_zip = reverse("admin:contests_assignment_replace", args=[task.id])
+    teacher.post(replace_zip, {"package": SimpleUploadedFile("other.zip", archive(standard())), "reason": "new tests"})
     queue.sweep()
     batch = rejudging.begin([sent], by=OPERATOR, wanted=rejudging.Wanted(reason="new tests"))
     fail_generating()
