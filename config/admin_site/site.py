@@ -5,8 +5,11 @@ Read while Django sets its apps up, so that it may import no model.
 
 import time
 from collections.abc import Callable
+from contextlib import suppress
+from functools import wraps
 from importlib import import_module
 from typing import Any
+from urllib.parse import urlsplit
 from uuid import UUID
 
 from django.conf import settings
@@ -54,6 +57,22 @@ class OperatorsSite(UnfoldAdminSite):
         user: Any = request.user
         return allowed and (not settings.OPERATOR_2FA or bool(user.is_verified()))
 
+    def admin_view(self, view: Callable[..., Any], cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - Django's signature
+        """Give back what somebody typed whose login has ended. Django would lead to the login page, and drop it."""
+        guarded = super().admin_view(view, cacheable)
+
+        @wraps(guarded)
+        def keeping_texts(request: HttpRequest, *args: Any, **kwargs: Any) -> Any:
+            # A dialog stays open with its text: see operators.js.
+            is_page = request.method == "POST" and "HX-Request" not in request.headers
+            if is_page and not request.user.is_authenticated:
+                refusals = import_module("contests.site.refusals")
+                if text := refusals.typed_in(request):
+                    return refusals.unsent(request, text, back=_page_before(request), login="admin:login")
+            return guarded(request, *args, **kwargs)
+
+        return keeping_texts
+
     def organization(self, request: HttpRequest) -> UUID | None:
         """The only organization this account may see; None when it may see every one. Asked once a request."""
         asked: Any = request
@@ -90,6 +109,16 @@ class OperatorsSite(UnfoldAdminSite):
         if any("\x00" in word for word in request.GET.getlist("term")):
             raise BadRequest("No name holds a NUL.")
         return super().autocomplete_view(request)
+
+
+def _page_before(request: HttpRequest) -> str:
+    """Return the path of the page that sent a form. The form's own address may take only a POST."""
+    index = reverse("admin:index")
+    with suppress(ValueError):
+        path = urlsplit(request.headers.get("Referer", "")).path
+        if path.startswith(index):
+            return path
+    return index
 
 
 class ContentSecurity:

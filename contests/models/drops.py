@@ -117,6 +117,7 @@ class DropCandidate(models.Model):
     """A folder or ZIP in a drop that may be a problem. `key` and the fields of the doubt are those of the search's `Found`.
 
     Title, format, tests and seconds are filled only for a candidate in doubt. Its `reason` says why it would be refused.
+    `overwrites_id` is the version that a director was asked about, because the candidate replaces work that was typed on the site.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -136,6 +137,7 @@ class DropCandidate(models.Model):
     format = models.TextField(default="")
     tests = models.PositiveIntegerField(default=0)
     seconds = models.FloatField(null=True)
+    overwrites_id = models.UUIDField(null=True)
 
     class Meta:
         default_permissions = ()

@@ -23,6 +23,7 @@ class VersionOrigin(models.Model):
     original can no longer be converted. `mistakes` is None until the original was examined.
 
     `judges_like` is set if an edit changed only what teams read. It is the digest of the first package that judged the same.
+    `is_typed` is True if the form for writing problems made it, so that no dropped file has all of it.
     """
 
     version = models.OneToOneField(ProblemVersion, on_delete=models.CASCADE, primary_key=True, related_name="origin")
@@ -33,6 +34,7 @@ class VersionOrigin(models.Model):
     mistakes = ArrayField(models.CharField(max_length=40), null=True)
     refusal = models.TextField(default="", db_default="")
     judges_like = models.CharField(max_length=64, null=True)
+    is_typed = models.BooleanField(default=False, db_default=False)
 
     class Meta:
         default_permissions = ()

@@ -2,6 +2,7 @@
 
 from django.conf import settings
 from django.db import models
+from django.db.models.functions import Now
 
 from contests.models.contests import Activity, Assignment
 from runners.keys import new_id
@@ -11,6 +12,7 @@ class ProblemDraft(models.Model):
     """One operator's unsaved form. It is on the server, because a classroom's computer must not keep secret tests.
 
     `assignment` is None for a new problem. `fields` is the form as it was posted, in JSON.
+    `form` tells the operator's open forms apart. A row without `fields` has ended, and only keeps its files for a while.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -18,12 +20,18 @@ class ProblemDraft(models.Model):
     contest = models.ForeignKey(Activity, on_delete=models.CASCADE, related_name="+")
     assignment = models.ForeignKey(Assignment, on_delete=models.CASCADE, null=True, related_name="+")
     language = models.CharField(max_length=64, blank=True)
+    form = models.CharField(max_length=32, blank=True, db_default="")
     fields = models.TextField(default="")
+    kept_at = models.DateTimeField(db_default=Now())
 
     class Meta:
         default_permissions = ()
         constraints = [
-            models.UniqueConstraint(name="problem_draft_once", fields=["user", "contest", "assignment", "language"], nulls_distinct=False)
+            models.UniqueConstraint(
+                name="problem_draft_once",
+                fields=["user", "contest", "assignment", "language", "form"],
+                nulls_distinct=False,
+            )
         ]
 
     def __str__(self) -> str:

@@ -59,6 +59,7 @@ class Package:
     letter: str = ""
     color: str = ""
     facts: PackageFacts | None = None
+    is_typed: bool = False
 
 
 def add(contest: Activity, content: IO[bytes], *, name: str) -> Assignment:
@@ -107,7 +108,7 @@ def use(contest: Activity, package: Package, kept: StoredFile, *, after_start: b
     known = from_file(contest, kept.name)
     if known is None:
         return add_new(contest, package, kept, part)
-    if is_unchanged(known, package, kept):
+    if is_unchanged(known, package, kept) or was_edited_since(known, package, kept):
         return known
     if not after_start and all(has_started(one, at=database_now()) for one in (contest, known.round)):
         raise ContestHasBegun(f"The contest has begun. To replace problem {known.slug}, open it and choose Replace ZIP.")
@@ -144,11 +145,27 @@ def is_unchanged(task: Assignment, package: Package, kept: StoredFile) -> bool:
     return version.package.sha256 == kept.sha256 or VersionOrigin.objects.filter(version=version, digest=package.digest).exists()
 
 
+def was_edited_since(task: Assignment, package: Package, kept: StoredFile) -> bool:
+    """Return True if these files were the problem's last drop, and it has been edited on the site since."""
+    if not is_typed(present_version(task)):
+        return False
+    dropped = ProblemVersion.objects.filter(problem=task.problem_id).exclude(origin__is_typed=True).order_by("-number")
+    last = dropped.values_list("package__sha256", "origin__digest").first()
+    return last is not None and (last[0] == kept.sha256 or last[1] == package.digest)
+
+
+def is_typed(version: ProblemVersion | None) -> bool:
+    """Return True if a version has work that was typed on the site."""
+    return version is not None and VersionOrigin.objects.filter(version=version, is_typed=True).exists()
+
+
 def _add_version(problem: UUID, package: Package, kept: StoredFile, *, props: str = "") -> ProblemVersion:
     version = problem_versions.add_version(problem, package=kept, props=props, facts=package.facts)
     if package.digest:
         notes = [storable(note) for note in package.notes]
-        VersionOrigin.objects.create(version=version, digest=package.digest, notes=notes, original=package.original)
+        VersionOrigin.objects.create(
+            version=version, digest=package.digest, notes=notes, original=package.original, is_typed=package.is_typed
+        )
     return version
 
 

@@ -1,5 +1,6 @@
 """Answer a page that was refused with the reason in words."""
 
+import re
 from collections.abc import Callable
 from http import HTTPStatus
 
@@ -9,28 +10,34 @@ from django.db import InterfaceError, OperationalError
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import render
 from django.template.loader import render_to_string
+from django.urls import reverse
 from django.utils.translation import gettext as _
 
 from judging.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
 
 log = structlog.get_logger(__name__)
 
-TYPED = ("code", "question", "text")
-"""Fields with long texts, which a refused form gives back."""
+TYPED = re.compile(r"code|question|text|solution|starter-.+|.+-(input|output)")
+"""The names of fields with long texts, which a refused form gives back."""
 
 
-def unsent(request: HttpRequest, text: str, *, back: str) -> HttpResponse:
+def unsent(request: HttpRequest, text: str, *, back: str, login: str = "login") -> HttpResponse:
     """Give back what somebody typed whose login has ended meanwhile. `back` is the page to go on with after a new login."""
-    return render(request, "site/unsent.html", {"text": text, "back": back}, status=HTTPStatus.FORBIDDEN)
+    return render(request, "site/unsent.html", {"text": text, "back": back, "login": reverse(login)}, status=HTTPStatus.FORBIDDEN)
 
 
 def outdated(request: HttpRequest, reason: str = "") -> HttpResponse:
     """Refuse a form whose token is not that of the last login, and give back what was typed: its page may have been open since before."""
-    return render(request, "403_csrf.html", {"text": _typed(request)}, status=HTTPStatus.FORBIDDEN)
+    return render(request, "403_csrf.html", {"text": typed_in(request)}, status=HTTPStatus.FORBIDDEN)
 
 
-def _typed(request: HttpRequest) -> str:
-    return next((request.POST[name] for name in TYPED if request.POST.get(name)), "")
+def typed_in(request: HttpRequest) -> str:
+    """Return the long texts of a form. Of several, each stands below its field's name."""
+    texts = {name: request.POST[name] for name in request.POST if TYPED.fullmatch(name) and request.POST[name]}
+    if len(texts) < 2:
+        return "".join(map(str, texts.values()))
+    # A test's fields begin with a key that means nothing to people.
+    return "\n\n".join(f"--- {re.sub(r'.+-(?=input$|output$)', '', name)} ---\n{text}" for name, text in texts.items())
 
 
 def is_passing(refusal: Refusal) -> bool:
@@ -45,7 +52,7 @@ def words_for_teams(refusal: Refusal) -> str:
 
 def _busy(request: HttpRequest) -> HttpResponse:
     # Rendered without the request, whose user would need the database.
-    page = render_to_string("busy.html", {"text": _typed(request)})
+    page = render_to_string("busy.html", {"text": typed_in(request)})
     headers = {"Retry-After": str(ServerBusy.retry_after)}
     # The answer to a form must stay: it has what was typed.
     if request.method == "GET":

@@ -146,7 +146,7 @@ def as_text(content: bytes, *, max_bytes: int) -> str | None:
 
 
 def as_test_data(content: bytes, *, name: str) -> TestData:
-    """Return an input or output as the form shows it. A blank one stays a file: a blank field would mean that nothing was typed."""
+    """Return an input or output as the form shows it. A blank one stays a file, since its field would look empty."""
     text = as_text(content, max_bytes=MAX_TYPED_BYTES)
     if text and text.strip():
         return text

@@ -152,7 +152,7 @@ def _build(
             file = packages.keep(content, name=name)
     # As for a drop, so that the downloaded package is found unchanged.
     visible = {path: digest for path, digest in contents.items() if not hidden_part(path)}
-    return replace(package, title=after.title, digest=digest_of_files(visible)), file
+    return replace(package, title=after.title, digest=digest_of_files(visible), is_typed=True), file
 
 
 def _unpack(version: ProblemVersion, root: Path) -> None:

@@ -8,7 +8,7 @@ from django.core.management import call_command
 
 from contests import publishing
 from contests.access import EVERYTHING
-from contests.models import Activity, Assignment, Participant, Publication
+from contests.models import Activity, Assignment, Participant, Publication, VersionOrigin
 from contests.scoreboard.board import board_of
 from contests.standings import __main__ as standings
 from judging.files import open_file
@@ -70,6 +70,7 @@ def test_a_pupil_reads_her_comments_and_runs_but_not_her_result_in_the_exam(rele
 def test_the_written_problem_opens_in_its_form_and_all_files_are_whole():
     form = Form(browser_of("teacher"), "/admin/contest/course/problems/A/edit?language=en")
 
+    assert VersionOrigin.objects.get(version__problem__assignments__round__activity__slug="course", version__number=1).is_typed
     assert form.fields["text"][0].strip() == "Add $a$ and $b$."
     assert form.fields["starter-python"][0].strip() == "# Read a and b."
     assert [(given.strip(), answer.strip()) for given, answer in form.rows("input", "output")][:2] == [("1 2", "3"), ("2 2", "4")]

@@ -103,7 +103,7 @@ def send(contest):
 
 
 def test_a_written_problem_is_a_package_that_can_be_dropped_again(client, contest):
-    form = the_sum(client).row(4, input=" \n", output="").row(5, input="", output="a\n\n").fill(**{"starter-python": "a = 1\nb = 2"})
+    form = the_sum(client).row(4, input="", output="").row(5, input="", output="a\n\n").fill(**{"starter-python": "a = 1\nb = 2"})
     form.save()
     form.save()
 

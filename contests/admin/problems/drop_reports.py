@@ -61,6 +61,11 @@ class DropReport:
         return self._in_state(CandidateState.UNCONFIRMED)
 
     @property
+    def has_guessed(self) -> bool:
+        """Return False if it asks only about work that was typed on the site."""
+        return any(guess.overwrites_id is None for guess in self.guesses)
+
+    @property
     def preview_address(self) -> str:
         """Return the dialog of a contest package that has been read; empty for any other drop."""
         if self.drop.purpose != DropPurpose.CONTEST or self.drop.state != DropState.ASKING:

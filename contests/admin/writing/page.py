@@ -1,11 +1,14 @@
 """The page on which a problem is written or edited."""
 
+import secrets
 from collections.abc import Iterator
+from http import HTTPStatus
 from pathlib import PurePosixPath
 
 from django.conf import settings
 from django.contrib import messages
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.shortcuts import render
 from django.urls import reverse
 from django.views.decorators.http import require_http_methods
 
@@ -21,14 +24,18 @@ from contests.errors import PackageRefused
 from contests.importing.generating.status import generating_of
 from contests.problems import trials
 from contests.problems.sharing import contests_with
+from contests.site.refusals import typed_in
 from contests.site.viewer import Viewer
 from contests.writing.content import MAX_TESTS, EditedMeanwhile, WrittenProblem
+from contests.writing.drafts import KeptForm
 from contests.writing.saving import Edit, save_edit, save_new
 from judging.errors import Refusal
 from judging.models import ProblemVersion
 
-HIDDEN_FIELDS = ("problem", "base_version", "base_title", "base_time_limit")
+HIDDEN_FIELDS = ("form", "continues", "problem", "base_version", "base_title", "base_time_limit")
 NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN})
+NO_DRAFT = "none"
+"""In an address, in the place of the form whose draft is to be shown."""
 NEW_ROW_KEY = "__key__"
 """The page's script replaces it in a copy of the empty row."""
 
@@ -39,13 +46,21 @@ def page(request: HttpRequest, viewer: Viewer, letter: str = "") -> HttpResponse
     """Show the form with the operator's draft, if there is one, or save it."""
     try:
         subject = subject_of(request, viewer.contest, letter)
+    except Http404:
+        if request.method != "POST" or not typed_in(request):
+            raise
+        facts = {"detail": "Nothing was saved, because this problem is no longer there. This is what you typed:", "text": typed_in(request)}
+        return render(request, "refused.html", facts, status=HTTPStatus.NOT_FOUND)
     except PackageRefused as refusal:
         messages.error(request, f"Problem {letter} cannot be edited. {refusal.detail}")
         return HttpResponseRedirect(reverse("jury_problems", args=[viewer.contest.slug]))
     if request.method != "POST":
         return _open(request, viewer, subject)
     if "discard" in request.POST:
-        subject.draft.discard()
+        if "form" in request.POST:
+            subject.draft.discard()
+        else:
+            subject.draft.discard_all()  # A program of an earlier release knows of only one draft.
         return HttpResponseRedirect(subject.address())
     return _save(request, viewer, subject)
 
@@ -57,18 +72,29 @@ def keep_draft(request: HttpRequest, subject: Subject) -> None:
 
 
 def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
-    drafted = subject.draft.fields()
+    drafts = subject.draft.kept_forms()
+    drafted = _chosen(drafts, request.GET.get("draft"))
     if drafted:
         data = QueryDict(mutable=True)
-        for name, values in drafted.items():
+        for name, values in drafted.fields.items():
             data.setlist(name, values)
     else:
         data = data_of(subject.present_content(), viewer.contest)
         data.update(subject.starting_fields())
+    data["form"] = secrets.token_hex(8)
+    data["continues"] = drafted.digest if drafted else ""
     base, start = subject.starting_point(data)
     form = ProblemForm(data, contest=viewer.contest, shown=start, is_new=subject.version is None)
     form.hide_errors()
-    return _show(request, viewer, subject, form, has_draft=bool(drafted), is_outdated=base != subject.version)
+    others = [draft for draft in drafts if draft is not drafted]
+    return _show(request, viewer, subject, form, has_draft=bool(drafted), other_drafts=others, is_outdated=base != subject.version)
+
+
+def _chosen(drafts: list[KeptForm], wanted: str | None) -> KeptForm | None:
+    """Return the draft that the address names, else the latest. So a tab that is loaded again gets its own."""
+    if wanted == NO_DRAFT or not drafts:
+        return None
+    return next((draft for draft in drafts if draft.form == wanted), drafts[0])
 
 
 def _save(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:

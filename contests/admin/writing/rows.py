@@ -7,7 +7,7 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from contests.writing.content import MAX_POINTS, MAX_TESTS, TestData, TestFile, WrittenTest, as_file_content, as_typed
+from contests.writing.content import MAX_POINTS, MAX_TESTS, PointsRule, TestData, TestFile, WrittenTest, as_file_content, as_typed
 
 KEYS = "test"
 """The field that lists the rows' keys, in their order."""
@@ -43,8 +43,12 @@ class TestRow(forms.Form):
 
     @property
     def is_empty(self) -> bool:
-        """Return True for a blank row, which is not a test."""
-        return not any(isinstance(data, TestFile) or data.strip() for data in map(self.data_of, ("input", "output")))
+        """Return True for a row in which nothing was typed, which is not a test. An empty line is something.
+
+        The page itself ticks `sample` and fills in `subtask`, and hides `points` where they mean nothing.
+        """
+        has_points = self.data.get("points_rule") == PointsRule.TESTS and self["points"].value()
+        return not (self.data_of("input") or self.data_of("output") or has_points)
 
     @property
     def sides(self) -> list[dict[str, Any]]:

@@ -1,5 +1,6 @@
 """Find what a request is about: a new problem or an edited one, with the operator's draft of it."""
 
+import re
 from dataclasses import dataclass, replace
 
 from django import forms
@@ -8,7 +9,7 @@ from django.core.exceptions import BadRequest, PermissionDenied
 from django.http import Http404, HttpRequest, QueryDict
 from django.urls import reverse
 
-from contests.models import Activity, Assignment
+from contests.models import Activity, Assignment, letters
 from contests.writing.content import WrittenProblem
 from contests.writing.drafts import Draft
 from contests.writing.opening import OpenedProblem, can_edit, open_problem
@@ -16,6 +17,7 @@ from contests.writing.saving import shown_content
 from judging.models import ProblemVersion, present_version
 
 WRITE, EDIT = "contests.add_assignment", "judging.add_problemversion"
+FORM_KEY = re.compile("[0-9a-f]{0,32}")
 
 
 class StartingPoint(forms.Form):
@@ -79,8 +81,11 @@ def subject_of(request: HttpRequest, contest: Activity, letter: str) -> Subject:
     assert isinstance(request.user, User)
     if not request.user.has_perm(EDIT if letter else WRITE):
         raise PermissionDenied
+    form, continues = request.POST.get("form", ""), request.POST.get("continues", "")
+    if not FORM_KEY.fullmatch(form):
+        raise BadRequest("This is no form's key.")
     if not letter:
-        return Subject(Draft(request.user, contest), OpenedProblem())
+        return Subject(Draft(request.user, contest, form=form, continues=continues), OpenedProblem())
 
     assignment = _assignment(request, contest, letter)
     version = present_version(assignment)
@@ -91,7 +96,7 @@ def subject_of(request: HttpRequest, contest: Activity, letter: str) -> Subject:
     language = request.GET.get("language", "")[:64] if request.method == "POST" else ""
     if not language.isprintable():
         raise BadRequest("This is no language.")
-    return Subject(Draft(request.user, contest, assignment, language or opened.language), opened, version)
+    return Subject(Draft(request.user, contest, assignment, language or opened.language, form, continues), opened, version)
 
 
 def _assignment(request: HttpRequest, contest: Activity, letter: str) -> Assignment:
@@ -101,7 +106,7 @@ def _assignment(request: HttpRequest, contest: Activity, letter: str) -> Assignm
         named = forms.UUIDField(required=False).clean(request.POST.get("problem"))
     except forms.ValidationError as error:
         raise BadRequest("This is no problem.") from error
-    assignment = (problems.filter(id=named) if named else problems.filter(slug=letter)).first()
+    assignment = (problems.filter(id=named) if named else problems.filter(letters.named(letter))).first()
     if assignment is None:
         raise Http404
     return assignment

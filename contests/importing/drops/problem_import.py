@@ -9,6 +9,7 @@ from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
 from django.db.models import F
 
+from contests.access import has_started
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.problems.adding import (
@@ -18,11 +19,12 @@ from contests.importing.problems.adding import (
     label_of,
     prepare_limited,
     summarize_limited,
+    typed_work_lost,
     use_prepared,
 )
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found, Readings
-from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models import Activity, Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.options import is_class
 from contests.problems import packages, trials
 from contests.problems.statements import statement_of
@@ -31,6 +33,7 @@ from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.models import present_version
 from judging.text import storable
 from judging.transactions import one_transaction, sign
+from runners.database import database_now
 
 CANDIDATE_STATES = {
     State.ADDED: CandidateState.ADDED,
@@ -42,7 +45,7 @@ CANDIDATE_STATES = {
 def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False) -> None:
     """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal.
 
-    A program that waits for the import also gets the guesses that 0.3.0 made without asking.
+    A program that waits for the import also gets the guesses that 0.3.0 made without asking, and is not asked about typed work.
     """
     search = Search()
     with search.readings_of(upload, name=drop.name) as readings:
@@ -54,7 +57,7 @@ def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False) -
             _record(drop, _without_old_questions(readings) if for_program else readings, search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
-            _import(drop, candidate, by_key.get(candidate.key))
+            _import(drop, candidate, by_key.get(candidate.key), asks=not for_program)
 
 
 def _without_old_questions(readings: Readings) -> Readings:
@@ -141,14 +144,14 @@ def _next_or_finish(drop: Drop) -> DropCandidate | None:
     return None
 
 
-def _import(drop: Drop, candidate: DropCandidate, found: Found | None) -> None:
+def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: bool) -> None:
     try:
         if found is None:
             raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
         prepared = prepare_limited(found)
         with adding_transaction():
             row = states.lock_running(drop)
-            if _is_waiting(candidate):
+            if _is_waiting(candidate) and not (asks and _ask_about_typed_work(row, candidate, prepared)):
                 _add(row, candidate, prepared)
     except (StorageBusy, StorageUnavailable):
         raise
@@ -159,6 +162,43 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None) -> None:
                 mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
         _measure(candidate)
+
+
+def _ask_about_typed_work(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> bool:
+    """Make a question of a candidate that would replace typed work, unless a director has agreed to that. Return True if it is one."""
+    # An edit takes this lock too, so none can come between this check and the replacement.
+    Activity.objects.select_for_update(no_key=True).get(id=drop.contest_id)
+    problem = _replaced_by(drop, prepared)
+    version = present_version(problem) if problem else None
+    if problem is None or version is None or version.id == candidate.overwrites_id:
+        return False
+    loss = typed_work_lost(problem, prepared)
+    if not loss:
+        return False
+    facts = prepared.package.facts
+    DropCandidate.objects.filter(id=candidate.id).update(
+        state=CandidateState.UNCONFIRMED,
+        overwrites_id=version.id,
+        doubt=storable(loss),
+        is_ticked=False,
+        title=storable(prepared.package.title),
+        tests=facts.tests if facts else 0,
+    )
+    # A confirmation counts it again.
+    Drop.objects.filter(id=drop.id).update(total=F("total") - 1)
+    return True
+
+
+def _replaced_by(drop: Drop, prepared: PreparedPackage) -> Assignment | None:
+    """Return the problem that a package may change. None if it is added, refused, or has been dropped before."""
+    if drop.purpose == DropPurpose.REPLACEMENT:
+        assert drop.replaces_id is not None
+        return Assignment.objects.filter(id=drop.replaces_id, round__activity=drop.contest_id).first()
+    known = packages.from_file(drop.contest, prepared.file.name)
+    if known is None or packages.was_edited_since(known, prepared.package, prepared.file):
+        return None
+    now = database_now()
+    return None if has_started(drop.contest, at=now) and has_started(known.round, at=now) else known
 
 
 def _is_waiting(candidate: DropCandidate) -> bool:

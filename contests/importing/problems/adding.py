@@ -20,7 +20,7 @@ from contests.models.external_ids import keep_problem_id
 from contests.problems import hidden_output, packages
 from contests.tasks import limited
 from judging.errors import Refusal
-from judging.models import StoredFile
+from judging.models import StoredFile, present_version
 from judging.text import many
 from judging.transactions import one_transaction
 from runners.database import database_now
@@ -149,6 +149,17 @@ def adding_transaction() -> Iterator[None]:
         raise PackageRefused("Somebody else added a file of this name at this moment. Drop it again.") from error
 
 
+def typed_work_lost(problem: Assignment, prepared: PreparedPackage) -> str:
+    """Return in words what was typed on the site and would be replaced by a package and its limits. Empty if nothing is."""
+    name = f"{problem.slug} {problem.problem.title}"
+    if packages.is_typed(present_version(problem)) and not packages.is_unchanged(problem, prepared.package, prepared.file):
+        return f"Problem {name} was written or edited on this site. This file replaces its text and tests."
+    seconds, time_ms = packages.time_limit(problem), prepared.limits.get("timeMs")
+    if seconds and time_ms and round(seconds * 1000) != time_ms:
+        return f"Problem {name} has a time limit of {seconds:g} s here. The list in this file replaces it by {time_ms / 1000:g} s."
+    return ""
+
+
 def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: bool, part: Round | None) -> tuple[State, Assignment]:
     """Add or replace a problem, in the caller's transaction. Raises ContestHasBegun, PackageRefused."""
     # Read it again: the contest may have begun while the package was prepared.
@@ -158,6 +169,9 @@ def use_prepared(contest: Activity, prepared: PreparedPackage, *, after_start: b
         state = State.ADDED
     elif packages.is_unchanged(known, prepared.package, prepared.file):
         state = State.UNCHANGED
+    elif packages.was_edited_since(known, prepared.package, prepared.file):
+        # The limits of the contest's list would undo an edit too.
+        return State.UNCHANGED, known
     else:
         state = State.REPLACED
 

@@ -14,6 +14,7 @@ from contests.runs.upkeep import prune_runs
 from contests.submissions import retention
 from contests.submissions.erase import finish_erasing
 from contests.submissions.export_files import remove_old_exports
+from contests.writing.drafts import forget_ended_drafts
 from judging.files import collect_unattached
 from judging.text import many
 from runners.authentication import drop_expired
@@ -51,6 +52,7 @@ class Command(BaseCommand):
         jobs += prune_runs()
         erased = finish_erasing()
         forget_old_drops()
+        forget_ended_drafts()
         remove_unused_statements()
         remove_old_exports()
         call_command("clearsessions")

@@ -41,7 +41,16 @@
   document.addEventListener("htmx:beforeSwap", (event) => {
     if (!new URL(event.detail.xhr.responseURL, location).pathname.endsWith("/login/")) return;
     event.detail.shouldSwap = false;
-    location.reload();
+    // A reload would lose what was typed.
+    const dialog = document.getElementById("dialog");
+    const isTyped = [...document.querySelectorAll("textarea")].some((field) => field.value && field.offsetParent);
+    if (!isTyped) location.reload();
+    else if (dialog) sayInDialog(dialog, "Nothing was done: your login has ended. Log in again in another tab, then send this once more.");
+  });
+  // A login in another tab gives the browser a new token.
+  document.addEventListener("htmx:configRequest", ({ detail: { parameters } }) => {
+    const token = document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
+    if (token && parameters.csrfmiddlewaretoken) parameters.csrfmiddlewaretoken = token[1];
   });
   // A dialog that did nothing comes back with this status, and says why.
   const NOT_DONE = 422;
@@ -53,13 +62,17 @@
   });
   // A dialog that got no answer, or a refusal, must not look as if nothing had been asked.
   function tellInDialog(dialog, status) {
+    const words = status
+      ? "Nothing was done. You may lack the permission by now, or what it is about is gone: reload the page."
+      : "No answer from the server. It may have been done all the same: look at the page before you try again.";
+    sayInDialog(dialog, words);
+  }
+  function sayInDialog(dialog, words) {
     const said = dialog.querySelector("[data-unanswered]") ?? document.createElement("p");
     said.dataset.unanswered = "1";
     said.className = "az-bad";
     said.setAttribute("role", "alert");
-    said.textContent = status
-      ? "Nothing was done. You may lack the permission by now, or what it is about is gone: reload the page."
-      : "No answer from the server. It may have been done all the same: look at the page before you try again.";
+    said.textContent = words;
     dialog.querySelector("#dialog-form")?.prepend(said);
   }
   // Numbers that stopped coming are old; the page must say so rather than look healthy.

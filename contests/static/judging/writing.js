@@ -16,17 +16,18 @@
   // Requests
 
   class Refusal extends Error {}
+  class LoggedOut extends Refusal {}
 
   function fieldsWith(name, values) {
     const fields = new FormData();
-    for (const known of ["csrfmiddlewaretoken", "problem"]) fields.set(known, form.elements.namedItem(known)?.value ?? "");
+    for (const known of ["csrfmiddlewaretoken", "problem", "form"]) fields.set(known, form.elements.namedItem(known)?.value ?? "");
     for (const value of values) fields.append(name, value);
     return fields;
   }
 
   async function post(address, body) {
     const response = await fetch(address, { method: "POST", body });
-    if (response.redirected || response.status === 403) throw new Refusal("You are logged out. Log in again in another tab.");
+    if (response.redirected || response.status === 403) throw new LoggedOut("You are logged out. Log in again in another tab.");
     if (response.status === 422) throw new Refusal((await response.json()).refusal);
     if ([400, 413].includes(response.status)) throw new Refusal("These are too many files, or too large ones.");
     if (!response.ok) throw new Error(response.statusText);
@@ -64,6 +65,7 @@
   let changes = 0;
   let keptChanges = 0;
   let isSending = false;
+  let isLoggedOut = false;
 
   function isTooLarge() {
     return new Blob([...new FormData(form).values()]).size > MAX_FORM_BYTES;
@@ -75,6 +77,13 @@
     if (token) form.elements.namedItem("csrfmiddlewaretoken").value = token[1];
   }
 
+  // A reload then shows this tab's draft, and not that of another one.
+  function nameDraftInAddress() {
+    const address = new URL(location.href);
+    address.searchParams.set("draft", form.elements.namedItem("form").value);
+    history.replaceState(null, "", address);
+  }
+
   const draft = afterPauses(async () => {
     if (isSending || keptChanges === changes) return;
     const sentChanges = changes;
@@ -82,8 +91,11 @@
       if (isTooLarge()) throw new Refusal(TOO_LARGE);
       await post(form.dataset.draftAddress, new FormData(form));
       keptChanges = sentChanges;
+      isLoggedOut = false;
+      nameDraftInAddress();
       if (keptChanges === changes) part("draft-status").textContent = "Draft kept.";
     } catch (error) {
+      isLoggedOut = error instanceof LoggedOut;
       part("draft-status").textContent = `The draft is not kept. ${reasonOf(error)}`;
       renewToken();
       draft.later(RETRY_MS);
@@ -111,6 +123,8 @@
   });
   document.addEventListener("visibilitychange", () => {
     if (document.hidden && !keepOnLeaving()) draft.now();
+    // Another tab may have taken this draft over meanwhile.
+    if (!document.hidden && changes) noteChange();
   });
 
   // Saving waits for uploads, and for a draft that is on its way: that one would come back after the problem is saved.
@@ -126,6 +140,8 @@
       part("draft-status").textContent = TOO_LARGE;
       return;
     }
+    // The page stays, so that it can be saved after a new login.
+    if (isLoggedOut) return draft.now();
     isSending = true;
     part("draft-status").textContent = "Saving…";
     await Promise.allSettled([...uploads, draft.finished()]);
@@ -211,7 +227,7 @@
   }
 
   function isEmpty(row) {
-    return [...row.querySelectorAll("[data-side] :is(textarea, input)")].every((field) => !field.value.trim());
+    return [...row.querySelectorAll("[data-side] :is(textarea, input), [name$=-points]")].every((field) => !field.value);
   }
 
   function checkRoom(count) {
