@@ -1,15 +1,21 @@
 """Find the versions that judge alike: they have the same package, or an edit changed only what teams read."""
 
-from collections.abc import Iterable
+from collections import defaultdict
+from collections.abc import Iterable, Mapping
 from uuid import UUID
 
 from django.db.models import Q, Subquery
 from django.db.models.functions import Coalesce
 
-from judging.models import ProblemVersion
+from contests.models import ContestSubmission, SubmissionKind
+from contests.models.submissions import ContestSubmissionQuerySet
+from judging.models import Lane, ProblemVersion, present_versions
 
 JUDGING_KEY = Coalesce("origin__judges_like", "package__sha256")
 """Equal for versions that judge alike. NULL for a version without a package."""
+
+OUTDATED_COLUMNS = ("lane", "kind", "verdict", "by_hand", "version")
+"""What `outdated_among` reads of a submission."""
 
 
 def judged_like(version: ProblemVersion) -> Q:
@@ -30,3 +36,30 @@ def versions_alike(versions: Iterable[ProblemVersion]) -> dict[UUID, set[UUID]]:
         if version in problems:
             alike[version] = group
     return alike
+
+
+def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UUID, ProblemVersion] | None = None) -> set[UUID]:
+    """Return the ids of those that count with a runner's verdict from replaced tests. A rejudging that is on hold changes nothing.
+
+    A caller that has the `present` version of each lane saves two queries.
+    """
+    judged = [sent for sent in submissions if sent.kind == SubmissionKind.COUNTING and sent.verdict and not sent.by_hand]
+    if not judged:
+        return set()
+    if present is None:
+        present = present_versions(Lane.objects.filter(id__in={sent.lane_id for sent in judged}))
+    pairs = {sent.id: (sent.version_id, present[sent.lane_id].id) for sent in judged if sent.lane_id in present}
+    differing = {version for then, now in pairs.values() if then != now for version in (then, now)}
+    keys = dict(ProblemVersion.objects.filter(id__in=differing).values_list("id", JUDGING_KEY)) if differing else {}
+    return {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
+
+
+def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:
+    """Return by team the lanes in which one of these submissions has such a verdict."""
+    counting = list(submissions.counting().only("contest", "team", *OUTDATED_COLUMNS))
+    outdated = outdated_among(counting)
+    cells = defaultdict(set)
+    for sent in counting:
+        if sent.id in outdated:
+            cells[str(sent.team_id)].add(str(sent.lane_id))
+    return cells

@@ -18,7 +18,7 @@ from contests.similarity.scores import DEFAULT_MIN_SCORE, MAX_PROGRAMS, Pair, co
 from contests.similarity.tokens import NotComparable, Token, tokens_of
 from contests.tasks import Queue, task
 from judging.errors import Unprocessable
-from judging.models.present import present_version
+from judging.models.present import ProblemVersion
 from runners.database import database_now
 
 MAX_PAIRS = 1000
@@ -89,8 +89,11 @@ def _read_programs(assignment: Assignment) -> ProblemPrograms:
 
 
 def _starter_tokens(assignment: Assignment) -> list[list[Token]]:
+    """Return the starter code of every version: a team may have begun with any of them."""
+    versions = ProblemVersion.objects.filter(problem=assignment.problem_id).select_related("problem", "package")
+    given = {pair for version in versions for pair in starter_code(version).items()}
     found = []
-    for language, code in starter_code(present_version(assignment)).items():
+    for language, code in sorted(given):
         with suppress(NotComparable):
             found.append(tokens_of(code.encode(), name_for_lexer(language, "")))
     return found

@@ -14,6 +14,8 @@ from django.utils.translation import gettext_noop, ngettext
 
 from contests.access import Feedback, Role, feedback_for
 from contests.models import AFTER_THE_END, Activity, ContestSubmission, SubmissionKind, options_of
+from contests.models.options import is_class
+from contests.problems.same_judging import outdated_among
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.cells import points_in_words
@@ -91,6 +93,7 @@ def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Boa
     whole = own_board(viewer, board)
     shown = [sent for sent in submissions if str(sent.lane_id) in balloons]
     waits = _prepared(shown)
+    outdated = _outdated(viewer, shown)
     found = []
     for sent in shown:
         entry = _entry(viewer, sent, balloons[str(sent.lane_id)], board, whole, waits=waits)
@@ -98,8 +101,20 @@ def entries(viewer: Viewer, submissions: Iterable[ContestSubmission], board: Boa
             entry = _late(viewer, sent, entry)
         elif entry.lateness:
             entry = replace(entry, notes=(*entry.notes, _deduction(entry.lateness)))
+        if sent.id in outdated:
+            entry = replace(entry, notes=(*entry.notes, _("judged with earlier tests")))
         found.append(entry)
     return found
+
+
+def _outdated(viewer: Viewer, shown: list[ContestSubmission]) -> set[UUID]:
+    """Return a pupil's submissions whose verdicts are from replaced tests. In a contest, it is for the jury to tell of new tests."""
+    if not shown or not is_class(viewer.contest):
+        return set()
+    problems = viewer.problem_set
+    present = {task.lane_id: problems.versions[task.id] for task in problems.assignments if task.id in problems.versions}
+    with_results = [sent for sent in shown if viewer.access.shows_results(sent.part_id)]
+    return outdated_among(with_results, present)
 
 
 def _prepared(shown: Iterable[ContestSubmission]) -> Waits:
@@ -146,6 +161,8 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
         return Entry(**start, notes=_some(*points, language, *counts, before))
     needs_reason = not points or options_of(contest).feedback == Feedback.FIRST_FAILED
     reason = _reason(contest, sent.verdict, report) if needs_reason else ""
+    if points and sent.max_score and sent.score == sent.max_score:
+        points += (_("not accepted, because a sample or another test without points fails"),)
     link = _("What the compiler said") if sent.verdict in FREE else _("Details")
     return Entry(**start, notes=_some(*points, reason, language, *counts, before), link=link)
 

@@ -44,6 +44,15 @@ def test_practice_questions_and_new_colours_send_nothing_after_the_end_of_update
     assert [len(tool.get("clarifications")) for tool in readers] == [2, 1, 2]
 
 
+def test_only_its_team_gets_the_judgement_of_practice(cup, readers, clock):
+    thaw(readers, clock)
+    sent = cup.judged(cup.ravens, "Wrong answer")
+
+    found = [[one["judgement_type_id"] for one in tool.get("judgements") if one["submission_id"] == str(sent.number)] for tool in readers]
+
+    assert found == [[], [], ["WA"]]
+
+
 @pytest.mark.parametrize("page", [3, 1000])
 def test_a_new_reader_gets_the_final_state_last_and_then_nothing(cup, readers, clock, monkeypatch, page):
     monkeypatch.setattr(pages, "PAGE", page)

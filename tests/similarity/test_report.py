@@ -91,6 +91,9 @@ def test_the_starter_code_does_not_count(cup, jury):
 
     assert "No two programs resemble each other." in words(compared(jury))
 
+    cup.new_version({"attachments/template/python/starter.py": b"# Begin here.\n"})
+    assert "No two programs resemble each other." in words(compared(jury))
+
 
 def test_a_copy_in_a_second_file_is_found_and_marked_there(cup, jury):
     send(cup, cup.ravens, ORIGINAL)

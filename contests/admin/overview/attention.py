@@ -242,8 +242,8 @@ def _suspect(contest: Activity, balloon: Balloon, words: str) -> Line | None:
     tries, failing = failing_tests(UUID(balloon.id))
     if not failing or failing[0].tries < SUSPECT * tries:
         return None
-    test, count = failing[0].no, failing[0].tries
-    address = reverse("jury_submission", args=[contest.slug, failing[0].example]) + f"?test={test}"
+    test, count = failing[0].test, failing[0].tries
+    address = reverse("jury_submission", args=[contest.slug, failing[0].example]) + f"?test={failing[0].no}"
     rest = f"{words}, {count} of them fail on test {test}. Is the test right?"
     return Line(
         f"unsolved {balloon.letter}",

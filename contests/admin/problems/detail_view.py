@@ -15,6 +15,7 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
 from contests.models.letters import named
+from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.hidden_output import hides_output
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
@@ -22,7 +23,7 @@ from contests.tasks import why_tasks_wait
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
-from judging.models import ProblemVersion
+from judging.models import Lane, ProblemVersion, present_versions
 
 CHANGE_PACKAGES = "judging.add_problemversion"
 LATEST = 20
@@ -81,18 +82,24 @@ MOST_TESTS = 5
 
 @dataclass(frozen=True, slots=True)
 class Failing:
-    """A test, how many tries failed on it first, and the latest of them."""
+    """A test, how many tries failed on it first, and the latest of them. `no` is the test's number for that try."""
 
-    no: int
+    test: NamedTest
     tries: int
     example: UUID
+    no: int
 
 
 def failing_tests(lane: UUID) -> tuple[int, list[Failing]]:
     """Return how many of a problem's latest tries have a verdict that counts, and the tests on which most of them fail."""
     tries = ContestSubmission.objects.counting().filter(lane=lane).newest(MOST_TRIES)
-    judged = [(sent, props) for sent, verdict, props in tries.values_list("id", "verdict", "result__props") if verdict]
-    told = [(read_object(props).get("failedTest"), sent) for sent, props in judged]
-    latest = {test: sent for test, sent in reversed(told) if type(test) is int}
-    common = Counter(test for test, _ in told if type(test) is int).most_common(MOST_TESTS)
-    return len(told), [Failing(test, count, latest[test]) for test, count in common]
+    judged = [row for row in tries.values_list("id", "verdict", "version", "result__props") if row[1]]
+    failed = {}
+    for sent, _, version, props in judged:
+        number = read_object(props).get("failedTest")
+        if type(number) is int:
+            failed[sent] = ReportedTest(lane, version, number)
+    names = name_tests(failed.values(), present_versions(Lane.objects.filter(id=lane)))
+    latest = {names[test]: sent for sent, test in reversed(failed.items())}
+    common = Counter(names[test] for test in failed.values()).most_common(MOST_TESTS)
+    return len(judged), [Failing(test, count, latest[test], failed[latest[test]].number) for test, count in common]

@@ -93,9 +93,9 @@ def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str])
     for row in rows:
         why, manual = _why_not_counted(row), row.submission.manual_verdict
         sent = (folders[row.submission.id], row.at, row.team, row.balloon.letter, row.language, row.state.word)
-        table.append((*sent, "no" if why else "yes", why, manual.reason if manual else ""))
+        table.append((*sent, "no" if why else "yes", why, manual.reason if manual else "", "yes" if row.is_outdated else ""))
     heading = ("folder", "contest time", "team", "problem", "language", "verdict", "counts", "why not", "set by hand because")
-    return csv_table(heading, table)
+    return csv_table((*heading, "from replaced tests"), table)
 
 
 def _why_not_counted(row: Row) -> str:

@@ -1,11 +1,14 @@
 """The scoreboard as the jury and as the public see it, with what makes it final."""
 
+from collections.abc import Iterable
+
 from django.http import HttpRequest, HttpResponse
 
 from contests import publishing
 from contests.access import EVERYTHING, Role, access_to
 from contests.admin.shared.page import contest_page, shown
-from contests.scoreboard.board import Board, board_of
+from contests.problems.same_judging import outdated_cells
+from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import jury_rows
 from contests.site.scoreboard import is_provisional
@@ -24,7 +27,16 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     is_frozen = public and access_to(viewer.contest, Role.TEAM, at=viewer.now).frozen_since
     final = publishing.confirmed(viewer.contest, facts=board.facts) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
+    facts["outdated"] = _outdated(viewer, board, paging.positions)
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)
+
+
+def _outdated(viewer: Viewer, board: Board, positions: Iterable[int]) -> list[tuple[Balloon, list[str]]]:
+    """Return the problems for which some of these rows have verdicts from replaced tests, each with the teams' names."""
+    teams = [board.rows.unplaced(position).team for position in positions]
+    cells = outdated_cells(viewer.contest.submissions.filter(team__in=[team.id for team in teams]))
+    found = [(balloon, [team.name for team in teams if balloon.id in cells.get(team.id, ())]) for balloon in board.balloons]
+    return [(balloon, names) for balloon, names in found if names]
 
 
 def is_public(request: HttpRequest) -> bool:

@@ -1,7 +1,7 @@
 """The present results as a table for spreadsheets: a row for each team, with its points for each problem."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
@@ -14,6 +14,7 @@ from contests.admin.shared.excel_table import XLSX, excel_table
 from contests.admin.shared.page import contest_page
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
+from contests.problems.same_judging import outdated_cells
 from contests.publishing.ranking import clock
 from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
@@ -45,12 +46,17 @@ def results_csv(viewer: Viewer, group: str | None = None) -> bytes:
 
 def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now, group=group)
-    columns, manual, late = _columns(viewer.contest, board), _set_by_hand(viewer.contest), _late_work(viewer.contest, board)
+    columns = _columns(viewer.contest, board)
+    marks = {
+        "verdict from replaced tests": outdated_cells(viewer.contest.submissions.all()),
+        "verdict set by hand": _set_by_hand(viewer.contest),
+        "late work": _late_work(viewer.contest, board),
+    }
     totals = {Scoring.ICPC: ["solved", "minutes"], Scoring.POINTS_AND_TIME: ["points", "time"]}.get(board.scoring, ["points"])
     everybody = teams_of(viewer.contest).select_related("disqualification")
     teams = {str(team.id): team for team in everybody if group is None or group in team.groups}
     rows: list[list[object]] = [
-        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, manual[row.team.id], late[row.team.id])]
+        [row.rank, *_who(teams[row.team.id]), *_numbers(row, board, columns), _notes(row, columns, marks)]
         for row in board.table.rows
         if row.team.id in teams
     ]
@@ -105,15 +111,14 @@ def _number(points: float) -> float:
     return float(text) if "." in text else int(text)
 
 
-def _notes(row: Row, columns: Sequence[Column], manual: set[str], late: set[str]) -> str:
+def _notes(row: Row, columns: Sequence[Column], marks: Mapping[str, Mapping[str, set[str]]]) -> str:
+    """`marks` has for each kind of note the problems to which it applies, by team."""
+    notes = [] if row.team.ranked else ["guest"]
     of_problems = columns[: len(row.cells)]
-    by_hand = ", ".join(heading for heading, problems in of_problems if problems[0] in manual)
-    sent_late = ", ".join(heading for heading, problems in of_problems if problems[0] in late)
-    pending = sum(cell.pending for cell in row.cells.values())
-    notes = {
-        "guest": not row.team.ranked,
-        f"verdict set by hand: {by_hand}": by_hand,
-        f"late work: {sent_late}": sent_late,
-        f"{pending} without a verdict": pending,
-    }
-    return "; ".join(note for note, applies in notes.items() if applies)
+    for words, by_team in marks.items():
+        marked = by_team.get(row.team.id, set())
+        if headings := [heading for heading, problems in of_problems if problems[0] in marked]:
+            notes.append(f"{words}: {', '.join(headings)}")
+    if pending := sum(cell.pending for cell in row.cells.values()):
+        notes.append(f"{pending} without a verdict")
+    return "; ".join(notes)

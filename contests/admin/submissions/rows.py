@@ -6,6 +6,7 @@ from datetime import datetime, timedelta
 
 from contests.admin.submissions.verdicts import Shown, state_of
 from contests.models import ContestSubmission, disqualification_of
+from contests.problems.same_judging import outdated_among
 from contests.scoreboard.board import Balloon, Board
 from contests.scoreboard.outside_time import Outside, outside_time
 from contests.site.languages import name_of
@@ -29,11 +30,15 @@ class Row:
     is_disqualified: bool
     outside: Outside | None
     lateness: Lateness | None
+    is_outdated: bool = False
+    """Its verdict is from tests that have been replaced."""
 
 
 def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: datetime) -> list[Row]:
     """Return the rows in the order given. `board` is the jury's."""
     balloons = {balloon.id: balloon for balloon in board.balloons}
+    submissions = list(submissions)
+    outdated = outdated_among(submissions)
     rows = []
     for sent in submissions:
         lane = str(sent.lane_id)
@@ -51,6 +56,7 @@ def rows_of(submissions: Iterable[ContestSubmission], board: Board, *, now: date
             is_disqualified=disqualification_of(sent.team) is not None,
             outside=outside_time(sent, board.rules, board.start),
             lateness=sent.lateness(board.rules, board.start),
+            is_outdated=sent.id in outdated,
         )
         rows.append(row)
     return rows

@@ -1,7 +1,7 @@
 """The teacher's view: pupils against problems, with points, tries and last activity, and who is stuck on which test."""
 
 from collections import defaultdict
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from itertools import chain
@@ -18,6 +18,8 @@ from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
 from contests.comments.threads import unread_answers
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
+from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
+from contests.problems.same_judging import outdated_among
 from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
 from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
@@ -25,10 +27,10 @@ from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import format_points
 from judging.json_documents import read_object
-from judging.models import Result
+from judging.models import Lane, ProblemVersion, Result, present_versions
 
 PAGE_SIZE = 100
-COLUMNS = ("team", "lane", "created_at", "kind", "verdict", "result")
+COLUMNS = ("team", "lane", "created_at", "kind", "verdict", "result", "by_hand", "version")
 """The view computes only the columns that a query names."""
 
 
@@ -41,7 +43,9 @@ class ProgressCell:
     board: Board
     result: Cell
     sent: Sequence[ContestSubmission]
-    failed_test: int | None = None
+    is_outdated: bool = False
+    """A verdict that counts is from tests that have been replaced."""
+    failed_test: NamedTest | None = None
 
     @property
     def latest(self) -> ContestSubmission:
@@ -110,7 +114,7 @@ class Obstacle:
     """A test, or a verdict without a test, at which pupils are stuck."""
 
     balloon: Balloon
-    test: int | None
+    test: NamedTest | None
     verdict: str
     cells: Sequence[ProgressCell]
 
@@ -148,6 +152,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "balloons": balloons,
         "rows": rows,
         "obstacles": obstacles_of(rows),
+        "outdated": [balloon for place, balloon in enumerate(balloons) if any(row.cells[place].is_outdated for row in rows)],
         "answered": _with_unread_answers(contest),
         "pupils": pupils,
         "parts": parts,
@@ -176,10 +181,13 @@ def _pupils(contest: Activity, group: str | None) -> QuerySet[Participant]:
 
 
 def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant], balloons: Sequence[Balloon]) -> list[ProgressRow]:
-    """Return a row for each of these pupils, with two queries. All points are the board's."""
+    """Return a row for each of these pupils, with the same few queries for any number. All points are the board's."""
     sent_by_cell: dict[tuple[UUID | None, str], list[ContestSubmission]] = defaultdict(list)
     last_sent_at = {}
-    for sent in contest.submissions.existing().filter(team__in=teams).only("contest", *COLUMNS).order_by("created_at", "id"):
+    submissions = list(contest.submissions.existing().filter(team__in=teams).only("contest", *COLUMNS).order_by("created_at", "id"))
+    present = present_versions(Lane.objects.filter(id__in=[balloon.id for balloon in balloons]))
+    outdated = outdated_among(submissions, present)
+    for sent in submissions:
         sent_by_cell[sent.team_id, str(sent.lane_id)].append(sent)
         last_sent_at[sent.team_id] = sent.created_at
 
@@ -189,12 +197,13 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
         cells = []
         for balloon in balloons:
             result = ranked.cells[balloon.id] if ranked else EMPTY
-            cells.append(ProgressCell(team, balloon, board, result, sent_by_cell[team.id, balloon.id]))
+            tries = sent_by_cell[team.id, balloon.id]
+            cells.append(ProgressCell(team, balloon, board, result, tries, is_outdated=any(one.id in outdated for one in tries)))
         total = ""
         if ranked:
             total = str(ranked.solved) if board.scoring is Scoring.ICPC else format_points(ranked.score)
         rows.append(ProgressRow(team, total, cells, last_sent_at.get(team.id)))
-    _add_failed_tests(_stuck_cells(rows))
+    _add_failed_tests(_stuck_cells(rows), present)
     return rows
 
 
@@ -203,20 +212,24 @@ def _stuck_cells(rows: Sequence[ProgressRow]) -> list[ProgressCell]:
     return [cell for cell in cells if cell.is_stuck]
 
 
-def _add_failed_tests(cells: Sequence[ProgressCell]) -> None:
+def _add_failed_tests(cells: Sequence[ProgressCell], present: Mapping[UUID, ProblemVersion]) -> None:
     """Read the first failed test from the runners' reports. A verdict by hand has no report."""
     results = Result.objects.filter(id__in=[cell.latest.result_id for cell in cells])
     reports: dict[UUID | None, str] = dict(results.values_list("id", "props"))
+    failed = []
     for cell in cells:
-        test = read_object(reports.get(cell.latest.result_id, "")).get("failedTest")
-        if isinstance(test, int):
-            cell.failed_test = test
+        number = read_object(reports.get(cell.latest.result_id, "")).get("failedTest")
+        if isinstance(number, int):
+            failed.append((cell, ReportedTest(cell.latest.lane_id, cell.latest.version_id, number)))
+    names = name_tests((test for _, test in failed), present)
+    for cell, test in failed:
+        cell.failed_test = names[test]
 
 
 def obstacles_of(rows: Sequence[ProgressRow]) -> list[Obstacle]:
     """Return where pupils are stuck, the commonest place first."""
-    by_place: dict[tuple[Balloon, int | None, str], list[ProgressCell]] = defaultdict(list)
+    by_place: dict[tuple[Balloon, NamedTest | None, str], list[ProgressCell]] = defaultdict(list)
     for cell in _stuck_cells(rows):
         by_place[cell.balloon, cell.failed_test, cell.latest.verdict or ""].append(cell)
     obstacles = [Obstacle(*place, cells) for place, cells in by_place.items()]
-    return sorted(obstacles, key=lambda one: (-len(one.cells), one.balloon.letter, one.test or 0))
+    return sorted(obstacles, key=lambda one: (-len(one.cells), one.balloon.letter, one.test.number if one.test else 0))

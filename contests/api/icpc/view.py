@@ -14,6 +14,7 @@ from contests.scoreboard.board import Board, board_of
 from contests.scoreboard.worth import problems_of
 from contests.standings.points import Problem
 from contests.standings.timetable import Timetable
+from contests.visibility import contested_lanes
 from judging.errors import MalformedRequest
 
 ANY_TEAM = UUID(int=0)
@@ -97,6 +98,13 @@ class View:
     @property
     def organization_ids(self) -> dict[str, str]:
         return self.setup.organization_ids if self.access.scoreboard else {}
+
+    @cached_property
+    def contested(self) -> frozenset[UUID]:
+        """Return the lanes in which the verdicts of practice wait until every team has finished."""
+        if self.audience.is_jury:
+            return frozenset()
+        return frozenset(contested_lanes(self.contest, self.timetable))
 
     @cached_property
     def board(self) -> Board:

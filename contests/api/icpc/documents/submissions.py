@@ -42,7 +42,7 @@ def _by_hand(row: ContestSubmission) -> Iterator[Attempt]:
 
 
 def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[Item]:
-    """A submission that does not count is left out. If it came too late, its own team sees that it arrived."""
+    """A submission that does not count is left out. If it came too late, its own team sees that it arrived, and how practice went."""
     timed, own = _timed(view, row), Item("submissions", submission(view, row))
     problem, shown_problem = view.worth[row.lane_id], view.shown_worth[row.lane_id]
     if not view.access.shows_results(row.part_id):
@@ -52,8 +52,13 @@ def _items(view: View, row: ContestSubmission, attempts: list[Attempt]) -> list[
     if view.audience.is_jury:
         return [own, *results] if counts else []
     private = [Item(item.type, item.data, row.team_id, is_private=True) for item in (own, *results)]
-    if not (counts and view.access.scoreboard):
-        return private if counts else private[:1] if row.late else []
+    if not counts:
+        shows_verdict = row.kind == SubmissionKind.PRACTICE and row.lane_id not in view.contested
+        if shows_verdict:
+            return private
+        return private[:1] if row.late else []
+    if not view.access.scoreboard:
+        return private
     # The schema requires `files`.
     shared = [Item("submissions", own.data | {"files": []}, row.team_id)]
     if view.hidden_from is None or view.setup.start + timed.at < view.hidden_from:

@@ -89,7 +89,7 @@ def _stamps(view: View, epoch: int) -> dict[str, str]:
         clarifications = cursor.fetchone()
     setup, problems = view.setup, [(one.id, view.worth[lane], view.shown_worth[lane]) for lane, one in view.problems.items()]
     clock = (setup.start, replace(setup.rules, personal={}))
-    feedback = (view.feedback, options_of(view.contest).simplified_verdicts, sorted(view.access.withheld))
+    feedback = (view.feedback, options_of(view.contest).simplified_verdicts, sorted(view.access.withheld), sorted(view.contested))
     visible = digest(VERSION, epoch, view.contest.slug, clock, problems, view.hidden_from, view.access.scoreboard, feedback)
     shared = (visible, setup.stamp, sorted(view.access.sealed))
     minute = view.now.strftime(MINUTE_FORMAT)  # for what has no stamp, such as the languages of machines
