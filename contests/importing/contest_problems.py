@@ -1,14 +1,14 @@
 """The problems of a contest package, with the limits and statements that the contest lays over their own."""
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from contests.errors import PackageRefused
 from contests.importing.formats import format_of
 from contests.importing.problems import Found, Search
-from contests.importing.problems.adding import prepare_limited
+from contests.importing.problems.adding import PreparedPackage, prepare_limited, typed_work_lost
 from contests.importing.problems.finding import NOTHING
 from contests.importing.problems.limits import points_of, set_limits
 from contests.importing.problems.listing import Entry, entries_in
@@ -147,6 +147,16 @@ def _store_pdf(path: Path) -> StoredFile:
         return store(content, name=path.name, mime_type="application/pdf", most_bytes=MAX_FILE_MB << 20)
 
 
+def typed_work_in_danger(contest: Activity, problems: Iterable[PreparedProblem]) -> Iterator[str]:
+    """Yield in words what was typed on the site and would be replaced by these problems."""
+    for problem in problems:
+        known = packages.from_file(contest, problem.file.name)
+        if known is None or packages.was_edited_since(known, problem.package, problem.file):
+            continue
+        if loss := typed_work_lost(known, PreparedPackage(problem.package, problem.file, problem.limits, problem.external_id)):
+            yield loss
+
+
 def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     """Add a problem under its own letter, unless another problem has that. Runs in the caller's transaction."""
     package = problem.package
@@ -154,7 +164,8 @@ def use_problem(contest: Activity, problem: PreparedProblem) -> None:
     letter = package.letter if package.letter and not packages.with_letter(contest, package.letter, but=task.id) else task.slug
     Assignment.objects.filter(id=task.id).update(slug=letter, color=package.color or task.color, points=problem.points or task.points)
     keep_problem_id(task, problem.external_id)
-    set_limits(task, problem.limits)
+    if not packages.was_edited_since(task, package, problem.file):
+        set_limits(task, problem.limits)
     if problem.hides_output:
         hidden_output.mark(task)
     version = present_version(task)

@@ -17,6 +17,7 @@ from contests.admin.shared.consequences import effects_on_parts
 from contests.errors import PackageRefused
 from contests.importing import import_contest
 from contests.importing.contest_package import SALT
+from contests.importing.contest_problems import typed_work_in_danger
 from contests.importing.drops import receiving, states
 from contests.importing.drops.contest_reading import ContestReading, faults_of, reading_of, refuse_faults
 from contests.importing.drops.running import import_now
@@ -189,4 +190,4 @@ class Importing(Dialog):
         }
         summary = render_to_string("operators/contest/import_preview.html", context)
         times = [*effects_on_parts(plan), *import_contest.unused_times(package, plan)]
-        self.found = [summary, *times, *problems.notes, *notes, *package.notes]
+        self.found = [summary, *typed_work_in_danger(self.row, problems.ready), *times, *problems.notes, *notes, *package.notes]
