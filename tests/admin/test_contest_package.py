@@ -3,6 +3,7 @@
 import io
 import json
 import zipfile
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 
@@ -12,8 +13,9 @@ from django.utils import timezone
 from PIL import Image
 
 from contests.demo.packages import package
-from contests.models import Activity, Assignment, Participant
+from contests.models import Activity, Assignment, Participant, VersionOrigin
 from contests.pools.routing import assign
+from contests.problems import packages
 from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
@@ -108,6 +110,19 @@ def test_the_page_opens_no_later_part_by_a_past_start_but_a_program_does(client,
     client.post(address(contest), fields)
 
     assert Activity.objects.get().opens_at < now
+
+
+def test_the_preview_names_a_problem_that_was_edited_on_the_site(client, contest):
+    client.post(address(contest), {"kept": choose(client, contest, zipped()).context["form"]["kept"].value()})
+    assert "edited on this site" not in words(choose(client, contest, zipped()))
+    edited = packages.read(io.BytesIO(package("lakes/B")), name="gulls.zip")
+    kept = packages.keep(io.BytesIO(package("lakes/B")), name="gulls.zip")
+    packages.replace(Assignment.objects.get(slug="C"), replace(edited, digest="edited", is_typed=True), kept)
+    assert "edited on this site" not in words(choose(client, contest, zipped()))
+
+    VersionOrigin.objects.update(is_typed=True)
+
+    assert "was written or edited on this site" in words(choose(client, contest, zipped()))
 
 
 def test_a_contest_is_shown_and_then_imported_whole(client, contest):
