@@ -71,7 +71,7 @@ def lanes_without_runs(lanes: list[UUID]) -> list[UUID]:
     if not lanes:
         return []
     with connection.cursor() as cursor:
-        cursor.execute(_WITHOUT_RUNS, {"lanes": lanes, "type": RUN_TYPE, "seen": settings.LIMITS.connected_within})
+        cursor.execute(_WITHOUT_RUNS, {"lanes": lanes, "type": RUN_TYPE, "seen": str(settings.LIMITS.connected_within)})
         return [lane for (lane,) in cursor.fetchall()]
 
 

@@ -3,6 +3,7 @@
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass
+from typing import Any
 from uuid import UUID
 
 from django.db import connection
@@ -27,12 +28,13 @@ WITH own AS MATERIALIZED (
 ), earlier AS MATERIALIZED (
     SELECT r.id AS lane, w.needs FROM rivals r, judge_waiting_needs(r.id) w
     WHERE r.active AND (w.priority, w.place) < (%(priority)s, %(place)s)
+), blocked AS MATERIALIZED (
+    SELECT e.lane, e.needs FROM earlier e, own WHERE NOT judge_obstacles(e.lane, e.needs, %(silent)s, %(connected)s) <@ own.causes
 ), ahead AS (
     SELECT count(*) AS jobs FROM (
-        SELECT 1 FROM earlier e, LATERAL (
-            SELECT 1 FROM judging_thread t WHERE t.lane_id = e.lane AND t.claimable AND t.head_needs = e.needs COLLATE "C"
-                AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s) LIMIT {MOST_AHEAD}) t
-        WHERE judge_obstacles(e.lane, e.needs, %(silent)s, %(connected)s) <@ (SELECT causes FROM own) LIMIT {MOST_AHEAD}) t
+        SELECT 1 FROM judging_thread t WHERE t.claimable AND (t.head_priority, t.head_place) < (%(priority)s, %(place)s)
+            AND t.lane_id IN (SELECT id FROM rivals) AND (t.lane_id, t.head_needs) NOT IN (SELECT lane, needs FROM blocked)
+        LIMIT {MOST_AHEAD}) t
 ), busy AS (
     SELECT greatest(count(*) FILTER (WHERE j.priority <> {Priority.JURY:d}), least(count(*), 1)) AS runners
     FROM judging_job j WHERE j.state = 'running' AND j.lane_id IN (SELECT id FROM rivals)
@@ -63,7 +65,7 @@ class Waiting:
 
 def waiting(job: Job) -> Waiting:
     """Return the place of a queued job as of now: urgent jobs can still overtake it, and others may be withdrawn."""
-    values = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
+    values: dict[str, Any] = {"job": job.id, "lane": job.lane_id, "priority": job.priority, "place": job.place}
     with connection.cursor() as cursor:
         cursor.execute(_PLACE, {**values, **silence_limits()})
         causes, ahead, runners, took = cursor.fetchone()

@@ -29,11 +29,13 @@ LEFT JOIN judging_versionfacts f ON f.version_id = nullif(left(w.needs, 36), '')
 """
 _NEEDS = "SELECT id, judge_needs(id) FROM unnest(%s::uuid[]) id"
 # The index is walked for at most a thousand heads of each heap, so that a flood in one lane costs no more.
+# BETWEEN makes the planner take the right index, as in claim.sql.
 _HEAPS = f"""
 SELECT l.id, w.needs, h.depth, h.oldest FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
     SELECT count(*) AS depth, min(o.head_created_at) AS oldest FROM (
-        SELECT t.head_created_at FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable AND t.head_needs = w.needs COLLATE "C"
-        ORDER BY t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
+        SELECT t.head_created_at FROM judging_thread t
+        WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
+        ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT {DEPTH_CAP} + 1) o) h
 WHERE l.active AND (%(lanes)s::uuid[] IS NULL OR l.id = ANY (%(lanes)s::uuid[]))
 ORDER BY h.oldest LIMIT {MOST_HEAPS}
 """
@@ -84,7 +86,7 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
     asked = list(set(works))
     if not asked:
         return {}
-    values = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
+    values: dict[str, Any] = {"lanes": [work.lane for work in asked], "needs": [work.needs for work in asked]}
     with connection.cursor() as cursor:
         cursor.execute(_EXPLAIN, values | silence_limits())
         rows = cursor.fetchall()

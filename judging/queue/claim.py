@@ -121,7 +121,7 @@ def claim_on(runner: UUID, terms: Terms) -> ClaimedJob | Nothing:
 
 def _look(runner: UUID, terms: Terms) -> ClaimedJob | Nothing | None:
     """One look at the queue; None when something stands in the way that must be tidied first."""
-    values = [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)]
+    values: list[Any] = [runner, terms.granted, terms.channel, str(settings.LIMITS.connected_within)]
     with one_statement(), prepared_cursor() as cursor:
         if terms.last_class is None:
             cursor.execute(CLAIM, values)

@@ -2,13 +2,15 @@
 --
 -- One step in the index for each version and language, however many jobs wait.
 CREATE OR REPLACE FUNCTION judge_waiting_needs(p_lane uuid) RETURNS TABLE (needs text, priority smallint, place bigint)
-LANGUAGE sql STABLE AS $$
-WITH RECURSIVE firsts AS (
-    (SELECT o.head_needs, o.head_priority, o.head_place FROM judging_thread o WHERE o.lane_id = p_lane AND o.claimable
-        ORDER BY o.head_needs, o.head_priority, o.head_place LIMIT 1)
-    UNION ALL
-    SELECT following.* FROM firsts, LATERAL (SELECT o.head_needs, o.head_priority, o.head_place FROM judging_thread o
-        WHERE o.lane_id = p_lane AND o.claimable AND o.head_needs > firsts.head_needs
-        ORDER BY o.head_needs, o.head_priority, o.head_place LIMIT 1) following)
-SELECT * FROM firsts
+LANGUAGE plpgsql STABLE ROWS 2 AS $$
+BEGIN
+    SELECT o.head_needs, o.head_priority, o.head_place INTO needs, priority, place FROM judging_thread o
+        WHERE o.lane_id = p_lane AND o.claimable ORDER BY o.head_needs, o.head_priority, o.head_place LIMIT 1;
+    WHILE FOUND LOOP
+        RETURN NEXT;
+        SELECT o.head_needs, o.head_priority, o.head_place INTO needs, priority, place FROM judging_thread o
+            WHERE o.lane_id = p_lane AND o.claimable AND o.head_needs > needs
+            ORDER BY o.head_needs, o.head_priority, o.head_place LIMIT 1;
+    END LOOP;
+END
 $$;

@@ -57,7 +57,7 @@ def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     tasks = list(assignments_of(contest).select_related("lane"))
     versions = _versions(tasks)
     waiting = heaps(task.lane_id for task in tasks)
-    is_running = has_started(contest, at=now) and not has_ended(contest, at=now)
+    is_running = has_started(contest, at=now) and not is_over(contest, at=now)
     found = [*_silent(contest, now), *blocked_matters(tasks, waiting, is_running=is_running), *holding_matters(waiting, now)]
     found += [*side_matters(contest, now), *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
     found += [

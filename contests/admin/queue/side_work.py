@@ -9,7 +9,7 @@ from django.conf import settings
 from django.db.models import F, Q, QuerySet
 from django.urls import reverse
 
-from contests.access import ended_now, has_ended
+from contests.access import ended_now, is_over
 from contests.importing.generating.status import generating_of
 from contests.models import Activity, Assignment
 from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
@@ -62,7 +62,7 @@ def _of_generating(problems: QuerySet[Assignment], now: datetime) -> Iterator[Tr
         if state is None or not state.needs_person:
             continue
         holds_rejudging = unopened.filter(submission__lane=task.lane_id).exists()
-        if holds_rejudging or not has_ended(contest, at=now):
+        if holds_rejudging or not is_over(contest, at=now):
             rest = f"{state.text} A rejudging waits for them." if holds_rejudging else state.text
             address = reverse("jury_problems", args=[contest.slug])
             yield Trouble(f"generating {task.id}", f"{task.slug} has no tests.", rest, Mend.CONTEST, address, contest, red=True)

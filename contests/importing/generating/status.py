@@ -88,7 +88,8 @@ def _of_run(run: GeneratorRun, job: Job | None, reasons: list[Why]) -> Generatin
         text = f"A runner generates test {progress[0]} of {progress[1]}." if progress else "A runner generates the tests."
         return Generating(GENERATING, text, job=job)
     if job and job.state == JobState.COMPLETED:
-        return Generating(GENERATING, why_tasks_wait() or "The generated tests are being stored.", job=job)
+        obstacle = why_tasks_wait()
+        return Generating(GENERATING, obstacle or "The generated tests are being stored.", job=job, is_blocked=bool(obstacle))
     return Generating(GENERATING, "The job has ended. Its outcome is shown in a few seconds.", job=job)
 
 
