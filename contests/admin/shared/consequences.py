@@ -59,8 +59,10 @@ def topics_of(plan: Plan) -> set[Topic]:
 
 
 def effects_on_parts(plan: Plan) -> Iterator[str]:
-    """Yield what follows for the parts, for a page that shows the contest's own times itself."""
+    """Yield what follows for the parts and the teams' own times, for a page that shows the contest's own times itself."""
     yield from _parts(plan)
+    yield from terms_of_late_work(plan)
+    yield from _windows(plan)
     if plan.freeze_meets_windows:
         yield FREEZE_IGNORES_WINDOWS
 

@@ -13,6 +13,7 @@ from contests.accounts.erasing import why_account_stays
 from contests.admin.shared.actions import Reason
 from contests.admin.shared.confirmation import Sworn
 from contests.models import Activity, Clarification
+from contests.site.wording import worded
 from contests.submissions.erase import with_practice
 from contests.submissions.remains import Remains, remains_of
 from judging.text import many
@@ -28,6 +29,8 @@ class Erasing(Sworn):
         numbers = self.row.submissions.existing().aggregate(count=Count("id"), judged=Count("verdict"))
         count, judged = numbers["count"], numbers["judged"]
         yield f"{many(count, 'submission')} {'is' if count == 1 else 'are'} deleted, {judged} of them with a verdict."
+        if isinstance(self.row, Activity) and self.row.personal_times.filter(started_at__isnull=False).exists():
+            yield worded("All teams can start their windows again.", self.row)
         published = publishing.newest(self.row if isinstance(self.row, Activity) else self.row.activity)
         if published is not None and count:
             yield f"The final results, number {published.number}, are superseded by this."
