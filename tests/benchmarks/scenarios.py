@@ -19,6 +19,7 @@ from tests.benchmarks.opening import opening
 from tests.benchmarks.overload import overload
 from tests.benchmarks.pages import pages
 from tests.benchmarks.pairs import pairs
+from tests.benchmarks.previews import large_previews, previews
 from tests.benchmarks.runs import runs
 from tests.benchmarks.scoreboard import scoreboard
 from tests.benchmarks.scratch import scratch_database
@@ -52,6 +53,8 @@ SCENARIOS = {
     "feeds": Scenario("a claim beside a hundred open event feeds of its contest, against the same alone", feeds),
     "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
+    "previews": Scenario("the question about a change in a class of three hundred, against the page Progress", previews),
+    "large-previews": Scenario("changes and their questions among ten thousand teams, beside submissions and claims", large_previews),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),
     "last-hour-2": Scenario("the same with two server processes", partial(last_hour, processes=2)),
     "overload": Scenario("submissions beside a thousand open pages, while the server has a tenth of a core", overload),
