@@ -7,16 +7,20 @@ from datetime import UTC, datetime
 
 from bs4 import BeautifulSoup, Tag
 from django.contrib.messages import get_messages
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
 from tests.support.open_forms import form_with, posted, values_in
 
-MOST_CONFIRMATIONS = 2
+MOST_CONFIRMATIONS = 3
 
 
 @dataclass
 class Outcome:
-    """`words` are what the dialog and the message after it said of this change. `promises` are those that knew what was typed."""
+    """`words` are what the dialog and the message after it said of this change. `promises` are those that knew what was typed.
+
+    `asked` is what it said before anything was saved, and `effects` is the list that was confirmed.
+    """
 
     is_saved: bool
     words: str = ""
@@ -24,6 +28,8 @@ class Outcome:
     errors: str = ""
     next_page: str = ""
     fields: Collection[str] = ()
+    asked: str = ""
+    effects: Collection[str] = ()
 
     def says(self, pattern: str) -> bool:
         return re.search(pattern, self.words) is not None
@@ -69,9 +75,8 @@ def take_messages(answer) -> str:
     return " ".join(map(str, get_messages(answer.wsgi_request)))
 
 
-def send(client: Client, address: str, typed: dict[str, object], *, having: str = "csrfmiddlewaretoken") -> Outcome:
-    """Send the form at this address. False unticks a box."""
-    form = form_with(page(client, address), having)
+def send(client: Client, address: str, form: Tag, typed: dict[str, object], *, having: str) -> Outcome:
+    """Send a form that was opened at this address. False unticks a box."""
     shown = form
     if typed and form.select_one("#consequences"):
         # A browser fetches them again with each key.
@@ -81,18 +86,31 @@ def send(client: Client, address: str, typed: dict[str, object], *, having: str 
     promises = [_said(shown, "#consequences") if typed else facts]
 
     sent = None
+    effects = [text_of(one) for one in form.select("#effects li")]
     for _ in range(1 + MOST_CONFIRMATIONS):
         values = values_in(form) | {"reason": "The jury decided so"} | typed
+        if "password" not in values_in(form):
+            values.pop("password", None)
         if values == sent:
             break  # It asks nothing new, so it refuses.
         sent = values
+        for value in values.values():
+            if isinstance(value, SimpleUploadedFile):
+                value.seek(0)
         answer = client.post(address, posted(values))
         if answer.status_code == 302:
+            asked = " ".join([facts, *promises, *effects])
             promises.append(_said(parsed(f"<p>{take_messages(answer)}</p>"), "p"))
             said = " ".join(dict.fromkeys(promises))
-            return Outcome(True, f"{facts} {said}", said, next_page=answer["Location"], fields=set(values_in(form)))
-        is_preview = address.endswith("/take-in/") and not values.get("sure")
+            return Outcome(
+                True, f"{facts} {said}", said, next_page=answer["Location"], fields=set(values_in(form)), asked=asked, effects=effects
+            )
+        is_preview = address.endswith(("/take-in/", "/import-package/")) and len(promises) == 1
         assert answer.status_code == 422 or (is_preview and answer.status_code == 200), f"{address} answers {answer.status_code}"
         form = form_with(answer.content.decode(), having)
+        if address.endswith("/import-package/"):
+            typed = {name: value for name, value in typed.items() if name != "file"}
+            facts = _said(form, ".az-effects")
         promises.append(_said(form, ".errornote, #consequences"))
+        effects = [text_of(one) for one in form.select("#effects li")]
     return Outcome(False, errors=_said(form, ".errornote, .errorlist") or text_of(form))

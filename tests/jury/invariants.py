@@ -109,7 +109,8 @@ def sees_no_problem_early(session: Session, team: str | None) -> None:
 def _expect_teams_page(session: Session, team: str) -> None:
     contest, times = session.contest, session.contest.times
     shown = parsed(re.search(r"<main.*</main>", page(session.browsers[team], f"/contests/{session.slug}"), re.DOTALL)[0])
-    named, letters = set(re.findall(r"Riddle (\w)", str(shown))), contest.letters_for(team, session.now)
+    named = {problem.letter for problem in contest.problems if f"Riddle {problem.name}" in str(shown)}
+    letters = contest.letters_for(team, session.now)
     session.expect(Rule.NO_PROBLEM_EARLY, named == letters, f"The page of {team} names {sorted(named)}, not {sorted(letters)}.")
     for number in re.findall(r"([\d.e+]*\d)(?= points| of \S+ points)", text_of(shown)):
         session.expect(Rule.ONE_FORMAT, POINTS.fullmatch(number), f"The page of {team} writes {number} points.")

@@ -20,9 +20,13 @@ class Version(NamedTuple):
 
 @dataclass
 class Problem:
+    """`name` is the letter that it had first, and stays in its title."""
+
     id: str
     letter: str
     part: str
+    name: str = ""
+    hides_output: bool = False
     points: float = 100
     versions: list[Version] = field(default_factory=list)
 
@@ -109,11 +113,14 @@ class Contest:
     hides_scoreboard: bool
     times: Timetable
     teams: dict[str, str] = field(default_factory=dict)
-    disqualified: set[str] = field(default_factory=set)
     problems: list[Problem] = field(default_factory=list)
     submissions: list[Submission] = field(default_factory=list)
     rejudgings: list[Rejudging] = field(default_factory=list)
     is_exam: bool = False
+
+    @property
+    def disqualified(self) -> set[str]:
+        return self.times.disqualified
 
     def letters_for(self, team: str | None, now: datetime) -> set[str]:
         """Return the problems that a team, or the public, may read."""

@@ -12,13 +12,12 @@ from tests.jury import dialogs
 from tests.jury.dialogs import typed_moment
 from tests.jury.model import Contest, Problem
 from tests.jury.packages import any_package, zipped
-from tests.jury.session import UUID, Session
+from tests.jury.session import PASSWORD, UUID, Session
 from tests.jury.steps.parts import add_part
 from tests.jury.timetable import MINUTE, Part, Timetable
 
 SCORING = {"icpc": "icpc", "olympiad": "subtasks", "class": "best"}
 TEAMS = ("Otters", "Ravens", "Voles")
-PASSWORD = "abcde-fghjk-mnpqr"
 
 
 def prepare(session: Session, kind: str) -> None:
@@ -41,8 +40,7 @@ def _create(session: Session, kind: str) -> None:
     made = session.do("contests/activity/add/", title="Cup", kind=kind, opens_at=typed_moment(start), length="10:00", freeze=200)
     session.slug = made.next_page.split("/")[-2]
     [session.id] = session.ids_on("", "activity")
-    settings = {"public": True, "scoreboard_hidden": hides_scoreboard}
-    assert dialogs.send(session.jury, f"/admin/contest/{session.slug}/settings/", settings, having="scoring").is_saved
+    session.do(f"contest/{session.slug}/settings/", public=True, scoreboard_hidden=hides_scoreboard)
 
     secret = create_key(Activity.objects.get(id=session.id), name="tool", role="admin")
     session.tool = Client(headers={"Authorization": "Basic " + base64.b64encode(f"tool:{secret}".encode()).decode()})
@@ -68,8 +66,9 @@ def _add_problem(session: Session, letter: str) -> None:
     file = SimpleUploadedFile(f"{letter}.zip", zipped(package, title=f"Riddle {letter}", edition=0))
     answer = session.jury.post(f"/admin/contest/{session.slug}/problems/add", {"package": file, "part": part})
     dialogs.take_messages(answer)
+    session.posted.add("jury_add")
     found = re.search(f"assignment/({UUID})/replace", session.jury_page(f"problems/{letter}/"))
-    problem = Problem(found[1], letter, part)
+    problem = Problem(found[1], letter, part, name=letter)
     problem.replace(package)
     session.contest.problems.append(problem)
 

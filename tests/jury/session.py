@@ -7,17 +7,29 @@ from enum import StrEnum
 from pathlib import Path
 from random import Random
 
+from bs4 import Tag
 from django.test import Client
+from django.urls import resolve
 
 from tests.factories import UserFactory, logged_in
 from tests.jury import dialogs
 from tests.jury.dialogs import Outcome, form_with, page, shown_moment, values_in
-from tests.jury.model import Contest
+from tests.jury.model import Contest, Problem
 from tests.jury.readings import length_of
 from tests.jury.runner import Runner
+from tests.jury.tabs import SHOW_STORED_VALUES, Tab, stored_values, typing_in
 from tests.jury.timetable import MINUTE, LateTerms, Part
+from tests.jury.unsaid import Change, observe
 
 UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
+PASSWORD = "abcde-fghjk-mnpqr"
+
+
+def field_in(address: str) -> str:
+    """Return a field by which the form at an address is told from others on its page."""
+    if address.endswith("/settings/"):
+        return "scoring"
+    return "form_token" if address.endswith(("/change/", "?edit", "round/add/")) else "csrfmiddlewaretoken"
 
 
 class Rule(StrEnum):
@@ -30,6 +42,8 @@ class Rule(StrEnum):
     PARTS_INSIDE = "no part lies outside the contest"
     WORDS_COME_TRUE = "the dialog's words come true"
     NOTHING_UNSAID = "the dialog says what follows"
+    ONLY_WHAT_WAS_TOUCHED = "no field changes that its user did not touch"
+    THE_PAGES_PROBLEM = "a program goes to the problem that its page showed"
     CHECKER_AGREES = "the checker agrees"
 
 
@@ -43,8 +57,16 @@ class Session:
     def __init__(self, seed: str, clock, folder) -> None:
         self.random, self.clock, self.folder = Random(seed), clock, folder
         self.now: datetime = clock.now()
-        self.jury = logged_in(UserFactory(superuser=True))
-        self.jury.cookies["time_zone"] = "UTC"
+        self.operators = [logged_in(UserFactory(superuser=True, password=PASSWORD)) for _ in range(2)]
+        for operator in self.operators:
+            operator.cookies["time_zone"] = "UTC"
+        self.jury = self.operators[0]
+        self.step = 0
+        self.tabs: dict[str, list[Tab]] = {}
+        self.problem_pages: dict[str, tuple[Problem, dict[str, object]]] = {}
+        self.change: Change | None = None
+        self.sent: set[str] = set()
+        self.posted: set[str] = set()
         self.public, self.tool = Client(), Client()
         self.browsers: dict[str, Client] = {}
         self.runner = Runner()
@@ -69,11 +91,50 @@ class Session:
 
     def ask(self, address: str, **typed: object) -> Outcome:
         """Work a dialog that may refuse."""
-        outcome = dialogs.send(self.jury, f"/admin/{address}", typed)
+        operator, path = self.random.choice(self.operators), f"/admin/{address}"
+        form = form_with(page(operator, path), field_in(address))
+        outcome = self._send_old_tab(address, form, typed) or dialogs.send(operator, path, form, typed, having=field_in(address))
+        self.note_post(path, outcome)
         if not outcome.is_saved:
             self.note(f"    refused: {outcome.errors}")
             self.tally["refusals"] += 1
         return outcome
+
+    def _send_old_tab(self, address: str, fresh: Tag, wanted: dict[str, object]) -> Outcome | None:
+        """Send the form that was opened at this address earlier, if there is one in which this can be typed."""
+        tab = self.tabs[address].pop(0) if self.tabs.get(address) else None
+        typed = typing_in(tab, fresh, wanted) if tab else None
+        if typed is None:
+            return None
+        self.note(f"    in the tab of step {tab.opened_in_step}, typing {typed}")
+        self.tally["old tabs"] += 1
+        path = f"/admin/{address}"
+        outcome = dialogs.send(tab.operator, path, tab.form, typed, having=field_in(address))
+        if address.endswith(SHOW_STORED_VALUES):
+            before, after = stored_values(fresh), stored_values(form_with(page(self.jury, path), field_in(address)))
+            changed = {
+                name: after.get(name) for name in (before.keys() | after.keys()) - wanted.keys() if before.get(name) != after.get(name)
+            }
+            self.expect(Rule.ONLY_WHAT_WAS_TOUCHED, not changed, f"Only {sorted(typed)} were typed, and these changed: {changed}.")
+        return outcome
+
+    def note_post(self, path: str, outcome: Outcome) -> None:
+        """Keep a request's route, and what its dialog said."""
+        self.posted.add(resolve(path.partition("?")[0]).url_name)
+        if self.change and outcome.is_saved:
+            self.change.outcomes.append(outcome)
+
+    def watch(self) -> None:
+        """Check that the dialogs since the last call named all that has changed. The model must know of it by now."""
+        if self.change:
+            unsaid = self.change.unsaid(self.contest, self.now)
+            self.expect(Rule.NOTHING_UNSAID, not unsaid, f"{' '.join(unsaid)} It said: {self.change.asked}")
+            self.tally["questions"] += bool(self.change.effects)
+        self.change = Change(observe(self.contest, self.now))
+
+    def has_row(self, address: str) -> bool:
+        """Return False if the address is that of a team which was erased."""
+        return "participant" not in address or any(team in address for team in self.contest.teams.values())
 
     def do(self, address: str, **typed: object) -> Outcome:
         """Work a dialog that has no reason to refuse."""

@@ -6,10 +6,11 @@ from tests.jury.invariants import check_all
 from tests.jury.opening import prepare
 from tests.jury.packages import Shape
 from tests.jury.session import Session
-from tests.jury.steps import editing, judging, late_work, parts, rulings, times
+from tests.jury.steps import editing, judging, late_work, open_pages, parts, removing, rulings, times
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
+LAST_STEPS = (removing.erase_team, removing.delete_all_submissions)
 
 
 def weights(session: Session) -> dict[Callable, float]:
@@ -52,18 +53,44 @@ def weights(session: Session) -> dict[Callable, float]:
         parts.start_window: 9 * bool(parts.waiting_windows(session)),
         parts.give_extra_time: 1.5 + 1.5 * is_over,
         late_work.set_late_terms: (2 if has_late_terms else 6) * has_points,
-        late_work.switch_exam: 1,
+        late_work.switch_exam: 1.5,
+        late_work.switch_scoreboard: 0.7,
+        late_work.switch_output: 0.7,
+        late_work.count_late: 1 * any(one.is_left_out_as_late for one in contest.submissions),
+        times.end_later_under_advanced: 0.5,
+        times.import_times: 1.5 * is_coming,
+        judging.pin_old_version: 0.7 * any(len(one.versions) > 1 for one in contest.problems),
+        judging.rejudge_at_once: 0.7 * has_work,
+        removing.remove_verdict: 0.7 * bool(removing.plainly_judged(session)),
+        removing.delete_submission: 0.5 * has_work,
+        open_pages.edit_in_old_tab: 3 * any(session.tabs.values()),
+        open_pages.swap_letters: 0.5 + 2 * bool(session.problem_pages),
     }
 
 
 def play(session: Session, kind: str, steps: int) -> None:
-    """A shorter play of the same seed is the beginning of a longer one."""
+    """A shorter play of the same seed is the beginning of a longer one, but for the last steps."""
     prepare(session, kind)
     for number in range(1, steps + 1):
         session.tick()
         choices = weights(session)
         [step] = [publish] if number % PUBLISH_EVERY == 0 else session.random.choices(list(choices), list(choices.values()))
-        session.diary.append(f"Step {number}")
-        step(session)
-        session.tally[step.__name__] += 1
-        check_all(session)
+        take_step(session, step)
+    for step in LAST_STEPS:
+        take_step(session, step)
+
+
+def take_step(session: Session, step: Callable[[Session], None]) -> None:
+    session.step += 1
+    session.diary.append(f"Step {session.step}")
+    # Pages stay open beside all steps, so that a short play has old ones too.
+    if session.random.random() < 0.2:
+        open_pages.open_tabs(session)
+    if session.random.random() < 0.4:
+        open_pages.open_problem_page(session)
+    session.change = None
+    session.watch()
+    step(session)
+    session.watch()
+    session.tally[step.__name__] += 1
+    check_all(session)

@@ -39,6 +39,7 @@ class Timetable:
     stops: list[tuple[datetime, datetime]] = field(default_factory=list)
     started: dict[tuple[str, str], datetime] = field(default_factory=dict)
     extra: dict[tuple[str, str | None], timedelta] = field(default_factory=dict)
+    disqualified: set[str] = field(default_factory=set)
 
     def opening(self, part: str) -> datetime:
         return max(self.parts[part].start or self.start, self.start)
@@ -92,7 +93,7 @@ class Timetable:
 
     def last_end(self, part: str) -> datetime:
         """Return when a part is over for everybody."""
-        return max([self.closing(None, part), *(self.closing(team, part) for team, _ in self.extra)])
+        return max([self.closing(None, part), *(self.closing(team, part) for team, _ in self.extra if team not in self.disqualified)])
 
     def shows(self, part: str, team: str | None, now: datetime) -> bool:
         """Return True if a team, or the public, may read a part's problems."""

@@ -1,6 +1,6 @@
 """The jury corrects a problem's text or one of its tests in the form for writing problems."""
 
-from tests.jury.dialogs import take_messages
+from tests.jury.dialogs import Outcome, take_messages
 from tests.jury.session import Rule, Session
 from tests.support.writing import Form
 
@@ -18,6 +18,7 @@ def edit_problem(session: Session) -> None:
         form.row(1, output=f"answer {edition}")
     session.note(f"Edit the text of {problem.letter}{' and an expected output' * changes_test}")
     said = take_messages(form.save())
+    session.note_post(form.address, Outcome(is_saved=True, words=said))
     problem.replace(problem.package)
 
     has_submissions = any(one.problem is problem for one in session.contest.submissions)

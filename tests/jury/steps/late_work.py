@@ -1,6 +1,5 @@
-"""Steps that set the terms of late work, and make the contest an exam."""
+"""Steps that set the terms of late work, and decide what teams may see."""
 
-from tests.jury import dialogs
 from tests.jury.promises import Change
 from tests.jury.session import Session
 from tests.jury.timetable import LateTerms
@@ -33,4 +32,26 @@ def switch_exam(session: Session) -> None:
     contest.is_exam = not contest.is_exam
     level = "exam" if contest.is_exam else "failed test"
     session.note(f"The level of feedback is now: {level}")
-    assert dialogs.send(session.jury, f"/admin/contest/{session.slug}/settings/", {"feedback": level}, having="scoring").is_saved
+    session.do(f"contest/{session.slug}/settings/", feedback=level)
+
+
+def switch_scoreboard(session: Session) -> None:
+    contest = session.contest
+    contest.hides_scoreboard = not contest.hides_scoreboard
+    session.note(f"The scoreboard is {'hidden' if contest.hides_scoreboard else 'shown'} now")
+    session.do(f"contest/{session.slug}/settings/", scoreboard_hidden=contest.hides_scoreboard)
+
+
+def switch_output(session: Session) -> None:
+    problem = session.random.choice(session.contest.problems)
+    button = "show-output" if problem.hides_output else "hide-output"
+    session.note(f"{problem.letter}: {button}")
+    session.do(f"contests/assignment/{problem.id}/{button}/")
+    problem.hides_output = not problem.hides_output
+
+
+def count_late(session: Session) -> None:
+    change = Change(session)
+    session.note("Count late submissions")
+    if change.ask(f"contests/activity/{session.id}/count-late/"):
+        change.follow_late_submissions(session.contest.times.parts, session.contest.teams, are_counted=True)

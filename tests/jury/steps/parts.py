@@ -6,7 +6,7 @@ from tests.jury.dialogs import typed_moment
 from tests.jury.promises import Change
 from tests.jury.session import Session
 from tests.jury.steps.times import typed_length
-from tests.jury.timetable import MINUTE, NO_TIME, Part
+from tests.jury.timetable import MINUTE, Part
 
 WINDOWS = [None, None, 50 * MINUTE, 120 * MINUTE]
 
@@ -27,10 +27,15 @@ def add_part(session: Session) -> None:
     deadline = random.choice([None, start + 180 * MINUTE])
     part = Part(f"Day {len(times.parts) + 1}", start, deadline, random.choice(WINDOWS))
     session.note(f"Add a part, {_described(part)}")
-    if change.ask(f"contests/activity/{session.id}/add-part/", **_typed(part)):
+    address, typed = f"contests/activity/{session.id}/add-part/", _typed(part)
+    if part.window is None and len(times.parts) > 1 and random.random() < 0.5:
+        address, typed = "contests/round/add/", typed | {"activity": session.id, "position": len(times.parts) + 1}
+    if change.ask(address, **typed):
         [key] = set(session.ids_on("problems/", "round")) - times.parts.keys()
         times.parts[key] = part
         session.read_times()
+        for team in session.contest.teams:
+            session.read_extra_time(team)
         _expect_saved(change, key, part)
         change.finish()
 
@@ -100,7 +105,7 @@ def give_extra_time(session: Session) -> None:
     if typed["from_now"]:
         change.expect("Whether the minutes count from now", end >= session.now + minutes * MINUTE, promised=True)
     else:
-        change.expect("The extra time", times.extra.get((team, part), NO_TIME), minutes * MINUTE)
+        change.expect("The extra time", {times.extra_of(team, key) for key in parts}, {minutes * MINUTE})
     if minutes and change.before.extra_of(team, parts[0]) != times.extra_of(team, parts[0]) and end <= session.now:
         change.expect_said("has passed|from now|does not change", f"The extra time of {team} is over already.")
     change.follow_late_submissions(parts, [team], are_counted=typed["count_late"])

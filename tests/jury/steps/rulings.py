@@ -1,6 +1,5 @@
 """Steps in which the jury changes what counts: verdicts by hand, points, the ranking's rule, and disqualifications."""
 
-from tests.jury import dialogs
 from tests.jury.model import Problem, Ruling
 from tests.jury.packages import Shape
 from tests.jury.session import Rule, Session
@@ -70,8 +69,7 @@ def change_scoring(session: Session) -> None:
     contest = session.contest
     contest.scoring = session.random.choice([one for one in ("subtasks", "best", "last") if one != contest.scoring])
     session.note(f"Settings: places are decided by {contest.scoring}")
-    address = f"/admin/contest/{session.slug}/settings/"
-    assert dialogs.send(session.jury, address, {"scoring": contest.scoring}, having="scoring").is_saved
+    session.do(f"contest/{session.slug}/settings/", scoring=contest.scoring)
 
 
 def disqualify_or_reinstate(session: Session) -> None:
@@ -80,4 +78,4 @@ def disqualify_or_reinstate(session: Session) -> None:
     button = "reinstate" if contest.disqualified else "disqualify"
     session.note(f"{button.capitalize()} {team}")
     session.do(f"contests/participant/{contest.teams[team]}/{button}/")
-    contest.disqualified ^= {team}
+    contest.disqualified.symmetric_difference_update({team})

@@ -2,10 +2,13 @@
 
 from datetime import timedelta
 
-from tests.jury.dialogs import typed_moment
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from tests.jury.dialogs import Outcome, typed_moment
 from tests.jury.promises import Change
-from tests.jury.session import Session
+from tests.jury.session import Rule, Session
 from tests.jury.timetable import MINUTE, NO_TIME
+from tests.support.zip_files import zip_file
 
 
 def typed_length(length: timedelta | None) -> str:
@@ -171,6 +174,38 @@ def take_interruption_back(session: Session) -> None:
 def reveal(session: Session) -> None:
     change = Change(session)
     session.note("Reveal the scoreboard")
+    if session.now >= max(map(session.contest.times.last_end, session.contest.times.parts)) and session.random.random() < 0.5:
+        _reveal_in_ceremony(session)
+        return
     if change.ask(f"contests/activity/{session.id}/reveal/"):
         change.expect("Whether the scoreboard is frozen", session.contest.times.is_frozen(session.now), promised=False)
         change.finish(reveals=True)
+
+
+def _reveal_in_ceremony(session: Session) -> None:
+    """The ceremony has shown every result before its last button."""
+    address = f"/admin/contest/{session.slug}/ceremony/"
+    answer = session.jury.post(f"{address}reveal", {"digest": session.jury.get(address)["Results-Digest"]})
+    session.note_post(f"{address}reveal", Outcome(answer.status_code == 200, asked="The freeze ends now"))
+    session.read_times()
+
+
+def end_later_under_advanced(session: Session) -> None:
+    times, change = session.contest.times, Change(session)
+    end = times.end + 30 * MINUTE
+    session.note(f"Under Advanced, the end is {end:%d %H:%M}")
+    if change.ask(f"contests/activity/{session.id}/change/", closes_at=typed_moment(end)):
+        change.expect("The end", times.end, end)
+        change.finish()
+
+
+def import_times(session: Session) -> None:
+    """Import a contest package that has nothing but a later start."""
+    times = session.contest.times
+    start = times.start + 45 * MINUTE
+    session.note(f"Import a package that starts at {start:%d %H:%M}")
+    settings = f"name: Cup\nstart_time: '{start.isoformat()}'\nduration: '{typed_length(times.end - times.start)}:00'\n"
+    file = SimpleUploadedFile("cup.zip", zip_file({"contest.yaml": settings}))
+    session.do(f"contests/activity/{session.id}/import-package/", file=file, background="")
+    session.read_times()
+    session.expect(Rule.WORDS_COME_TRUE, times.start == start, f"The contest starts at {times.start}.")
