@@ -50,9 +50,11 @@ def large_previews(address: str, size: Size) -> Iterator[Figure]:
     team = f"/admin/contests/participant/{contest.teams[0]}"
     problem = f"/admin/contests/assignment/{Assignment.objects.first().id}/adjust/"
     with _operator() as client:
+        harmless = {SETTINGS: {"title": "Larger"}, f"{team}/adjust/": {"seat": "1"}, problem: {"tries": 99, "letter": "Z"}}
+        saving = [partial(OpenForm(client, form).save, **typed) for form, typed in harmless.items()]
+        # The page Settings has ranked the contest, to show where the medals end.
         live.forget()
-        harmless = [(SETTINGS, {"title": "Larger"}), (f"{team}/adjust/", {"seat": "1"}), (problem, {"tries": 99, "letter": "Z"})]
-        spent = Spread.of([_milliseconds(partial(OpenForm(client, form).save, **typed)) for form, typed in harmless])
+        spent = Spread.of([_milliseconds(save) for save in saving])
         ranked = live.live_contest(contest.activity).size
         yield Figure("large-previews", "rows ranked by harmless changes", "ms", spent, None, ranked, most=0)
 
