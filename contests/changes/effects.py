@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum, auto
 
-from contests.changes import points, samples, secrets
+from contests.changes import points, secrets, versions
 from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, changed_deadlines, reached_by_extra_time
 from contests.changes.secrets import Secret
 from contests.changes.setup import Setup, read_setup
@@ -25,6 +25,7 @@ class Topic(Enum):
     DEADLINES = auto()
     OPENED_PROBLEMS = auto()
     REVEALED_RESULTS = auto()
+    TYPED_WORK = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -34,12 +35,14 @@ class Effects:
     contest: Activity
     teams: Sequence[points.TeamChange] = ()
     disclosures: Sequence[secrets.Disclosure] = ()
-    new_samples: Sequence[samples.NewSamples] = ()
+    new_samples: Sequence[versions.NewSamples] = ()
     deadlines: Sequence[DeadlineChange] = ()
     extra_time: Sequence[ReachedByExtraTime] = ()
+    typed_work: Sequence[str] = ()
+    """The letters of the problems whose text and tests were typed on the site, and are replaced."""
 
     def __bool__(self) -> bool:
-        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time))
+        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time, self.typed_work))
 
     @property
     def identity(self) -> object:
@@ -47,7 +50,7 @@ class Effects:
         teams = self.teams if len(self.teams) <= MOST_NAMED else sorted({cell.letter for team in self.teams for cell in team.cells})
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
-        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached
+        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached, self.typed_work
 
 
 def mark_of(effects: Sequence[Effects]) -> str:
@@ -67,11 +70,12 @@ class Trial:
     packages: dict[str, StoredFile]
     deadlines: Sequence[DeadlineChange]
     extra_time: Sequence[ReachedByExtraTime]
+    typed_work: Sequence[str]
 
     @property
     def is_harmless(self) -> bool:
         """Return True if it is known, without a ranking, that the change has no effects."""
-        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time))
+        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time, self.typed_work))
 
     @property
     def basis(self) -> object:
@@ -86,9 +90,10 @@ class Trial:
             self.after.contest,
             teams=points.changed_teams(self.before, self.after, self.work, now=self.now),
             disclosures=secrets.disclosures(self.after, self.openings),
-            new_samples=[one for one in samples.new_samples(self.before, self.packages) if one.letter in readable],
+            new_samples=[one for one in versions.new_samples(self.before, self.packages) if one.letter in readable],
             deadlines=self.deadlines,
             extra_time=self.extra_time,
+            typed_work=self.typed_work,
         )
 
 
@@ -105,9 +110,10 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
         now,
         work=points.read_changed_work(before, after, written),
         openings=[one for one in secrets.openings(before, after, now=now) if _topic_of(one.sight[1]) not in said],
-        packages=samples.read_new_packages(before, after),
+        packages=versions.read_new_packages(before, after),
         deadlines=[] if Topic.DEADLINES in said else list(changed_deadlines(before, after)),
         extra_time=list(reached_by_extra_time(before, after)),
+        typed_work=[] if Topic.TYPED_WORK in said else versions.replaced_typed_work(before, after),
     )
 
 

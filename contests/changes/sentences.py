@@ -36,6 +36,8 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
         yield _disclosure(disclosure, contest)
     for letter, tests in effects.new_samples:
         yield f"{_teams(contest).capitalize()} can then read {many(tests, 'secret test')} of problem {letter} among its samples."
+    for letter in effects.typed_work:
+        yield f"Problem {letter} was written or edited on this site. Its text and tests are replaced."
 
     ids = {one.team for one in effects.deadlines if one.team} | {one.team for one in effects.extra_time}
     names = {str(team): name for team, name in contest.participants.filter(id__in=ids).values_list("id", "name")}

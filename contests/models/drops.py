@@ -118,6 +118,7 @@ class DropCandidate(models.Model):
 
     Title, format, tests and seconds are filled only for a candidate in doubt. Its `reason` says why it would be refused.
     `overwrites_id` is the version that a director was asked about, because the candidate replaces work that was typed on the site.
+    `effects` are the sentences of the question about points and secrets. They name teams, so they go when the drop ends.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -138,6 +139,8 @@ class DropCandidate(models.Model):
     tests = models.PositiveIntegerField(default=0)
     seconds = models.FloatField(null=True)
     overwrites_id = models.UUIDField(null=True)
+    effects = ArrayField(models.TextField(), default=list)
+    effects_mark = models.TextField(default="")
 
     class Meta:
         default_permissions = ()
@@ -146,3 +149,8 @@ class DropCandidate(models.Model):
 
     def __str__(self) -> str:
         return self.name
+
+    @property
+    def is_guess(self) -> bool:
+        """Return False if its question is not how the file was read, but what it would do to the contest."""
+        return self.overwrites_id is None and not self.effects_mark

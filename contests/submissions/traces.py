@@ -13,7 +13,7 @@ from django.contrib.contenttypes.models import ContentType
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Model, Q, QuerySet
 
-from contests.models import FeedObject, Participant, ShadowObject
+from contests.models import DropCandidate, FeedObject, Participant, ShadowObject
 from contests.models.external_ids import GroupProfile
 from contests.models.shadow import ERASED_TEAMS
 from judging.models import Audit, Job, Rejudging, Submission
@@ -85,6 +85,9 @@ def remove_traces(teams: Collection[Participant]) -> None:
     replace(history, ("object_repr", "change_message"))
     replace(rejudgings, ("chosen", "reason"))
     replace(Audit.objects.filter(diverged__gt=0), ("words",))
+    # Such a drop asks anew when it is confirmed.
+    asking = DropCandidate.objects.filter(drop__contest__in=[team.activity_id for team in teams]).exclude(effects=[])
+    asking.update(effects=[], effects_mark="outdated")
     blank_history_of(teams)
     _remove_copies(teams, sent)
     _remove_affiliations(teams)

@@ -3,17 +3,20 @@
 import pytest
 from django.contrib.admin.models import LogEntry
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.management import call_command
 from django.db import connection
 
 from contests.changes import points
-from contests.models import Activity, ContestOptions
+from contests.models import Activity, ContestOptions, Drop, DropCandidate
 from contests.problems import hidden_output
+from contests.submissions.erase import erase_participant
 from judging.models import Job, LedgerRecord
 from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
 from tests.support.contests import operator_with
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, told
+from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -199,3 +202,61 @@ def test_an_edit_that_makes_a_secret_test_a_sample_asks(lesson, teacher):
     assert problem().problem.versions.count() == 1
     form.save()
     assert problem().problem.versions.count() == 2
+
+
+def replace_zip(teacher, **package):
+    assert OpenForm(teacher, dialog(problem(), "replace")).send(package=SimpleUploadedFile("new.zip", echo_package(**package)))
+    run_tasks()
+
+
+def asked_about_zip(teacher):
+    return texts(teacher.get("/admin/contest/cup/problems/A/"), ".az-question li")
+
+
+def confirm_zip(teacher):
+    teacher.post(f"/admin/contest/cup/drops/{Drop.objects.get().id}/confirm", {"candidate": "0"})
+    run_tasks()
+
+
+def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, teacher):
+    judged(lesson, lesson.otters)
+
+    replace_zip(teacher, points=60)
+
+    assert asked_about_zip(teacher)[1:] == ["Otters: A from 100 points to 60 points."]
+    judged(lesson, lesson.ravens)
+    confirm_zip(teacher)
+    assert (len(asked_about_zip(teacher)), points_of(lesson.otters)) == (3, 100)
+    confirm_zip(teacher)
+    assert points_of(lesson.otters) == 60
+    assert not DropCandidate.objects.exclude(effects=[]).exists()
+
+
+def test_a_waiting_question_keeps_no_erased_name(lesson, teacher):
+    judged(lesson, lesson.otters)
+    judged(lesson, lesson.ravens)
+    replace_zip(teacher, points=60)
+
+    erase_participant(lesson.otters.id, by="user:1", reason="Asked for")
+
+    assert DropCandidate.objects.get().effects == []
+    confirm_zip(teacher)
+    assert asked_about_zip(teacher)[1:] == ["Ravens: A from 100 points to 60 points."]
+
+
+def test_a_new_version_in_the_library_asks_about_typed_work(lesson, teacher):
+    Form(teacher, "/admin/contest/cup/problems/A/edit").fill(text="Print it again.").save()
+    form = OpenForm(teacher, dialog(problem().problem, "publish"))
+
+    assert not form.send(package=SimpleUploadedFile("echo.zip", echo_package()))
+    assert form.effects == ["Problem A was written or edited on this site. Its text and tests are replaced."]
+
+
+def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsys):
+    judged(lesson, lesson.otters)
+    (tmp_path / "echo.zip").write_bytes(echo_package(points=60))
+
+    call_command("import_problems", "cup", tmp_path / "echo.zip", "--after-start")
+
+    assert "Otters: A from 100 points to 60 points." in capsys.readouterr().out
+    assert points_of(lesson.otters) == 60

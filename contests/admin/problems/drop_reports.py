@@ -62,8 +62,8 @@ class DropReport:
 
     @property
     def has_guessed(self) -> bool:
-        """Return False if it asks only about work that was typed on the site."""
-        return any(guess.overwrites_id is None for guess in self.guesses)
+        """Return False if it asks only about typed work, points or secrets."""
+        return any(guess.is_guess for guess in self.guesses)
 
     @property
     def preview_address(self) -> str:

@@ -26,8 +26,8 @@ def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFil
     if drop.state == DropState.ASKING:
         if not in_background:
             raise PackageRefused(f"Assize had to guess what {name} holds. Confirm its reading on the page of problem {problem.slug}.")
-        is_guess = drop.candidates.filter(state=CandidateState.UNCONFIRMED, overwrites_id=None).exists()
-        why = f"Assize had to guess what {name} holds." if is_guess else f"{name} would replace work that was done on this site."
+        is_guess = any(one.is_guess for one in drop.candidates.filter(state=CandidateState.UNCONFIRMED))
+        why = f"Assize had to guess what {name} holds." if is_guess else f"{name} would change more than the package."
         return f"{why} Problem {problem.slug} keeps its package until you confirm on its page."
     # The dialog tells the result, so the pages need not.
     result = drop.candidates.last()

@@ -10,6 +10,9 @@ from django.contrib.auth.models import User
 from django.db.models import F
 
 from contests.access import has_started
+from contests.changes.effects import Topic
+from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
+from contests.changes.sentences import sentences_of
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.problems.adding import (
@@ -45,7 +48,7 @@ CANDIDATE_STATES = {
 def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False) -> None:
     """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal.
 
-    A program that waits for the import also gets the guesses that 0.3.0 made without asking, and is not asked about typed work.
+    A program that waits for the import also gets the guesses that 0.3.0 made without asking, and is asked nothing else.
     """
     search = Search()
     with search.readings_of(upload, name=drop.name) as readings:
@@ -149,10 +152,23 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
         if found is None:
             raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
         prepared = prepare_limited(found)
-        with adding_transaction():
-            row = states.lock_running(drop)
-            if _is_waiting(candidate) and not (asks and _ask_about_typed_work(row, candidate, prepared)):
-                _add(row, candidate, prepared)
+
+        def write() -> None:
+            # A drop asks about typed work by itself, because the limits in a contest's list can replace some too.
+            current_attempt().said.add(Topic.TYPED_WORK)
+            with adding_transaction():
+                row = states.lock_running(drop)
+                if _is_waiting(candidate) and not (asks and _ask_about_typed_work(row, candidate, prepared)):
+                    _add(row, candidate, prepared)
+
+        # A new problem has no effects, and a contest can have hundreds.
+        may_have_effects = asks and _replaced_by(drop, prepared) is not None
+        make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
+    except EffectsUnconfirmed as question:
+        sentences = [sentence for effects in question.effects for sentence in sentences_of(effects)]
+        with one_transaction():
+            states.lock_running(drop)
+            _ask(candidate, prepared, effects=_storable(sentences), effects_mark=question.mark, doubt="", is_ticked=True)
     except (StorageBusy, StorageUnavailable):
         raise
     except Refusal as refusal:
@@ -175,18 +191,18 @@ def _ask_about_typed_work(drop: Drop, candidate: DropCandidate, prepared: Prepar
     loss = typed_work_lost(problem, prepared)
     if not loss:
         return False
-    facts = prepared.package.facts
-    DropCandidate.objects.filter(id=candidate.id).update(
-        state=CandidateState.UNCONFIRMED,
-        overwrites_id=version.id,
-        doubt=storable(loss),
-        is_ticked=False,
-        title=storable(prepared.package.title),
-        tests=facts.tests if facts else 0,
-    )
-    # A confirmation counts it again.
-    Drop.objects.filter(id=drop.id).update(total=F("total") - 1)
+    _ask(candidate, prepared, overwrites_id=version.id, doubt=storable(loss), is_ticked=False)
     return True
+
+
+def _ask(candidate: DropCandidate, prepared: PreparedPackage, **question: object) -> None:
+    """Make a question of a candidate that waits. The caller holds the drop's lock."""
+    facts = prepared.package.facts
+    described = {"title": storable(prepared.package.title), "tests": facts.tests if facts else 0}
+    waiting = DropCandidate.objects.filter(id=candidate.id, state=CandidateState.WAITING)
+    if waiting.update(state=CandidateState.UNCONFIRMED, **described, **question):
+        # A confirmation counts it again.
+        Drop.objects.filter(id=candidate.drop_id).update(total=F("total") - 1)
 
 
 def _replaced_by(drop: Drop, prepared: PreparedPackage) -> Assignment | None:

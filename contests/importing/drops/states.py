@@ -37,6 +37,7 @@ def lock_running(drop: Drop) -> Drop:
 def end(drop: Drop, state: DropState) -> None:
     """End a locked drop, in the caller's transaction. Call `release` after that."""
     drop.candidates.filter(state__in=UNDECIDED).update(state=CandidateState.LEFT_OUT)
+    drop.candidates.exclude(effects=[]).update(effects=[])
     Drop.objects.filter(id=drop.id).update(state=state, upload=None, ended_at=Clock())
 
 

@@ -8,6 +8,8 @@ from enum import StrEnum
 from django.db import IntegrityError
 
 from contests.access import has_started
+from contests.changes.path import find_effects, make_change
+from contests.changes.sentences import sentences_of
 from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found
@@ -51,6 +53,8 @@ class Outcome:
     state: State
     task: Assignment | None = None
     reason: str = ""
+    effects: tuple[str, ...] = ()
+    """What it has done to points, secrets and typed work."""
 
     def __str__(self) -> str:
         return f"{self.task.slug} {self.task.problem.title}" if self.task else self.name
@@ -95,11 +99,18 @@ def drop(
 def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | None) -> Outcome:
     try:
         prepared = prepare_limited(found)
-        with adding_transaction():
-            state, task = use_prepared(contest, prepared, after_start=after_start, part=part)
+
+        def write() -> tuple[State, Assignment]:
+            with adding_transaction():
+                return use_prepared(contest, prepared, after_start=after_start, part=part)
+
+        replaces = packages.from_file(contest, prepared.file.name) is not None
+        effects = find_effects([contest.id], write) if replaces else []
+        state, task = make_change([contest.id], write)
     except Refusal as refusal:
         return Outcome(label_of(found), State.REFUSED, reason=refusal.detail)
-    return Outcome(label_of(found), state, task, reason=found.doubt)
+    sentences = tuple(sentence for one in effects for sentence in sentences_of(one))
+    return Outcome(label_of(found), state, task, reason=found.doubt, effects=sentences)
 
 
 def label_of(found: Found) -> str:

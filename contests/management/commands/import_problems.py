@@ -54,7 +54,7 @@ class Command(BaseCommand):
     def _report(self, outcome: Outcome) -> State:
         self.stdout.write(f"{outcome.state}: {outcome}{outcome.reason and ': '}{outcome.reason}")
         if outcome.task and outcome.state is not State.UNCHANGED:
-            for line in _follow_up(outcome.task):
+            for line in (*outcome.effects, *_follow_up(outcome.task)):
                 self.stdout.write(f"  {line}")
         return outcome.state
 

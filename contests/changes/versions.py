@@ -1,11 +1,13 @@
-"""Which secret tests a new package turns into samples."""
+"""What another version of a problem does besides its points: it can show secret tests, and replace what was typed."""
 
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 from typing import NamedTuple
+from uuid import UUID
 from zipfile import ZipInfo
 
 from contests.changes.setup import Setup
+from contests.models import VersionOrigin
 from judging.files import open_file
 from judging.models import StoredFile, present_versions
 from runners.agent.packages.zip_reader import BadArchive, open_archive
@@ -23,8 +25,20 @@ class NewSamples(NamedTuple):
 
 def read_new_packages(before: Setup, after: Setup) -> dict[str, StoredFile]:
     """Return by lane the packages of the versions that a change brings."""
-    lanes = [lane for lane, old in before.versions.items() if after.versions.get(lane, old).id != old.id]
-    return _packages(after, lanes)
+    return _packages(after, _with_other_version(before, after))
+
+
+def replaced_typed_work(before: Setup, after: Setup) -> list[str]:
+    """Return the letters of the problems whose version was written or edited on the site, and gives way to one that was not."""
+    lanes = _with_other_version(before, after)
+    ids = [setup.versions[lane].id for setup in (before, after) for lane in lanes]
+    found = VersionOrigin.objects.filter(version__in=[UUID(one) for one in ids if one], is_typed=True).values_list("version", flat=True)
+    typed = set(map(str, found))
+    return [after.problems[lane].slug for lane in lanes if before.versions[lane].id in typed and after.versions[lane].id not in typed]
+
+
+def _with_other_version(before: Setup, after: Setup) -> list[str]:
+    return [lane for lane, old in before.versions.items() if after.versions.get(lane, old).id != old.id]
 
 
 def new_samples(before: Setup, packages: dict[str, StoredFile]) -> Iterator[NewSamples]:
