@@ -18,7 +18,7 @@ from contests.similarity.scores import DEFAULT_MIN_SCORE, MAX_PROGRAMS, Pair, co
 from contests.similarity.tokens import NotComparable, Token, tokens_of
 from contests.tasks import Queue, task
 from judging.errors import Unprocessable
-from judging.models.present import ProblemVersion
+from judging.models import ProblemVersion
 from runners.database import database_now
 
 MAX_PAIRS = 1000

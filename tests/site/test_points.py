@@ -3,9 +3,11 @@
 import csv
 import io
 import json
+from importlib import import_module
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
+from django.db import connection
 from django.test import Client
 
 from contests import publishing
@@ -162,15 +164,18 @@ def test_an_upgrade_names_who_had_a_hundred_points_for_one_and_published_results
     olympiad = Olympiad(with_subtasks(small=1))
     FactsSupplement.objects.all().delete()
     olympiad.scores(olympiad.otters, 1, most=1)
+    olympiad.scores(olympiad.voles, 0, most=1)
     Activity.objects.update(public=True, closes_at=database_now())
     old = publishing.publish(olympiad.contest.id, by="user:1", reason="Final", despite=[publishing.Override.OPEN])
-    PointsCorrection.objects.create(assignment=olympiad.problem, changes=[], awaits_one_point=True)
+    PointsCorrection.objects.create(assignment=olympiad.problem, changes=[{"team": str(olympiad.voles.id), "before": 7, "after": 0}])
+    with connection.cursor() as cursor:
+        cursor.execute(import_module("contests.migrations.0036_one_point").MARK_PROBLEMS)
     assert olympiad.points["Otters"] == 100
 
     fill_missing_facts()
 
     assert compare_points() == [olympiad.contest]
-    assert "The upgrade corrected points on A. Otters from 100 to 1. Its package gives 1 point" in olympiad.overview
+    assert "The upgrade corrected points on A. Otters from 100 to 1, Voles from 7 to 0. Its package gives 1 point" in olympiad.overview
     assert publishing.superseded(old) == ""
     new = publishing.publish(olympiad.contest.id, by="user:1", reason="Corrected", despite=[publishing.Override.OPEN])
     export = tmp_path / "ledger.jsonl"

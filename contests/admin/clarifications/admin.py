@@ -110,8 +110,8 @@ class ChangeCategory(Dialog):
             present = present_letters(self.data.get("letters", ""), problems).get(chosen, chosen)
             if present is None:
                 self.fields["category"].error_messages["required"] = "That problem is no longer there."
-            self.data = self.data.copy()  # type: ignore[attr-defined]
-            self.data.update({"category": present or "", "letters": self.initial["letters"]})  # type: ignore[attr-defined]
+            self.data = self.data.copy()
+            self.data.update({"category": present or "", "letters": self.initial["letters"]})
         reads_titles = may(self.request.user, JURY)
         choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
         self.fields["category"].choices = choices  # type: ignore[attr-defined]
