@@ -32,10 +32,13 @@ class Grade(NamedTuple):
     points: float | None = None
     minutes: int | None = None
 
-    @property
-    def merit(self) -> tuple[bool, float, int]:
-        """Return what is greater for a better grade."""
-        return self != NO_GRADE, self.points or 0, -(self.minutes or 0)
+    def is_worse_than(self, other: "Grade") -> bool:
+        """Points cannot be compared with a solved problem, so another way of deciding places is a loss only where nothing is left."""
+        if NO_GRADE in (self, other):
+            return (self.points or 0) < 0 if other == NO_GRADE else self == NO_GRADE
+        if self.points is not None and other.points is not None and self.points != other.points:
+            return self.points < other.points
+        return self.minutes is not None and other.minutes is not None and self.minutes > other.minutes
 
 
 NO_GRADE = Grade()
@@ -58,7 +61,7 @@ class TeamChange(NamedTuple):
 
     @property
     def loses(self) -> bool:
-        return any(cell.after.merit < cell.before.merit for cell in self.cells)
+        return any(cell.after.is_worse_than(cell.before) for cell in self.cells)
 
 
 @dataclass(frozen=True, slots=True)

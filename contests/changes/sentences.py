@@ -94,10 +94,16 @@ def _extra_time(reached: ReachedByExtraTime, names: Mapping[str, str]) -> str:
 
 
 def _summary(teams: Sequence[TeamChange], contest: Activity) -> str:
-    what = "points" if contest.scoring in POINTS else "results"
-    losers = sum(team.loses for team in teams)
-    worse = f", and get worse for {losers}" if losers else ""
-    return f"The {what} of {many(len(teams), _team_word(contest))} change{worse}."
+    has_points, losers = contest.scoring in POINTS, sum(team.loses for team in teams)
+    all_of_them = many(len(teams), _team_word(contest))
+    if has_points:
+        loss = "loses points" if losers == 1 else "lose points"
+    else:
+        loss = "gets a worse result" if losers == 1 else "get worse results"
+    if losers == len(teams):
+        return f"{all_of_them} {loss}."
+    changed = f"The {'points' if has_points else 'results'} of {all_of_them} change"
+    return f"{changed}, and {losers} of them {loss}." if losers else f"{changed}."
 
 
 def _team(team: TeamChange, contest: Activity) -> str:

@@ -146,7 +146,7 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
     dialog = asked(director, "Extra time")
     dialog.get_by_label("Extra minutes").fill("60")
     answer(dialog, "Save")
-    told(director, "Raven has 60 extra minutes.")
+    told(director, "Raven has 60 extra minutes in each part.")
 
     start_window(otter)
     assert "40 of 100 points" in solve(otter, "A", 40, 0)

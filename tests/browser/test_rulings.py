@@ -32,6 +32,7 @@ def test_an_appeal_changes_the_winner(cup, visit, log_in, shoot, monkeypatch):
 
     page.get_by_role("button", name="Set verdict").click()
     page.get_by_role("combobox", name="Verdict").select_option("Accepted")
+    confirm(page, "Set it", "Ravens: A from 40 points to 100 points.")
     confirm(page, "Set it", "Verdict set by hand")
     page.goto(f"/admin/contest/cup/teams/{cup.otters.id}/")
     page.get_by_role("button", name="Disqualify").click()

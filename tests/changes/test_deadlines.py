@@ -112,3 +112,16 @@ def test_a_late_pupil_reads_when_the_next_deduction_begins(lesson, teacher, cloc
     assert attributes(page, ".late-terms time", "data-time")[0] == (week().closes_at + 24 * HOUR).isoformat()
     clock.forward(days=1)
     assert "The next late day begins" not in words(pupil.get("/contests/cup"))
+
+
+def test_the_overview_names_minutes_that_an_earlier_release_let_spread(lesson, teacher):
+    PersonalTime.objects.create(activity=lesson.activity, team=lesson.otters, extra_minutes=2880)
+    Round.objects.create(activity=lesson.activity, position=2, title="Exam", closes_at=database_now() + 2 * HOUR)
+    give(teacher, lesson.ravens, 15, part="")
+
+    overview = words(teacher.get("/admin/contest/cup/"))
+
+    assert "Otters has 2880 extra minutes in each part. They were given while there was only one." in overview.replace(",", "")
+    assert "Ravens has 15" not in overview
+    give(teacher, lesson.otters, 0, part=week(2).id)
+    assert "while there was only one" not in words(teacher.get("/admin/contest/cup/"))

@@ -33,7 +33,7 @@ def test_new_points_are_named_first_and_the_question_leaves_no_trace(lesson, tea
 
     assert not form.send(points=40)
 
-    assert form.effects == ["The points of 1 pupil change, and get worse for 1.", "Otters: A from 100 points to 40 points."]
+    assert form.effects == ["1 pupil loses points.", "Otters: A from 100 points to 40 points."]
     assert (points_of(lesson.otters), LedgerRecord.objects.count(), LogEntry.objects.count()) == (100, records, 0)
     assert told(teacher) == []
     assert form.send()
@@ -130,7 +130,7 @@ def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
     form = OpenForm(operator_with("contests.view_assignment", "contests.change_assignment"), dialog(problem(), "adjust"))
 
     assert not form.send(points=40)
-    assert form.effects == ["The points of 1 pupil change, and get worse for 1."]
+    assert form.effects == ["1 pupil loses points."]
 
 
 def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
@@ -142,6 +142,7 @@ def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     publishing = OpenForm(teacher, dialog(problem().problem, "publish"))
     assert not publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
     assert publishing.effects[1:] == ["Otters: A from 100 points to 60 points."]
+    assert not OpenForm(teacher, publishing.address).send(**publishing.values)
     assert publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
 
     pinning = OpenForm(teacher, f"{dialog(problem(), 'change')}?edit")

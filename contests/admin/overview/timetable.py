@@ -3,6 +3,7 @@
 from collections.abc import Iterator
 from datetime import datetime
 
+from django.db.models import Max, Min, Subquery
 from django.urls import reverse
 
 from contests.access import has_ended
@@ -14,6 +15,10 @@ from contests.schedule import store
 from contests.schedule.consequences import could_count
 from contests.schedule.plan import parts_outside
 from contests.schedule.values import PartTimes, Schedule
+from judging.models import LedgerRecord
+from judging.text import many
+
+SEVERAL = 2
 
 
 def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
@@ -37,6 +42,7 @@ def timetable_matters(contest: Activity, now: datetime) -> Iterator[Line]:
             permission="contests.change_round",
         )
     yield from _disqualified_with_time(contest, schedule, now)
+    yield from _minutes_that_spread(contest, schedule, now)
     if late := could_count(schedule, store.submissions_of(contest, schedule, only_late=True)):
         yield Line(
             matter="late before deadline",
@@ -64,6 +70,28 @@ def _disqualified_with_time(contest: Activity, schedule: Schedule, now: datetime
             address=reverse("jury_team", args=[contest.slug, team.id]),
             red=False,
             icon="more_time",
+        )
+
+
+def _minutes_that_spread(contest: Activity, schedule: Schedule, now: datetime) -> Iterator[Line]:
+    """Yield the teams who got extra time while there was one part. Up to 0.3.1, it then held in each part that was added."""
+    has_minutes_in_each = any(part is None for _, part in schedule.extra_minutes)
+    if len(schedule.parts) < SEVERAL or not has_minutes_in_each or schedule.timetable().is_over(at=now):
+        return
+    records = LedgerRecord.objects.filter(thread=contest.id).values("job")
+    added = records.filter(job__in=[part.id for part in schedule.parts]).annotate(first=Min("n")).order_by("first")
+    second_part = added.values_list("first", flat=True)[1:SEVERAL]
+    given_earlier = records.annotate(last=Max("n")).filter(last__lt=Subquery(second_part)).values("job")
+    for own in contest.personal_times.filter(round=None, extra_minutes__gt=0, id__in=given_earlier).select_related("team"):
+        yield Line(
+            matter=f"minutes in each part {own.team_id}",
+            bold=f"{own.team.name} has {many(own.extra_minutes, 'extra minute')} in each part.",
+            rest="They were given while there was only one. Give 0 in the parts for which they were not meant.",
+            button="Extra time",
+            address=reverse("admin:contests_participant_extra_time", args=[own.team_id]),
+            red=False,
+            icon="more_time",
+            permission="contests.change_participant",
         )
 
 

@@ -55,11 +55,13 @@ class NewVersion(Reason):
     image = forms.FileField(
         label="Judge image",
         required=False,
-        widget=UnfoldAdminFileFieldWidget,
+        widget=UnfoldAdminFileFieldWidget({"hx-preserve": True}),
         help_text="The container image that judges the problem, as podman save or docker save writes it. Without a file, the image stays.",
     )
     props = JsonField(label="Properties (props)", help_text="A JSON object that every runner gets with a submission, or nothing.")
     anyway = forms.BooleanField(label="Keep it all the same", required=False, widget=UnfoldBooleanSwitchWidget)
+    had_package = forms.BooleanField(required=False, widget=forms.HiddenInput)
+    """Set when the dialog comes back. A browser without our script has lost the file by then."""
     field_order = ("package", "image", "props", "reason", "anyway")
     facts: PackageFacts | None = None
     notes: tuple[str, ...] = ()
@@ -93,6 +95,10 @@ class NewVersion(Reason):
         said["notes"] = ()
         said["facts"] = None
         package = said.get("package")
+        if said.get("had_package") and package is None and "package" not in self.errors:
+            self.add_error("package", "Choose the ZIP file again.")
+        self.data = self.data.copy()
+        self.data["had_package"] = package is not None
         if package is not None and not said.get("anyway"):
             for words in self._faults(package):
                 self.add_error("package", words)

@@ -12,6 +12,7 @@ from contests.admin.shared.actions import Reason, Said
 from contests.admin.shared.part_field import PartField
 from contests.admin.shared.time_change import TimeChange, switch
 from contests.models import Activity, Participant
+from contests.models.options import is_class
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES, GiveExtraTime
 from contests.schedule.values import Change
 from contests.standings.compute import MINUTE
@@ -39,7 +40,9 @@ class ExtraTimeForm(TimeChange, Reason):
         self.has_parts = len(parts) > 1
         if self.has_parts:
             self.fields["part"] = PartField(parts, required=False, empty_label="Each part, also those that are added later")
-            self.initial["part"] = nearest.id if (nearest := self._nearest_part()) else None
+        # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
+        if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
+            self.initial["part"] = nearest.id
         self.order_fields(["minutes", "from_now", "part"])
 
     @property

@@ -85,6 +85,14 @@
   }
   document.addEventListener("htmx:afterSwap", (event) => event.detail.target?.classList.remove("az-stale"));
 
+  // A file stays chosen when its dialog comes back, but the box beside it is new.
+  document.addEventListener("htmx:afterSettle", () => {
+    for (const field of document.querySelectorAll("input[type=file][hx-preserve]")) {
+      const box = field.closest("label")?.querySelector("input[type=text]");
+      if (box && field.files.length) box.value = field.files[0].name;
+    }
+  });
+
   // A part that keeps itself fresh must not take the focus from whoever walks through its links by keyboard.
   let walked = null;
   const linksTo = (part, address) => [...(part?.querySelectorAll("a[href]") ?? [])].filter((link) => link.getAttribute("href") === address);
