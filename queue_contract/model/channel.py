@@ -117,7 +117,7 @@ class Channel(Holders):
             if row.in_hand(of):
                 row.kept = error
                 row.end("failed", error)
-            elif row.may_override(of) and not row.kept:
+            elif row.may_override(of) and not row.kept and not self.store.submissions[row.submission].deleted:
                 row.kept = error
 
     def abandon(self, job, runner, token) -> None:

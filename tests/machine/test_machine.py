@@ -11,6 +11,7 @@ from hypothesis.stateful import run_state_machine_as_test
 from judging.queue import reap
 from tests.machine.needs_rules import NeedsMachine
 from tests.machine.rules import QueueMachine
+from tests.machine.twins import Twins
 
 pytestmark = pytest.mark.slow
 STEPS = {QueueMachine: 80, NeedsMachine: 50}
@@ -55,3 +56,18 @@ def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(on_da
             state.both_stand_the_same()
     finally:
         state.teardown()
+
+
+def test_neither_keeps_the_error_of_a_lost_run_whose_submission_was_withdrawn(still_clock):
+    twins = Twins(still_clock)
+    twins.do("submit", twins.make("lane", cap=1))
+    held = twins.do("claim_on_channel", twins.make("runner"))
+    twins.do("start", held.job, held.token)
+    twins.forward(120)
+    twins.do("sweep")
+    twins.do("delete", held.submission)
+
+    twins.do("fail", held.job, held.runner, held.token, error="too late")
+
+    twins.compare()
+    assert twins.do("run", held.job).kept == ""
