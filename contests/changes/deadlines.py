@@ -24,6 +24,14 @@ class DeadlineChange(NamedTuple):
     after: Deadline
 
 
+class Reopening(NamedTuple):
+    """A part was over for everybody, and is no longer, because a team with time left can submit again."""
+
+    team: str
+    part: Part
+    until: datetime | None
+
+
 class ReachedByExtraTime(NamedTuple):
     """A team's extra time, which was given earlier, holds for a new part, or for the problem `letter` that moves into a part."""
 
@@ -44,6 +52,17 @@ def changed_deadlines(before: Setup, after: Setup) -> Iterator[DeadlineChange]:
             deadline = _deadline(new, part, team)
             if (team is None or has_own) and deadline != _deadline(old, old_parts[part.id], team):
                 yield DeadlineChange(team, part, deadline)
+
+
+def reopenings(before: Setup, after: Setup, *, now: datetime) -> Iterator[Reopening]:
+    """Yield what a reinstatement opens again. The team may have read the results meanwhile."""
+    old, new = before.timetable, after.timetable
+    over = {part.id for part in old.parts if not part.is_cancelled and old.is_over(part, at=now)}
+    for team in sorted(old.disqualified - new.disqualified):
+        for part in (part for part in new.parts if part.id in over):
+            window = new.counting_window(part, team)
+            if new.extra(part, team) and not window.has_ended(now):
+                yield Reopening(team, part, window.end)
 
 
 def reached_by_extra_time(before: Setup, after: Setup) -> Iterator[ReachedByExtraTime]:

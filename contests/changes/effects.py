@@ -7,7 +7,7 @@ from datetime import datetime
 from enum import Enum, auto
 
 from contests.changes import points, secrets, versions
-from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, changed_deadlines, reached_by_extra_time
+from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening, changed_deadlines, reached_by_extra_time, reopenings
 from contests.changes.secrets import Secret
 from contests.changes.setup import Setup, read_setup
 from contests.models import Activity
@@ -17,6 +17,8 @@ from runners.database import database_now
 
 MOST_NAMED = 300
 """More teams than these are counted. Their points are no part of the mark: in a large contest that runs, it would never hold."""
+FEW_TEAMS = 5
+"""Beyond these, the mark leaves out other minutes for a solved problem. An interruption changes those of every new solution."""
 
 
 class Topic(Enum):
@@ -38,19 +40,24 @@ class Effects:
     new_samples: Sequence[versions.NewSamples] = ()
     deadlines: Sequence[DeadlineChange] = ()
     extra_time: Sequence[ReachedByExtraTime] = ()
+    reopenings: Sequence[Reopening] = ()
     typed_work: Sequence[str] = ()
     """The letters of the problems whose text and tests were typed on the site, and are replaced."""
 
     def __bool__(self) -> bool:
-        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time, self.typed_work))
+        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time, self.reopenings, self.typed_work))
 
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
-        teams = self.teams if len(self.teams) <= MOST_NAMED else sorted({cell.letter for team in self.teams for cell in team.cells})
+        teams: object = self.teams
+        if len(self.teams) > MOST_NAMED:
+            teams = sorted({cell.letter for team in self.teams for cell in team.cells})
+        elif len(self.teams) > FEW_TEAMS:
+            teams = [(team.id, cell) for team in self.teams for cell in team.cells if not cell.is_only_minutes]
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
-        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached, self.typed_work
+        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached, self.reopenings, self.typed_work
 
 
 def mark_of(effects: Sequence[Effects]) -> str:
@@ -70,12 +77,13 @@ class Trial:
     packages: dict[str, StoredFile]
     deadlines: Sequence[DeadlineChange]
     extra_time: Sequence[ReachedByExtraTime]
+    reopenings: Sequence[Reopening]
     typed_work: Sequence[str]
 
     @property
     def is_harmless(self) -> bool:
         """Return True if it is known, without a ranking, that the change has no effects."""
-        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time, self.typed_work))
+        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time, self.reopenings, self.typed_work))
 
     @property
     def basis(self) -> object:
@@ -93,6 +101,7 @@ class Trial:
             new_samples=[one for one in versions.new_samples(self.before, self.packages) if one.letter in readable],
             deadlines=self.deadlines,
             extra_time=self.extra_time,
+            reopenings=self.reopenings,
             typed_work=self.typed_work,
         )
 
@@ -113,6 +122,7 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
         packages=versions.read_new_packages(before, after),
         deadlines=[] if Topic.DEADLINES in said else list(changed_deadlines(before, after)),
         extra_time=list(reached_by_extra_time(before, after)),
+        reopenings=list(reopenings(before, after, now=now)),
         typed_work=[] if Topic.TYPED_WORK in said else versions.replaced_typed_work(before, after),
     )
 

@@ -49,6 +49,10 @@ class CellChange(NamedTuple):
     before: Grade
     after: Grade
 
+    @property
+    def is_only_minutes(self) -> bool:
+        return self.before.points == self.after.points and None not in (self.before.minutes, self.after.minutes)
+
 
 class TeamChange(NamedTuple):
     """A team whose cells change. `is_ranked` and `was_ranked` are False while it is disqualified."""

@@ -5,7 +5,7 @@ from datetime import datetime
 
 from django.utils import timezone
 
-from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime
+from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening
 from contests.changes.effects import MOST_NAMED, Effects
 from contests.changes.points import NO_GRADE, CellChange, Grade, TeamChange
 from contests.changes.secrets import PUBLIC, Disclosure, Reader, Secret
@@ -39,10 +39,11 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
     for letter in effects.typed_work:
         yield f"Problem {letter} was written or edited on this site. Its text and tests are replaced."
 
-    ids = {one.team for one in effects.deadlines if one.team} | {one.team for one in effects.extra_time}
+    ids = {one.team for one in effects.deadlines if one.team} | {one.team for one in (*effects.extra_time, *effects.reopenings)}
     names = {str(team): name for team, name in contest.participants.filter(id__in=ids).values_list("id", "name")}
     yield from (_deadline(one, names) for one in effects.deadlines)
     yield from (_extra_time(one, names) for one in effects.extra_time)
+    yield from (_reopening(one, names) for one in effects.reopenings)
 
     if effects.teams:
         yield _summary(effects.teams, contest)
@@ -91,6 +92,14 @@ def _extra_time(reached: ReachedByExtraTime, names: Mapping[str, str]) -> str:
     if reached.letter:
         return f"{name} has {minutes} in {reached.part.title}, and then has them for problem {reached.letter} too."
     return f"{name} has {minutes} in each part, and then has them in {reached.part.title} too."
+
+
+def _reopening(reopening: Reopening, names: Mapping[str, str]) -> str:
+    until = f" until {_moment(reopening.until)}" if reopening.until else ""
+    return (
+        f"{names.get(reopening.team, 'The team')} has extra time, and can then work in {reopening.part.title} again{until}. "
+        "Results that wait for the last one are hidden again, but they may have been read already."
+    )
 
 
 def _summary(teams: Sequence[TeamChange], contest: Activity) -> str:

@@ -9,6 +9,7 @@ from runners.database import database_now
 from tests.changes.scene import HOUR, dialog, judged, problem, typed, week
 from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, told, words
+from tests.support.writing import Form
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -99,6 +100,7 @@ def test_nothing_waits_for_a_disqualified_team_and_the_dialog_says_what_appears(
     assert "Accepted" in words(lesson.browser(Role.TEAM).get("/contests/cup/submissions"))
     assert "Nothing waits for the extra time of Otters" in words(teacher.get("/admin/contest/cup/"))
     assert "despite_open" not in attributes(teacher.get(dialog(lesson.activity, "publish")), "input[name]", "name")
+    assert "Otters has extra time, and can then work in Week 1 again" in OpenForm(teacher, dialog(lesson.otters, "reinstate")).effects[0]
 
 
 def test_a_late_pupil_reads_when_the_next_deduction_begins(lesson, teacher, clock):
@@ -125,3 +127,25 @@ def test_the_overview_names_minutes_that_an_earlier_release_let_spread(lesson, t
     assert "Ravens has 15" not in overview
     give(teacher, lesson.otters, 0, part=week(2).id)
     assert "while there was only one" not in words(teacher.get("/admin/contest/cup/"))
+
+
+def test_an_open_dialog_gives_its_minutes_in_the_part_that_it_meant(lesson, teacher):
+    with_one_part = OpenForm(teacher, dialog(lesson.otters, "extra-time"))
+    add_part(teacher).send()
+    with_two_parts, exam = OpenForm(teacher, dialog(lesson.ravens, "extra-time")), week(2).id
+
+    assert with_one_part.send(minutes=2880)
+    assert extra_minutes(lesson.otters) == [2880, 0]
+    week(2).delete()
+    assert not with_two_parts.send(minutes=2880, part=exam)
+    assert "not one of the available choices" in with_two_parts.errors
+
+
+def test_a_problem_for_a_deleted_part_does_not_open_in_another(lesson, teacher):
+    add_part(teacher).send()
+    form = Form(teacher, "/admin/contest/cup/problems/write").fill(title="Secret", text="For the exam.", part=str(week(2).id))
+    form.row(1, input="1", output="2").row(2, input="2", output="4")
+    week(2).delete()
+
+    assert "not one of the available choices" in words(form.post())
+    assert week().assignments.count() == 1

@@ -15,7 +15,7 @@ from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
 from tests.support.contests import operator_with
 from tests.support.open_forms import OpenForm
-from tests.support.reading import texts, told
+from tests.support.reading import attributes, texts, told
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
@@ -140,7 +140,7 @@ def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     assert not voiding.effects
 
     publishing = OpenForm(teacher, dialog(problem().problem, "publish"))
-    assert not publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
+    assert not publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)), anyway="on")
     assert publishing.effects[1:] == ["Otters: A from 100 points to 60 points."]
     assert not OpenForm(teacher, publishing.address).send(**publishing.values)
     assert publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
@@ -214,8 +214,8 @@ def asked_about_zip(teacher):
     return texts(teacher.get("/admin/contest/cup/problems/A/"), ".az-question li")
 
 
-def confirm_zip(teacher):
-    teacher.post(f"/admin/contest/cup/drops/{Drop.objects.get().id}/confirm", {"candidate": "0"})
+def confirm_zip(teacher, **more):
+    teacher.post(f"/admin/contest/cup/drops/{Drop.objects.get().id}/confirm", {"candidate": "0", **more})
     run_tasks()
 
 
@@ -225,9 +225,11 @@ def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, te
     replace_zip(teacher, points=60)
 
     assert asked_about_zip(teacher)[1:] == ["Otters: A from 100 points to 60 points."]
+    [seen] = attributes(teacher.get("/admin/contest/cup/problems/A/"), "[data-guesses] [name=seen]", "value")
     judged(lesson, lesson.ravens)
-    confirm_zip(teacher)
-    assert (len(asked_about_zip(teacher)), points_of(lesson.otters)) == (3, 100)
+    for _ in ("the question changes", "a tab with the old one confirms nothing"):
+        confirm_zip(teacher, seen=seen)
+        assert (len(asked_about_zip(teacher)), points_of(lesson.otters)) == (3, 100)
     confirm_zip(teacher)
     assert points_of(lesson.otters) == 60
     assert not DropCandidate.objects.exclude(effects=[]).exists()

@@ -1,10 +1,12 @@
 """A form that was opened earlier saves only what its user changed."""
 
 import pytest
+from django.contrib.auth.models import Permission
 
 from contests.models import Activity, ContestOptions, Participant
 from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, typed, week
+from tests.factories import StaffFactory
 from tests.support.open_forms import OpenForm
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -38,8 +40,9 @@ def test_two_changes_of_one_field_are_told_and_the_typing_is_kept(lesson, teache
 def test_the_same_change_twice_is_no_clash(lesson, teacher):
     first, second = OpenForm(teacher, dialog(problem(), "adjust")), OpenForm(teacher, dialog(problem(), "adjust"))
 
-    assert first.send(points="40", color="#abcdef")
+    assert first.send(points="40", color="#abcdef", seconds=2)
     assert second.send(points="40.00", color="#abcdef")
+    assert not OpenForm(teacher, first.address).send(seconds="sNaN")
 
 
 def test_dialogs_of_teams_problems_parts_and_times_keep_what_others_changed(lesson, teacher):
@@ -70,6 +73,22 @@ def test_an_old_list_of_parts_keeps_a_new_name(lesson, teacher):
 
     assert old.send(title="Autumn")
     assert week().title == "Week 1"
+
+    first, second = (OpenForm(teacher, dialog(lesson.activity, "change")) for _ in range(2))
+    assert first.send(**{"rounds-0-title": "One"})
+    assert not second.send(**{"rounds-0-title": "Two"})
+    assert "Somebody else has changed this to “One”" in second.errors
+    assert second.send()
+    assert week().title == "Two"
+
+
+def test_lists_of_rows_are_merged_too(teacher):
+    user = StaffFactory()
+    first, second = (OpenForm(teacher, dialog(user, "change")) for _ in range(2))
+    assert first.send(user_permissions=Permission.objects.first().id)
+
+    assert second.send(first_name="Ada")
+    assert user.user_permissions.count() == 1
 
 
 def test_a_field_that_has_gone_is_not_dropped_in_silence(lesson, teacher):

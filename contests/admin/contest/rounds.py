@@ -16,6 +16,7 @@ from contests.admin.shared import html
 from contests.admin.shared.actions import Note, Said, act
 from contests.admin.shared.base import column
 from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.merging import InlineForm
 from contests.admin.shared.time_change import SavedChange, TimeChange, switch
 from contests.admin.shared.time_fields import LengthField, MomentField
 from contests.models import Activity, Round, WindowLength
@@ -152,19 +153,13 @@ class RoundsOf(TabularInline):
     """A contest's parts. Their times and pools change on each part's own page."""
 
     model = Round
+    form = InlineForm
     fields = ("position", "title", "opens_at", "closes_at")
     readonly_fields = ("opens_at", "closes_at")
     extra = 0
     can_delete = False
     show_change_link = True
     tab = False
-
-    def formfield_for_dbfield(self, db_field: Any, request: HttpRequest, **kwargs: Any) -> Any:
-        """Let each field post what it showed, so that a form which was opened earlier saves only what its user changed."""
-        field = super().formfield_for_dbfield(db_field, request, **kwargs)
-        if field is not None:
-            field.show_hidden_initial = True
-        return field
 
 
 @admin.register(Round)

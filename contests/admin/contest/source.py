@@ -7,7 +7,7 @@ from django.contrib import admin
 from unfold.widgets import UnfoldAdminSelectWidget
 
 from contests.admin.shared.actions import Dialog, Said
-from contests.admin.shared.part_field import PartField
+from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.admin.shared.time_change import TimeChange, switch
 from contests.importing import copying
 from contests.models import Activity
@@ -42,7 +42,7 @@ class ProblemSource(TimeChange, Source):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        if self.row.rounds.count() > 1:
+        if asks_for_part(self.row.rounds.all(), self.data):
             self.fields["part"] = PartField(self.row.rounds.all(), label="Or into the part", required=False)
 
     def clean(self) -> dict[str, Any]:

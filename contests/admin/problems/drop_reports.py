@@ -11,6 +11,7 @@ from django.db.models import Prefetch, Q
 from django.urls import reverse
 
 from contests.importing.contest_package import SALT
+from contests.importing.drops.states import mark_of_questions
 from contests.importing.problems.adding import ONLY_PROBLEMS
 from contests.models import Activity, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
@@ -59,6 +60,10 @@ class DropReport:
     @cached_property
     def guesses(self) -> list[DropCandidate]:
         return self._in_state(CandidateState.UNCONFIRMED)
+
+    @property
+    def mark(self) -> str:
+        return mark_of_questions(self.guesses)
 
     @property
     def has_guessed(self) -> bool:

@@ -13,10 +13,11 @@ from django.views.decorators.http import require_POST
 from contests.admin.problems import list_view
 from contests.admin.problems.list_view import ADD, back_to_list, require
 from contests.admin.shared.page import Answer, contest_page, note
+from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.receiving import Upload, receive_files
 from contests.importing.drops.running import confirm_and_import, import_now
-from contests.models import Assignment, Drop, DropCandidate, DropPurpose
+from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.site.not_done import NOT_DONE
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -70,7 +71,10 @@ def confirm(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
     # A key is a path, and a form would change the line breaks in it.
     ticked = set(request.POST.getlist("candidate"))
     keys = {str(candidate.position): candidate.key for candidate in row.candidates.all()}
+    asked = states.mark_of_questions(row.candidates.filter(state=CandidateState.UNCONFIRMED))
     try:
+        if row.state == DropState.ASKING and request.POST.get("seen", asked) != asked:
+            raise PackageRefused("Nothing was imported: the question has changed since you saw it. Read it again.")
         confirm_and_import(row, [keys.get(position, "") for position in ticked], by=request.user)
     except Refusal as refusal:
         messages.error(request, refusal.detail)

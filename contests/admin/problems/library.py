@@ -27,7 +27,7 @@ from contests.problems.sharing import contests_with
 from judging import verification
 from judging.channel import tokens
 from judging.files import problem_versions, store
-from judging.files.facts import read_facts_after_commit
+from judging.files.facts import read_facts, read_facts_after_commit
 from judging.files.images import IMAGE_TYPE, archive
 from judging.files.package_check import faults
 from judging.models import Lane, Problem, ProblemVersion, VerificationState, VersionFacts
@@ -106,6 +106,10 @@ class NewVersion(Reason):
                 self.add_error("anyway", "Nothing was kept.")
             said["notes"] = self.notes
             said["facts"] = self.facts
+        elif package is not None:
+            # Facts that were read after the commit would change points unasked.
+            said["facts"] = read_facts(package.file, self.row.problem_type)
+            package.seek(0)
         return said
 
     def _faults(self, package: UploadedFile) -> list[str]:

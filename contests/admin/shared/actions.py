@@ -211,7 +211,9 @@ def act(
             row = _row(page, request, object_id, permission)
             if shared and page.organization(request) is not None:
                 raise PermissionDenied
-            contests = [] if is_long else contests_changed_by(row)
+            # An act that deletes its row leads to the list. On trial it would lock that row against submissions.
+            is_opening_to_delete = request.method != "POST" and then == "changelist"
+            contests = [] if is_long or is_opening_to_delete else contests_changed_by(row)
             if not contests:
                 return _ask_or_do(verb, page, request, row, asking=asking, then=then)
 

@@ -80,13 +80,35 @@ class MergingForm(forms.BaseForm):
             self.data.pop(name, None)
 
 
+class InlineForm(forms.ModelForm):
+    """The same for a row in a list of Django's, whose fields post what they showed by themselves."""
+
+    def __init__(self, *given: Any, **more: Any) -> None:
+        super().__init__(*given, **more)
+        for field in self.fields.values():
+            field.show_hidden_initial = True
+
+    def clean(self) -> dict[str, Any] | None:
+        for name in self.changed_data if self.initial else ():
+            field = self[name]
+            shown, stored = self.data.get(field.html_initial_name), _as_posted(field)
+            is_clash = shown is not None and not any(_is_same(field.field, stored, [one]) for one in (shown, field.data or ""))
+            if is_clash:
+                self.add_error(name, CHANGED_MEANWHILE.format(_in_words(field.field, stored)))
+                self.data: Any = self.data.copy()
+                self.data[field.html_initial_name] = "".join(stored)
+        return super().clean()
+
+
 def _signer() -> signing.Signer:
     return signing.Signer(salt=FORM_TOKEN)
 
 
 def _as_posted(field: forms.BoundField) -> Posted:
     """Return what a browser would send for a field that shows its initial value."""
-    widget, value = field.field.widget, field.field.prepare_value(field.initial)
+    value = field.field.prepare_value(field.initial)
+    # The admin wraps the widgets of related rows.
+    widget = getattr(field.field.widget, "widget", field.field.widget)
     if isinstance(widget, forms.CheckboxInput):
         return ["on"] if widget.check_test(value) else []
     written: Any = widget.format_value(value)
@@ -108,7 +130,7 @@ def _is_same(field: forms.Field, one: Posted, other: Posted) -> bool:
         return field.to_python("".join(first)) == field.to_python("".join(second))
     if first != second and len(first) == len(second) == 1 and not hasattr(field, "choices"):
         # Such as 100 and 100.0.
-        with suppress(ValidationError):
+        with suppress(ValidationError, ArithmeticError):
             return bool(field.to_python(first[0]) == field.to_python(second[0]))
     return first == second
 

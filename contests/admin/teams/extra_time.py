@@ -9,7 +9,7 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget
 
 from contests.admin.shared import html
 from contests.admin.shared.actions import Reason, Said
-from contests.admin.shared.part_field import PartField
+from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.admin.shared.time_change import TimeChange, switch
 from contests.models import Activity, Participant
 from contests.models.options import is_class
@@ -38,8 +38,11 @@ class ExtraTimeForm(TimeChange, Reason):
         super().__init__(*given, **about)
         parts = self.contest.rounds.all()
         self.has_parts = len(parts) > 1
-        if self.has_parts:
-            self.fields["part"] = PartField(parts, required=False, empty_label="Each part, also those that are added later")
+        self.fields["part"] = PartField(parts, required=False, empty_label="Each part, also those that are added later")
+        if not asks_for_part(parts, self.data):
+            # The minutes are for this part, even if another one is added while the dialog is open.
+            self.fields["part"].widget = forms.HiddenInput()
+            self.initial["part"] = parts[0].id if parts else None
         # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
         if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
             self.initial["part"] = nearest.id
@@ -81,6 +84,8 @@ def save_extra_time(team: Participant, said: Said) -> str:
     times = saved.plan.after.timetable()
     given_in = times.part(part.id) if part else next(iter(times.parts), None)
     minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"]
-    where = f" in {part.title}" if part else " in each part" * (len(times.parts) > 1)
+    where = ""
+    if len(times.parts) > 1:
+        where = f" in {part.title}" if part else " in each part"
     message: str = saved.message(f"{team.name} has {many(minutes, 'extra minute')}{where}.")
     return message

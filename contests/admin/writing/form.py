@@ -5,6 +5,7 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
+from contests.admin.shared.part_field import asks_for_part
 from contests.admin.writing.rows import add_row, code_field
 from contests.admin.writing.tests_form import TestsForm, add_tests
 from contests.models import Activity, Round, options_of
@@ -36,7 +37,7 @@ class ProblemForm(forms.Form):
         part_field: Any = self.fields["part"]
         part_field.queryset = contest.rounds.order_by("position")
         part_field.label_from_instance = lambda part: part.title
-        if not is_new or contest.rounds.count() < 2:
+        if not is_new or not asks_for_part(part_field.queryset, data):
             del self.fields["part"]
         if shown.text is None:
             del self.fields["text"]

@@ -1,5 +1,6 @@
 """End, confirm, cancel and forget drops. Every change holds the lock of the drop's row."""
 
+import hashlib
 from collections.abc import Collection, Iterable
 from datetime import timedelta
 from uuid import UUID
@@ -52,6 +53,12 @@ def release(drop: Drop) -> None:
     """Delete the upload that this drop had, unless a row still refers to it or the import of a whole contest may need it."""
     if drop.upload_id and not Drop.objects.filter(contest=drop.contest_id, kept_id=drop.upload_id).exists():
         remove_unattached(drop.upload_id)
+
+
+def mark_of_questions(guesses: Iterable[DropCandidate]) -> str:
+    """Return a text that differs when a drop asks something else."""
+    asked = sorted((guess.position, str(guess.overwrites_id), guess.effects_mark) for guess in guesses)
+    return hashlib.sha256(repr(asked).encode()).hexdigest()[:16]
 
 
 def confirm(drop: Drop, keys: Collection[str], *, by: User) -> None:
