@@ -25,7 +25,7 @@ class Rejudging:
     """The submissions whose attempts are still to be opened."""
 
     priority: int
-    left: list[Id]
+    left: list[str]
 
 
 class StoreWithNeeds(Store):
