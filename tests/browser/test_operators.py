@@ -323,3 +323,14 @@ def test_pages_fit_a_phone_and_the_dark(visit, log_in, shoot, scene):
         page.goto(address)
         assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"], name
         shoot(page, f"{name}-phone-dark")
+
+
+def test_an_open_list_does_not_call_a_lease_overdue(visit, log_in, scene):
+    page = visit()
+    page.clock.install()
+    log_in(page, "/admin/judging/job/")
+
+    page.clock.fast_forward("02:00:00")
+
+    page.get_by_text("lease: renewed or ended").first.wait_for()
+    assert page.locator(".az-over").count() == 0

@@ -89,7 +89,7 @@ def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]
         return Trouble(f"runs {state}", bold, rest, Mend.JOBS, reverse("admin:judging_job_changelist", query=listed))
 
     if counts[JobState.CANCELLED]:
-        yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner, or give one more workers.")
+        yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")
     if counts[JobState.FAILED]:
         reason = reworded(next(reason for state, reason in ended if state == JobState.FAILED))
         yield trouble(JobState.FAILED, "failed", f"Check the problem and the runner. The last reason: {reason:.{LONGEST_REASON}}")
