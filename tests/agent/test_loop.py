@@ -42,7 +42,7 @@ class Bench:
         self.judge = judge
         self.began = threading.Event()
 
-    def work(self, claim, fetch, cancelled, progress, on_test):
+    def work(self, claim, fetch, cancelled, progress, on_test, *, pause):
         self.began.set()
         try:
             self.progress, self.on_test = progress, on_test

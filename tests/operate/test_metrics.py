@@ -105,9 +105,10 @@ def test_the_audits_age_and_result_are_shown(clock):
 
 
 def test_more_work_costs_no_more_queries(django_assert_num_queries):
-    with CaptureQueriesContext(connection) as empty:
+    factories.submission()
+    with CaptureQueriesContext(connection) as one:
         scrape()
-    expected = len(empty)
+    expected = len(one)
     for pool in "abc":
         factories.submission(factories.work(pools=(pool,)))
         factories.box(tags=(pool,))
