@@ -1,7 +1,10 @@
 """Let a run go on over another connection, also in another process."""
 
 from dataclasses import dataclass
+from datetime import timedelta
 from uuid import UUID
+
+from django.db.models import Q
 
 from judging import queue
 from judging.models import Delivery, Job, LedgerRecord
@@ -13,6 +16,8 @@ from judging.rules.states import JobState, RecordType
 from judging.transactions import one_transaction
 from runners import channel_keys
 from runners.channel_keys import Caller
+
+LONGEST_PAUSED_RUN = timedelta(days=1)
 
 
 @dataclass(frozen=True, slots=True)
@@ -51,9 +56,17 @@ def _what_became(who: Caller) -> Answer | None:
     last = Delivery.objects.filter(runner=who.runner).order_by("-claimed_at").first()
     if last is None:
         return None
-    leased = LedgerRecord.objects.filter(job=last.job_id, type=RecordType.LEASED, data__token=str(last.token))
-    if not leased.filter(data__channel=True).exists():
+    # That may be a job to which the run gave way, over REST.
+    recent = Delivery.objects.filter(runner=who.runner, claimed_at__gte=last.claimed_at - LONGEST_PAUSED_RUN)
+    held_then = recent.filter(Q(ended_at=None) | Q(ended_at__gte=last.claimed_at))
+    run = next(filter(_was_on_channel, held_then.order_by("-claimed_at")), None)
+    if run is None:
         return None
     with one_transaction():
-        row = lock_job(last.job_id).jobs[last.job_id]
-    return Answer.CANCEL if answer_of(row, token=last.token) is Answer.CANCEL else None
+        row = lock_job(run.job_id).jobs[run.job_id]
+    return Answer.CANCEL if answer_of(row, token=run.token) is Answer.CANCEL else None
+
+
+def _was_on_channel(delivery: Delivery) -> bool:
+    leased = LedgerRecord.objects.filter(job=delivery.job_id, type=RecordType.LEASED, data__token=str(delivery.token))
+    return leased.filter(data__channel=True).exists()

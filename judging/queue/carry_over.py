@@ -15,6 +15,7 @@ from judging.models.present import lanes_without_tests
 from judging.queue.batches import each_safely
 from judging.queue.lock import lock_job
 from judging.queue.submit import open_job
+from judging.rules.limits import superseded_by_new
 from judging.rules.states import JobState, Priority
 from judging.transactions import one_read, one_transaction
 from runners.keys import new_id
@@ -60,8 +61,9 @@ def _replace(job: UUID, *, reason: str) -> bool:
     with one_transaction():
         locked = lock_job(job)
         row = locked.jobs[job]
-        # After the lock: another sweep or an operator may have ended it.
-        if row.state is not JobState.QUEUED:
+        # Another sweep or an operator may have ended it before the lock.
+        # The heir replaces every attempt at the submission that waits. An earlier one goes first, or is carried over itself.
+        if superseded_by_new(locked.jobs.values(), submission=row.submission)[:1] != [row]:
             return False
         submission = Submission.objects.get(id=row.submission)
         heir = new_id()

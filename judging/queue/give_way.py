@@ -38,11 +38,11 @@ def give_way(
         if held is None or not gives_way(held.lane.problem_type, held.priority) or _is_short_of_time(held):
             return Nothing.WANT_OF_WORK
         takes_turns = held.priority != Priority.JURY and paused_seconds < TURN_SECONDS
-        # A runner that began them all, one inside the other, would keep them from the other runners.
-        alike = _waiting_alike(held) if takes_turns else ()
+        # Urgent work that waits for the tests must not stop the running contests either.
+        last_class = max(held.priority, Priority.CONTEST) if takes_turns else held.priority - 1
+        alike = _waiting_alike(held)
     limits = settings.LIMITS
     granted = granted_lease(lease_seconds, default=limits.lease, limits=limits)
-    last_class = held.priority if takes_turns else held.priority - 1
     return claim_on(runner, Terms(int(granted.total_seconds()), channel=False, last_class=last_class, passed_over=alike))
 
 
@@ -58,5 +58,11 @@ def _is_short_of_time(job: Job) -> bool:
 
 
 def _waiting_alike(job: Job) -> tuple[UUID, ...]:
+    """Return the generating jobs that must not pass.
+
+    A runner that began all of its class, one inside the other, would keep them from the other runners. On the channel, any of them
+    could outlast the paused job's hard limit.
+    """
     generating = Job.objects.filter(lane__problem_type=GENERATING_TYPE, lane__active=True, state=JobState.QUEUED)
-    return tuple(generating.filter(priority=job.priority).values_list("id", flat=True))
+    first_class = Priority.URGENT if job.channel else job.priority
+    return tuple(generating.filter(priority__gte=first_class).values_list("id", flat=True))

@@ -3,8 +3,9 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from operator import attrgetter
 
-from queue_contract.interface import JURY, PRACTICE, REJUDGE, Delivery, Id, Receipt, Swept
+from queue_contract.interface import CONTEST, JURY, PRACTICE, REJUDGE, URGENT, Delivery, Id, Receipt, Swept
 from queue_contract.model.causes import cause_of, place_of
 from queue_contract.model.channel import Channel
 from queue_contract.model.holders import DEFAULT_LEASE
@@ -45,10 +46,11 @@ class ClientWithNeeds(Channel, Operators):
                 return None
             if held.lease.channel and store.clock - held.lease.since >= held.thread.lane.timeout / 2:
                 return None
-            if held.priority == JURY or paused_seconds >= LONGEST_PAUSE:
-                return self._claim(runner, DEFAULT_LEASE, last_class=held.priority - 1)
-            alike = [other for other in self._queued() if is_generating(other) and other.priority == held.priority]
-            return self._claim(runner, DEFAULT_LEASE, last_class=held.priority, passed_over=alike)
+            takes_turns = held.priority != JURY and paused_seconds < LONGEST_PAUSE
+            last_class = max(held.priority, CONTEST) if takes_turns else held.priority - 1
+            first_class = URGENT if held.lease.channel else held.priority
+            alike = [other for other in self._queued() if is_generating(other) and other.priority >= first_class]
+            return self._claim(runner, DEFAULT_LEASE, last_class=last_class, passed_over=alike)
 
     def publish(self, lane, *, tests=True, time_limit=True, features=()) -> int:
         versions = self.store.lanes[lane].versions
@@ -157,7 +159,8 @@ class ClientWithNeeds(Channel, Operators):
     def _carry_over(self) -> None:
         waiting = [job for job in self._queued() if not job.admitted and not is_generating(job)]
         for job in [*filter(_has_tests_now, waiting), *filter(_has_limit_now, waiting)]:
-            if job.state == "queued":
+            attempts = [other for other in waiting if other.submission == job.submission and other.state == "queued"]
+            if job is min(attempts, key=attrgetter("place"), default=None):
                 self.store.open(job.submission, urgent=job.urgent, priority=job.priority, instead_of=job)
 
     def _lend_to_generating(self) -> None:

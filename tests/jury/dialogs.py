@@ -75,8 +75,11 @@ def take_messages(answer) -> str:
     return " ".join(map(str, get_messages(answer.wsgi_request)))
 
 
-def send(client: Client, address: str, form: Tag, typed: dict[str, object], *, having: str) -> Outcome:
-    """Send a form that was opened at this address. False unticks a box."""
+def send(
+    client: Client, address: str, typed: dict[str, object], *, form: Tag | None = None, having: str = "csrfmiddlewaretoken"
+) -> Outcome:
+    """Send the form at this address, or the `form` that was opened there earlier. False unticks a box."""
+    form = form or form_with(page(client, address), having)
     shown = form
     if typed and form.select_one("#consequences"):
         # A browser fetches them again with each key.

@@ -93,7 +93,7 @@ class Session:
         """Work a dialog that may refuse."""
         operator, path = self.random.choice(self.operators), f"/admin/{address}"
         form = form_with(page(operator, path), field_in(address))
-        outcome = self._send_old_tab(address, form, typed) or dialogs.send(operator, path, form, typed, having=field_in(address))
+        outcome = self._send_old_tab(address, form, typed) or dialogs.send(operator, path, typed, form=form, having=field_in(address))
         self.note_post(path, outcome)
         if not outcome.is_saved:
             self.note(f"    refused: {outcome.errors}")
@@ -109,7 +109,7 @@ class Session:
         self.note(f"    in the tab of step {tab.opened_in_step}, typing {typed}")
         self.tally["old tabs"] += 1
         path = f"/admin/{address}"
-        outcome = dialogs.send(tab.operator, path, tab.form, typed, having=field_in(address))
+        outcome = dialogs.send(tab.operator, path, typed, form=tab.form, having=field_in(address))
         if address.endswith(SHOW_STORED_VALUES):
             before, after = stored_values(fresh), stored_values(form_with(page(self.jury, path), field_in(address)))
             changed = {

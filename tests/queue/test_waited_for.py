@@ -200,3 +200,30 @@ def test_on_the_channel_a_job_stops_giving_way_before_its_hard_limit(hall, runne
     clock.forward(seconds=long.row.timeout // 2)
 
     assert passing(long) is None
+
+
+def test_generating_for_urgent_work_still_takes_turns_with_a_contest(hall, runner):
+    next_version(hall, tests=False)
+    generating(hall)
+    hall.submit(urgent=True)
+    queue.lend_priority()
+    long = claimed(runner)
+    sent = other_problem(hall).submit()
+
+    assert [passing(long, paused_seconds=60), passing(long)] == [None, sent.job]
+
+
+def test_carrying_a_rejudge_over_does_not_replace_the_first_judging_that_waits_again(hall, runner):
+    sent = hall.submit()
+    first = claimed(runner)
+    next_version(hall, limit=False)
+    queue.rejudge(sent.submission, by=OPERATOR, reason="new tests")
+    queue.release(first.row.id, token=first.row.token, runner=runner)
+    version = next_version(hall)
+
+    assert queue.carry_over() == 0
+
+    assert claimed(runner).row.id == sent.job
+    assert queue.carry_over() == 1
+    assert waiting_attempt(sent.submission).version_id == version
+    equal()

@@ -75,7 +75,7 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Line]:
         assert job.runner is not None
         assert job.claimed_at is not None
         bold = f"{job.runner.name} has been busy with one long job for {length(now - job.claimed_at)}."
-        rest = "Submissions wait for it. Start another runner, return the job to the queue, or upgrade this runner so that it gives way."
+        rest = "Submissions wait for it. Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way."
         yield Line(f"holding {job.id}", bold, rest, "Open the job", reverse("admin:judging_job_change", args=[job.id]), job.claimed_at)
 
 
