@@ -555,10 +555,10 @@ def test_a_job_that_fails_as_nobody_foresaw_is_given_back_at_once(server, start,
     failing = [True]
     work = Bench.work
 
-    def fails(*given):
+    def fails(*given, **named):
         if failing.pop() if failing else False:
             raise ZeroDivisionError
-        return work(*given)
+        return work(*given, **named)
 
     monkeypatch.setattr(Bench, "work", fails)
     job = server.submit()
