@@ -82,11 +82,12 @@ class Channel(Holders):
         """The job that a terminal message is about and the delivery it comes from, if it was ever this runner's."""
         row = self.store.jobs.get(job)
         given = [of for by, of in row.hands if by == runner and token in {None, of}] if row else []
-        if row is None or not given:
+        if row is None:
             return None
-        if row.in_hand(given[-1]):
+        # As a sweep would, any message under the current token applies the hard limit, also one from another runner.
+        if row.in_hand(given[-1] if given else token):
             self.store.end_over_limit(row)
-        return row, given[-1]
+        return (row, given[-1]) if given else None
 
     def _waits_again(self, row: Entry, of: Id) -> bool:
         """Back in the queue because contact with this delivery was lost, next of its thread, and given to nobody since."""

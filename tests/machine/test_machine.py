@@ -71,3 +71,16 @@ def test_neither_keeps_the_error_of_a_lost_run_whose_submission_was_withdrawn(st
 
     twins.compare()
     assert twins.do("run", held.job).kept == ""
+
+
+def test_both_cancel_a_run_past_its_limit_whoever_speaks_under_its_token(still_clock):
+    twins = Twins(still_clock)
+    twins.do("submit", twins.make("lane", timeout=10))
+    held = twins.do("claim_on_channel", twins.make("runner"))
+    twins.do("start", held.job, held.token)
+    twins.forward(90)
+
+    twins.do("fail", held.job, twins.make("runner"), held.token, error="not mine")
+
+    twins.compare()
+    assert twins.do("job", held.job).state == "cancelled"
