@@ -49,8 +49,8 @@ class CachePolicy:
 def _is_after_login(request: HttpRequest) -> bool:
     if settings.SESSION_COOKIE_NAME in request.COOKIES:
         return True
-    # A page that newcomers share is rendered without a cookie.
-    return hasattr(request, "user") and request.user.is_authenticated
+    # A page that newcomers share is rendered without a cookie. A runner that has shown its token is no user of Django's.
+    return hasattr(request, "user") and getattr(request.user, "is_authenticated", True)
 
 
 def _is_decoration(response: HttpResponseBase) -> bool:
