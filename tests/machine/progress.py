@@ -121,5 +121,7 @@ class Progress:
     def work(self, runner: Id) -> None:
         if delivery := self.twins.do("claim", runner):
             judge(self.twins, delivery)
-            if is_generating(self.model.jobs[delivery.job]):
+            # A server sweeps every few seconds. That matters after generating, and for a later attempt that is to be carried over.
+            attempts = self.model.submissions[delivery.submission].jobs
+            if is_generating(self.model.jobs[delivery.job]) or any(job.open for job in attempts):
                 self.upkeep()
