@@ -11,7 +11,7 @@ from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, told, words
 from tests.support.writing import Form
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 @pytest.fixture
