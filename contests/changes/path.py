@@ -26,7 +26,7 @@ TAKE_TURNS = "SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))"
 
 
 class EffectsUnconfirmed(Refusal, code="contest.effectsUnconfirmed"):
-    """Nothing is saved yet. Read what this change does. To confirm it, send the form again."""
+    """Nothing is saved yet. Read what this change does, and then confirm it."""
 
     def __init__(self, effects: Sequence[Effects]) -> None:
         super().__init__()

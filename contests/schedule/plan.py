@@ -55,6 +55,8 @@ class Plan:
     """The numbers of submissions that lose more, or less, for being late work."""
     exam_results_revealed: int = 0
     exam_results_hidden: int = 0
+    hidden_with_their_problems: int = 0
+    """The number of submissions that count, to the problems that are hidden again."""
 
     @property
     def cancelled(self) -> list[PartChange]:
@@ -149,6 +151,7 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
     if not change.is_dictated:
         _refuse_stranded(before, after, change, counted, dropped=is_outside - was_outside, ignored=is_outside)
     opened, hidden = consequences.problem_changes(before, after, now)
+    hidden_problems = {one.problem.id for one in hidden}
     was_frozen, is_frozen = (consequences.hidden_results(one, counted, now) for one in (before, after))
     parts = {problem.id: problem.part for problem in after.problems}
     could_count = [sent for sent in consequences.could_count(after, submissions) if change.concerns(sent, parts[sent.problem])]
@@ -175,6 +178,7 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
         deductions_lowered=sum(new_deductions[sent] < old_deductions[sent] for sent in staying),
         exam_results_revealed=len(was_withheld - is_withheld),
         exam_results_hidden=len(is_withheld - was_withheld),
+        hidden_with_their_problems=sum(sent.problem in hidden_problems for sent in staying),
     )
 
 

@@ -178,7 +178,7 @@ def test_a_dialog_whose_permission_was_taken_meanwhile_says_that_nothing_was_don
     assert Job.objects.get(id=job.id).state == "queued"
 
 
-def test_a_dialog_whose_session_ended_meanwhile_leads_to_the_login(visit, log_in, scene):
+def test_a_dialog_whose_session_ended_meanwhile_says_so_and_keeps_its_text(visit, log_in, scene):
     page = visit()
     log_in(page)
     job = Job.objects.filter(state="queued").earliest("created_at")
@@ -187,7 +187,8 @@ def test_a_dialog_whose_session_ended_meanwhile_leads_to_the_login(visit, log_in
 
     dialog.get_by_role("button", name="Cancel the job").click()
 
-    page.wait_for_url("**/admin/login/**")
+    dialog.get_by_text("your login has ended").wait_for()
+    assert dialog.locator("[name=reason]").input_value()
     assert Job.objects.get(id=job.id).state == "queued"
 
 

@@ -13,6 +13,7 @@ from contests.submissions.erase import erase_participant
 from judging.models import Job, LedgerRecord
 from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
+from tests.factories import RoundFactory
 from tests.support.contests import operator_with
 from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, texts, told
@@ -275,3 +276,26 @@ def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsy
 
     assert "Otters: A from 100 points to 60 points." in capsys.readouterr().out
     assert points_of(lesson.otters) == 60
+
+
+@pytest.mark.slow
+def test_a_zip_has_one_question_for_typed_work_and_points(lesson, teacher):
+    Form(teacher, "/admin/contest/cup/problems/A/edit").fill(text="Print it again.").save()
+    judged(lesson, lesson.otters)
+
+    replace_zip(teacher, points=60)
+
+    assert "was written or edited on this site" in DropCandidate.objects.get().doubt
+    assert asked_about_zip(teacher)[1:] == ["Otters: A from 100 points to 60 points."]
+    confirm_zip(teacher)
+    assert points_of(lesson.otters) == 60
+
+
+@pytest.mark.slow
+def test_hiding_a_problem_says_that_its_points_are_hidden_too(lesson, teacher):
+    judged(lesson, lesson.otters)
+    later = RoundFactory(activity=lesson.activity, position=2, opens_at=database_now() + HOUR)
+    form = OpenForm(teacher, dialog(problem(), "move"))
+
+    assert not form.send(part=later.id)
+    assert "The results of 1 submission are hidden too." in form.form.get_text()

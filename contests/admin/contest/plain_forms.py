@@ -63,7 +63,9 @@ class ActivityForm(PlannedForm):
         if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
             self.data = self.data.copy()
             self.data["seen"] = plan.mark
-            raise forms.ValidationError([*consequences_of(plan), "Nothing is saved yet. Save again to confirm."])
+            # The one path's own refusal says this too.
+            unsaved = [] if refusal_of(self.request) else ["Nothing is saved yet. Save again to confirm."]
+            raise forms.ValidationError([*consequences_of(plan), *unsaved])
         attempt.must_ask = not is_confirmed
         attempt.said |= topics_of(plan)
         self.plan = plan

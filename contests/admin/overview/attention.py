@@ -35,6 +35,7 @@ from judging.errors import StorageUnavailable
 from judging.files.blobs import storage
 from judging.health import queries
 from judging.health.waits import heaps
+from judging.health.why_waiting import Obstacle
 from judging.models import Delivery, Job, ProblemVersion, RejudgingItem, RejudgingState, present_versions
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import OPEN, JobState
@@ -59,7 +60,10 @@ def lines(contest: Activity, board: Board, *, now: datetime) -> list[Line]:
     waiting = heaps(task.lane_id for task in tasks)
     is_running = has_started(contest, at=now) and not is_over(contest, at=now)
     found = [*_silent(contest, now), *blocked_matters(tasks, waiting, is_running=is_running), *holding_matters(waiting, now)]
-    found += [*side_matters(contest, now), *_without_limit(contest, versions, now), *_errors(contest), *_unsolved(contest, board)]
+    # A problem at which submissions wait for the limit has its line already.
+    told = {heap.lane for heap in waiting if heap.wait.first.obstacle is Obstacle.NO_LIMIT}
+    untold = {task: version for task, version in versions.items() if task.lane_id not in told}
+    found += [*side_matters(contest, now), *_without_limit(contest, untold, now), *_errors(contest), *_unsolved(contest, board)]
     found += [
         *_packages(contest, versions),
         *_questions(contest, now),

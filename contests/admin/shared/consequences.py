@@ -76,6 +76,8 @@ def _problems(plan: Plan) -> Iterator[str]:
         yield f"{_letters(from_all, 'is', 'are')} hidden again."
     if from_some := [one for one in plan.hidden if one.exposure is Exposure.IN_WINDOW]:
         yield f"{_letters(from_some, 'is', 'are')} hidden again from teams that have not started their windows."
+    if count := plan.hidden_with_their_problems:
+        yield f"The results of {many(count, 'submission')} are hidden too. Only your own pages count them meanwhile."
 
 
 def _letters(problems: Sequence[ProblemChange], singular: str, plural: str) -> str:

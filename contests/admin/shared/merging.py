@@ -108,7 +108,7 @@ def _as_posted(field: forms.BoundField) -> Posted:
     """Return what a browser would send for a field that shows its initial value."""
     value = field.field.prepare_value(field.initial)
     # The admin wraps the widgets of related rows.
-    widget = getattr(field.field.widget, "widget", field.field.widget)
+    widget: Any = getattr(field.field.widget, "widget", field.field.widget)
     if isinstance(widget, forms.CheckboxInput):
         return ["on"] if widget.check_test(value) else []
     written: Any = widget.format_value(value)

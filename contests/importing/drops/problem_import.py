@@ -27,7 +27,7 @@ from contests.importing.problems.adding import (
 )
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found, Readings
-from contests.models import Activity, Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.options import is_class
 from contests.problems import packages, trials
 from contests.problems.statements import statement_of
@@ -151,24 +151,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
     try:
         if found is None:
             raise PackageRefused("Assize was updated, and now reads this file differently. Drop it again.")
-        prepared = prepare_limited(found)
-
-        def write() -> None:
-            # A drop asks about typed work by itself, because the limits in a contest's list can replace some too.
-            current_attempt().said.add(Topic.TYPED_WORK)
-            with adding_transaction():
-                row = states.lock_running(drop)
-                if _is_waiting(candidate) and not (asks and _ask_about_typed_work(row, candidate, prepared)):
-                    _add(row, candidate, prepared)
-
-        # A new problem has no effects, and a contest can have hundreds.
-        may_have_effects = asks and _replaced_by(drop, prepared) is not None
-        make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
-    except EffectsUnconfirmed as question:
-        sentences = [sentence for effects in question.effects for sentence in sentences_of(effects)]
-        with one_transaction():
-            states.lock_running(drop)
-            _ask(candidate, prepared, effects=_storable(sentences), effects_mark=question.mark, doubt="", is_ticked=True)
+        _add_or_ask(drop, candidate, prepare_limited(found), asks=asks)
     except (StorageBusy, StorageUnavailable):
         raise
     except Refusal as refusal:
@@ -180,19 +163,44 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
         _measure(candidate)
 
 
-def _ask_about_typed_work(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> bool:
-    """Make a question of a candidate that would replace typed work, unless a director has agreed to that. Return True if it is one."""
-    # An edit takes this lock too, so none can come between this check and the replacement.
-    Activity.objects.select_for_update(no_key=True).get(id=drop.contest_id)
+def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage, *, asks: bool) -> None:
+    """Import a candidate, or make one question of all that a director has not agreed to: typed work, points and secrets."""
+    about_typed_work: dict[str, object] = {}
+
+    def write() -> None:
+        with adding_transaction():
+            row = states.lock_running(drop)
+            if not _is_waiting(candidate):
+                return
+            attempt = current_attempt()
+            # A drop has its own words for typed work, because the limits in a contest's list can replace some too.
+            attempt.said.add(Topic.TYPED_WORK)
+            about_typed_work.update(_typed_work_question(row, candidate, prepared) if attempt.can_ask else {})
+            attempt.must_ask = bool(about_typed_work)
+            _add(row, candidate, prepared)
+
+    # A new problem has no effects, and a contest can have hundreds.
+    may_have_effects = asks and _replaced_by(drop, prepared) is not None
+    try:
+        make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
+    except EffectsUnconfirmed as question:
+        # The trial has marked it as done.
+        candidate.refresh_from_db()
+        sentences = _storable(sentence for effects in question.effects for sentence in sentences_of(effects))
+        about_effects = {"effects": sentences, "effects_mark": question.mark if sentences else "", "doubt": "", "is_ticked": True}
+        with one_transaction():
+            states.lock_running(drop)
+            _ask(candidate, prepared, **about_effects | about_typed_work)
+
+
+def _typed_work_question(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage) -> dict[str, object]:
+    """Return the columns of the question if a candidate would replace typed work, unless a director has agreed to that."""
     problem = _replaced_by(drop, prepared)
     version = present_version(problem) if problem else None
     if problem is None or version is None or version.id == candidate.overwrites_id:
-        return False
+        return {}
     loss = typed_work_lost(problem, prepared)
-    if not loss:
-        return False
-    _ask(candidate, prepared, overwrites_id=version.id, doubt=storable(loss), is_ticked=False)
-    return True
+    return {"overwrites_id": version.id, "doubt": storable(loss), "is_ticked": False} if loss else {}
 
 
 def _ask(candidate: DropCandidate, prepared: PreparedPackage, **question: object) -> None:
