@@ -141,6 +141,7 @@ def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
 def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     judged(lesson, lesson.otters)
     voiding = OpenForm(teacher, dialog(Job.objects.get(), "void"))
+    assert voiding.effects[1:] == ["Otters: A from 100 points to 0 points."]
     assert not voiding.send(password="wrong")
     assert not voiding.effects
 

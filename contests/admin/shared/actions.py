@@ -260,8 +260,8 @@ def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
 
 
 def _preview(form: Dialog, contests: list[UUID], save: Callable[[Dialog], object], fresh_row: Callable[[], Model | None]) -> None:
-    """Let a dialog that asks for nothing but a reason open with its effects, so that one click confirms them."""
-    if {field.name for field in form.visible_fields()} - {"reason"} or form.refusal():
+    """Let a dialog that asks for nothing but a reason or password open with its effects, so that one click confirms them."""
+    if {field.name for field in form.visible_fields()} - {"reason", "password"} or form.refusal():
         return
     untouched = QueryDict(mutable=True)
     untouched.update({field.name: str(field.initial) for field in form.hidden_fields() if field.initial is not None})
@@ -269,6 +269,8 @@ def _preview(form: Dialog, contests: list[UUID], save: Callable[[Dialog], object
 
     def send() -> None:
         sent = type(form)(untouched, request=form.request, row=fresh_row())
+        # Nothing is saved, and the account has the permission.
+        sent.fields.pop("password", None)
         if sent.is_valid():
             save(sent)
 
