@@ -58,7 +58,7 @@ class OperatorsSite(UnfoldAdminSite):
         return allowed and (not settings.OPERATOR_2FA or bool(user.is_verified()))
 
     def admin_view(self, view: Callable[..., Any], cacheable: bool = False) -> Any:  # noqa: FBT001, FBT002 - Django's signature
-        """Give back what somebody typed whose login has ended. Django would lead to the login page, and drop it."""
+        """Give typed text back to an operator whose login has ended. Django would lead to the login page, and drop it."""
         guarded = super().admin_view(view, cacheable)
 
         @wraps(guarded)

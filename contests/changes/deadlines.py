@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from datetime import datetime, timedelta
+from itertools import product
 from typing import NamedTuple
 
 from contests.changes.setup import Setup
@@ -25,7 +26,7 @@ class DeadlineChange(NamedTuple):
 
 
 class Reopening(NamedTuple):
-    """A part was over for everybody, and is no longer, because a team with time left can submit again."""
+    """A part that was over for everybody opens again, because a team with time left is reinstated."""
 
     team: str
     part: Part
@@ -46,7 +47,8 @@ def changed_deadlines(before: Setup, after: Setup) -> Iterator[DeadlineChange]:
     old, new = before.timetable, after.timetable
     old_parts = {part.id: part for part in old.parts}
     teams = sorted({*_with_extra_time(old), *_with_extra_time(new)})
-    for part in (part for part in new.parts if part.id in old_parts):
+    staying = [part for part in new.parts if part.id in old_parts]
+    for part in staying:
         for team in (None, *teams):
             has_own = old.extra(old_parts[part.id], team) or new.extra(part, team)
             deadline = _deadline(new, part, team)
@@ -58,15 +60,15 @@ def reopenings(before: Setup, after: Setup, *, now: datetime) -> Iterator[Reopen
     """Yield what a reinstatement opens again. The team may have read the results meanwhile."""
     old, new = before.timetable, after.timetable
     over = {part.id for part in old.parts if not part.is_cancelled and old.is_over(part, at=now)}
-    for team in sorted(old.disqualified - new.disqualified):
-        for part in (part for part in new.parts if part.id in over):
-            window = new.counting_window(part, team)
-            if new.extra(part, team) and not window.has_ended(now):
-                yield Reopening(team, part, window.end)
+    reinstated = sorted(old.disqualified - new.disqualified)
+    for team, part in product(reinstated, new.parts):
+        window = new.counting_window(part, team)
+        if part.id in over and new.extra(part, team) and not window.has_ended(now):
+            yield Reopening(team, part, window.end)
 
 
 def reached_by_extra_time(before: Setup, after: Setup) -> Iterator[ReachedByExtraTime]:
-    """Yield where extra time begins to hold, although nobody gave it there."""
+    """Yield where extra time begins to hold that the jury gave earlier."""
     old, new = before.timetable, after.timetable
     old_parts = {part.id for part in old.parts}
     for team in sorted(_with_extra_time(new)):

@@ -1,4 +1,4 @@
-"""What a change does to one contest: read while it is made, and worked out after it was rolled back."""
+"""Read a contest while a change is made, and work out the effects after the rollback."""
 
 import hashlib
 from collections.abc import Collection, Sequence
@@ -16,13 +16,13 @@ from judging.models import StoredFile
 from runners.database import database_now
 
 MOST_NAMED = 300
-"""More teams than these are counted. Their points are no part of the mark: in a large contest that runs, it would never hold."""
+"""More teams than these are counted. The mark leaves out their points, which change with every verdict."""
 FEW_TEAMS = 5
 """Beyond these, the mark leaves out other minutes for a solved problem. An interruption changes those of every new solution."""
 
 
 class Topic(Enum):
-    """What a dialog can say in its own words, so that it need not be asked again."""
+    """A kind of effect that a dialog can name in its own words. The one path then leaves it out."""
 
     DEADLINES = auto()
     OPENED_PROBLEMS = auto()
@@ -32,7 +32,7 @@ class Topic(Enum):
 
 @dataclass(frozen=True, slots=True)
 class Effects:
-    """What somebody must have read before a change to this contest is saved."""
+    """The effects on one contest. An operator must confirm them before the change is saved."""
 
     contest: Activity
     teams: Sequence[points.TeamChange] = ()
@@ -50,14 +50,18 @@ class Effects:
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
-        teams: object = self.teams
-        if len(self.teams) > MOST_NAMED:
-            teams = sorted({cell.letter for team in self.teams for cell in team.cells})
-        elif len(self.teams) > FEW_TEAMS:
-            teams = [(team.id, cell) for team in self.teams for cell in team.cells if not cell.is_only_minutes]
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
-        return self.contest.id, teams, self.disclosures, self.new_samples, moved, reached, self.reopenings, self.typed_work
+        secrets_shown = (self.disclosures, self.new_samples)
+        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work
+
+    def _cells(self) -> object:
+        cells = [(team.id, cell) for team in self.teams for cell in team.cells]
+        if len(self.teams) > MOST_NAMED:
+            return sorted({cell.letter for _, cell in cells})
+        if len(self.teams) > FEW_TEAMS:
+            return [(team, cell) for team, cell in cells if not cell.is_only_minutes]
+        return cells
 
 
 def mark_of(effects: Sequence[Effects]) -> str:

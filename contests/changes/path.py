@@ -21,7 +21,7 @@ from judging.transactions import joint_transaction, one_read
 
 T = TypeVar("T")
 MOST_ATTEMPTS = 4
-"""Each further one means that somebody else changed the contest while the effects were worked out."""
+"""Each further one means that another request changed the contest while the effects were worked out."""
 TAKE_TURNS = "SELECT pg_advisory_xact_lock(hashtextextended(%s, 0))"
 
 
@@ -47,7 +47,7 @@ _attempt: ContextVar[Attempt | None] = ContextVar("attempt", default=None)
 
 
 def current_attempt() -> Attempt:
-    """Return the attempt under way. Outside of one, nobody can be asked."""
+    """Return the attempt under way. Outside of one, `can_ask` is False."""
     return _attempt.get() or Attempt(can_ask=False)
 
 
@@ -106,7 +106,7 @@ def _turn(contests: Collection[UUID], attempt: Attempt) -> Iterator[None]:
 def _try(contests: Collection[UUID], change: Callable[[], T], attempt: Attempt) -> tuple[T, list[Trial]]:
     """Make the change, and return its result with the trials of the contests in which it can have effects."""
     newest_record = write_records()
-    setups = [setup for contest in sorted(contests) if (setup := read_setup(contest))]
+    setups = list(filter(None, map(read_setup, sorted(contests))))
     result = change()
     write_records()
     trials = (read_trial(before, since_record=newest_record, said=attempt.said) for before in setups)
@@ -115,4 +115,5 @@ def _try(contests: Collection[UUID], change: Callable[[], T], attempt: Attempt) 
 
 def _effects_of(trials: Sequence[Trial]) -> list[Effects]:
     with one_read():
-        return [effects for trial in trials if (effects := trial.effects())]
+        found = [trial.effects() for trial in trials]
+    return [effects for effects in found if effects]

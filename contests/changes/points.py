@@ -27,7 +27,7 @@ from judging.models import Submission
 
 
 class Grade(NamedTuple):
-    """What one cell gives its team. By ICPC rules a solved problem has no `points`. Where points alone decide it has no `minutes`."""
+    """The result in one cell. By ICPC rules a solved problem has no `points`. Where points alone decide it has no `minutes`."""
 
     points: float | None = None
     minutes: int | None = None
@@ -70,7 +70,7 @@ class TeamChange(NamedTuple):
 
 @dataclass(frozen=True, slots=True)
 class ChangedWork:
-    """What was read while a change was made, and cannot be read once it is rolled back.
+    """The submissions and rules after a change. They cannot be read once it is rolled back.
 
     `teams` has those whose own rows or submissions it wrote; None for one that has left the ranking.
     `rules` are None if the others' points cannot change.
@@ -108,7 +108,8 @@ def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: dateti
         teams |= read_teams(before.contest, list(teams), after.reading)
     teams |= work.teams
 
-    submissions = [sent for team in teams.values() if team for sent in team.submissions]
+    ranked = filter(None, teams.values())
+    submissions = [sent for team in ranked for sent in team.submissions]
     problems = problems_with(after.problems, after.versions, submissions)
     rules = work.rules or board.rules
     # A problem without facts is worth what the reports say, so one team's verdict can change the points of all.

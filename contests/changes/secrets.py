@@ -1,4 +1,4 @@
-"""What a change shows to readers who could not see it before. `contests.access` decides, as it does for the pages."""
+"""Find the secrets that a change shows to new readers. `contests.access` decides, as it does for the pages."""
 
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping

@@ -39,7 +39,8 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
     for letter in effects.typed_work:
         yield f"Problem {letter} was written or edited on this site. Its text and tests are replaced."
 
-    ids = {one.team for one in effects.deadlines if one.team} | {one.team for one in effects.extra_time}
+    ids = {one.team for one in effects.deadlines if one.team}
+    ids |= {one.team for one in effects.extra_time}
     ids |= {one.team for one in effects.reopenings}
     names = {str(team): name for team, name in contest.participants.filter(id__in=ids).values_list("id", "name")}
     yield from (_deadline(one, names) for one in effects.deadlines)

@@ -1,4 +1,4 @@
-"""What a contest's points, deadlines and secrets follow from, apart from its submissions. Reading it takes a few small queries."""
+"""Read the setup that a contest's points, deadlines and secrets follow from, in a few small queries."""
 
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace

@@ -1,4 +1,4 @@
-"""What another version of a problem does besides its points: it can show secret tests, and replace what was typed."""
+"""Find the secret tests that another version of a problem shows, and the typed work that it replaces."""
 
 from collections.abc import Iterator
 from pathlib import PurePosixPath

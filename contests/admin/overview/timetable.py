@@ -2,6 +2,7 @@
 
 from collections.abc import Iterator
 from datetime import datetime
+from itertools import product
 
 from django.db.models import Max, Min, Subquery
 from django.urls import reverse
@@ -60,7 +61,10 @@ def _disqualified_with_time(contest: Activity, schedule: Schedule, now: datetime
     """Yield the disqualified teams whose extra time would be all that is left of a part. Up to 0.3.1, results waited for them."""
     times = schedule.timetable()
     over = [part for part in times.parts if not part.is_cancelled and times.is_over(part, at=now)]
-    with_time = [team for team in times.disqualified if any(not times.counting_window(part, team).has_ended(now) for part in over)]
+    with_time = set()
+    for team, part in product(times.disqualified, over):
+        if not times.counting_window(part, team).has_ended(now):
+            with_time.add(team)
     for team in contest.participants.filter(id__in=with_time):
         yield Line(
             matter=f"disqualified with time {team.id}",

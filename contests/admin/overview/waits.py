@@ -66,7 +66,8 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Line]:
     """Yield the runners that keep submissions waiting with a long job of the jury's. Older ones and other makers' do not give way."""
     since = now - HELD_TOO_LONG
     held_up = [heap for heap in waiting if heap.oldest < since and heap.wait.first.obstacle is Obstacle.ALL_BUSY]
-    able = {each.id for heap in held_up for each in heap.wait.candidates if each.is_able}
+    candidates = [runner for heap in held_up for runner in heap.wait.candidates]
+    able = {runner.id for runner in candidates if runner.is_able}
     later = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__gt=OuterRef("claimed_at"))
     gave_way = later.filter(Q(ended_at=None) | Q(ended_at__gt=since))
     is_long = Q(priority=Priority.JURY) | Q(lane__problem_type=GENERATING_TYPE)

@@ -1,4 +1,4 @@
-"""What goes wrong with generating tests and with teams' runs. A contest's overview and Health both list it."""
+"""Find the faults of generating tests and of teams' runs. A contest's overview and Health both list them."""
 
 from collections import Counter
 from collections.abc import Iterator
@@ -29,7 +29,7 @@ LONGEST_REASON = 200
 
 @dataclass(frozen=True, slots=True)
 class Trouble:
-    """What happened, then its cause and remedy, and the page for that. `where` is the contest, if it is about one."""
+    """A fault with its cause and remedy, and the page for that. `where` is the contest, if it is about one."""
 
     matter: str
     bold: str

@@ -93,7 +93,10 @@ def _submissions(board: Board, rows: Iterable[Row], folders: Mapping[UUID, str])
     for row in rows:
         why, manual = _why_not_counted(row), row.submission.manual_verdict
         sent = (folders[row.submission.id], row.at, row.team, row.balloon.letter, row.language, row.state.word)
-        table.append((*sent, "no" if why else "yes", why, manual.reason if manual else "", "yes" if row.is_outdated else ""))
+        counts = "no" if why else "yes"
+        by_hand = manual.reason if manual else ""
+        outdated = "yes" if row.is_outdated else ""
+        table.append((*sent, counts, why, by_hand, outdated))
     heading = ("folder", "contest time", "team", "problem", "language", "verdict", "counts", "why not", "set by hand because")
     return csv_table((*heading, "from replaced tests"), table)
 

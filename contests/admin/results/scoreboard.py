@@ -35,8 +35,12 @@ def _outdated(viewer: Viewer, board: Board, positions: Iterable[int]) -> list[tu
     """Return the problems for which some of these rows have verdicts from replaced tests, each with the teams' names."""
     teams = [board.rows.unplaced(position).team for position in positions]
     cells = outdated_cells(viewer.contest.submissions.filter(team__in=[team.id for team in teams]))
-    found = [(balloon, [team.name for team in teams if balloon.id in cells.get(team.id, ())]) for balloon in board.balloons]
-    return [(balloon, names) for balloon, names in found if names]
+    found = []
+    for balloon in board.balloons:
+        names = [team.name for team in teams if balloon.id in cells.get(team.id, ())]
+        if names:
+            found.append((balloon, names))
+    return found
 
 
 def is_public(request: HttpRequest) -> bool:

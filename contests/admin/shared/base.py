@@ -114,7 +114,10 @@ class Page(ModelAdmin):
         for name, model in (("activity", Activity), ("round", Round)):
             with suppress(ValidationError):
                 rows += model._default_manager.filter(id=forms.UUIDField().clean(request.POST.get(name)))
-        return list({contest for row in rows if row for contest in contests_changed_by(row)})
+        contests: set[UUID] = set()
+        for row in filter(None, rows):
+            contests.update(contests_changed_by(row))
+        return list(contests)
 
     def get_form(self, request: HttpRequest, obj: Any = None, *more: Any, **options: Any) -> Any:
         """Django's form, which saves only what its user changed."""

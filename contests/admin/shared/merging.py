@@ -1,4 +1,4 @@
-"""A form that was opened earlier saves only what its user changed, and says if somebody else changed the same field meanwhile."""
+"""Let an open form save only the fields that its user changed, and report a clash with another operator."""
 
 from contextlib import suppress
 from typing import Any
@@ -12,7 +12,7 @@ from contests.admin.shared.one_path import FORM_TOKEN, refusal_of
 from judging.text import cut
 
 Posted = list[str]
-"""What a browser sends for one field."""
+"""The values that a browser sends for one field."""
 
 CHANGED_MEANWHILE = "Somebody else has changed this to “{}” since you opened the form. Save again to replace that with yours."
 GONE_MEANWHILE = "Nothing was saved: “{}” can no longer be changed. Save again to keep the rest."

@@ -34,7 +34,8 @@ def contests_changed_by(row: Any) -> list[UUID]:
     elif all(isinstance(one, Job | Submission) for one in rows):
         found = Assignment.objects.filter(lane__in=[one.lane_id for one in rows])
     else:
-        return list({contest.id for one in rows if (contest := contest_of(one))})
+        contests = filter(None, map(contest_of, rows))
+        return list({contest.id for contest in contests})
     return list(found.order_by().values_list("round__activity", flat=True).distinct())
 
 

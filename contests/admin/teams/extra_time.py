@@ -58,8 +58,12 @@ class ExtraTimeForm(TimeChange, Reason):
 
     def _nearest_part(self) -> Part | None:
         """Return the part whose deadline is nearest for this team. The jury most likely means that one."""
-        times, now, team = self.contest.timetable(self.row.id), database_now(), str(self.row.id)
-        distances = {part: abs(end - now) for part in times.parts if not part.is_cancelled and (end := times.window(part, team).end)}
+        times, now = self.contest.timetable(self.row.id), database_now()
+        distances = {}
+        for part in times.parts:
+            end = times.window(part, str(self.row.id)).end
+            if end and not part.is_cancelled:
+                distances[part] = abs(end - now)
         return min(distances, key=distances.__getitem__, default=None)
 
     def facts(self) -> Iterator[str]:

@@ -54,7 +54,7 @@ class Outcome:
     task: Assignment | None = None
     reason: str = ""
     effects: tuple[str, ...] = ()
-    """What it has done to points, secrets and typed work."""
+    """Its effects on points, secrets and typed work, in sentences."""
 
     def __str__(self) -> str:
         return f"{self.task.slug} {self.task.problem.title}" if self.task else self.name
