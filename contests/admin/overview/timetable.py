@@ -62,9 +62,9 @@ def _disqualified_with_time(contest: Activity, schedule: Schedule, now: datetime
     times = schedule.timetable()
     over = [part for part in times.parts if not part.is_cancelled and times.is_over(part, at=now)]
     with_time = set()
-    for team, part in product(times.disqualified, over):
-        if not times.counting_window(part, team).has_ended(now):
-            with_time.add(team)
+    for key, part in product(times.disqualified, over):
+        if not times.counting_window(part, key).has_ended(now):
+            with_time.add(key)
     for team in contest.participants.filter(id__in=with_time):
         yield Line(
             matter=f"disqualified with time {team.id}",
