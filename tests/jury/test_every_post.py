@@ -267,7 +267,7 @@ def _problems(jury: Operating) -> None:
     jury.press("jury_measure")
     jury.press("jury_accept_limits")
     jury.send("judging_verification_cancel", Verification.objects.get())
-    queue.work_off()
+    queue.sweep()
     jury.send("contests_assignment_set_limit", timed)
     jury.send("judging_problemversion_verify", present_version(timed), anyway="on")
     jury.press("jury_try")
