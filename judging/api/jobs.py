@@ -50,7 +50,7 @@ class Jobs(RunnerView):
         "giveWay",
         request=openapi_types.GivingWay,
         answers={200: responses.ClaimedJob, **NOTHING},
-        problems=AUTHENTICATED,
+        problems=GATED,
         path_ids=["job"],
     )
     def give_way(self, request: Request, job: str) -> HttpResponse:
