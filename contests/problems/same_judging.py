@@ -9,6 +9,7 @@ from django.db.models.functions import Coalesce
 
 from contests.models import ContestSubmission, SubmissionKind
 from contests.models.submissions import ContestSubmissionQuerySet
+from contests.problems.earlier_limits import judged_with_other_limit
 from judging.models import Lane, ProblemVersion, present_versions
 
 JUDGING_KEY = Coalesce("origin__judges_like", "package__sha256")
@@ -39,9 +40,9 @@ def versions_alike(versions: Iterable[ProblemVersion]) -> dict[UUID, set[UUID]]:
 
 
 def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UUID, ProblemVersion] | None = None) -> set[UUID]:
-    """Return the ids of those that count with a runner's verdict from replaced tests. A rejudging that is on hold changes nothing.
+    """Return the ids of those that count with a runner's verdict from replaced tests, or under another time limit.
 
-    A caller that has the `present` version of each lane saves two queries.
+    A rejudging that is on hold changes nothing. A caller that has the `present` version of each lane saves two queries.
     """
     judged = [sent for sent in submissions if sent.kind == SubmissionKind.COUNTING and sent.verdict and not sent.by_hand]
     if not judged:
@@ -51,7 +52,8 @@ def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UU
     pairs = {sent.id: (sent.version_id, present[sent.lane_id].id) for sent in judged if sent.lane_id in present}
     differing = {version for then, now in pairs.values() if then != now for version in (then, now)}
     keys = dict(ProblemVersion.objects.filter(id__in=differing).values_list("id", JUDGING_KEY)) if differing else {}
-    return {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
+    by_other_tests = {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
+    return by_other_tests | judged_with_other_limit(judged, present)
 
 
 def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:

@@ -300,3 +300,19 @@ def test_hiding_a_problem_says_that_its_points_are_hidden_too(lesson, teacher):
 
     assert not form.send(part=later.id)
     assert "The results of 1 submission are hidden too." in form.form.get_text()
+
+
+@pytest.mark.slow
+def test_a_verdict_under_another_time_limit_is_marked_as_old(lesson, teacher):
+    def marked():
+        table = teacher.get("/admin/contest/cup/results.csv").content.decode().splitlines()
+        return [name for name in ("Otters", "Ravens") if any(name in row and "replaced tests" in row for row in table)]
+
+    judged(lesson, lesson.otters)
+    OpenForm(teacher, dialog(problem(), "adjust")).save(seconds=1)
+    assert marked() == [], "The package has this limit too."
+    OpenForm(teacher, dialog(problem(), "adjust")).save(seconds=3)
+    judged(lesson, lesson.ravens)
+    assert marked() == ["Otters"]
+    OpenForm(teacher, dialog(problem(), "adjust")).save(seconds="")
+    assert marked() == ["Ravens"]
