@@ -200,7 +200,9 @@ def _queued(contest: Activity, job: Job | None, start: dict[str, Any], waits: Wa
     stands = waits.get(job.id) if job else None
     if stands and stands.obstacle:
         words = translated(gettext_noop("The jury knows. Do not send it again: your time counts from when you sent it."), contest)
-        return Entry(**start, mark="wait", title=_(HELD_UP[WAITS_FOR[stands.obstacle]]), notes=(words,))
+        # Notes are joined by commas, and these words are sentences.
+        sent = f"{', '.join(notes)}. " if notes else ""
+        return Entry(**start, mark="wait", title=_(HELD_UP[WAITS_FOR[stands.obstacle]]), notes=(f"{sent}{words}",))
     return Entry(**start, mark="wait", title=_in_line(stands.place if stands else None), notes=notes)
 
 
