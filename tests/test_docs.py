@@ -5,7 +5,10 @@ from pathlib import Path
 
 from config.launch import PROJECT as ROOT
 
-PAGES = [ROOT / "README.md", ROOT / "runners/agent/README.md", *sorted((ROOT / "docs").rglob("*.md"))]
+PAGES = [
+    *(ROOT / name for name in ("README.md", "CONTRIBUTING.md", "SECURITY.md", "runners/agent/README.md")),
+    *sorted((ROOT / "docs").rglob("*.md")),
+]
 LINK = re.compile(r"\]\((?!https?:)([^)#\s]*)(?:#([^)\s]+))?\)")
 
 
