@@ -25,7 +25,7 @@ def pins(requirements):
 
 
 def locked(file):
-    run_block = (PROJECT / file).read_text().partition("# == test ==")[0]
+    run_block = (PROJECT / file).read_text().partition("# == manual ==")[0]
     return pins(Requirement(line) for line in re.findall(r"^[^#\s]+", run_block, re.MULTILINE))
 
 
