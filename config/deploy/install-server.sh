@@ -99,7 +99,7 @@ case "$#:${2:-}" in
 esac
 [ "$(id -u)" = 0 ] || refuse "Run this as root."
 if [ -e /etc/assize.env ]; then
-  [ -e /etc/assize-owner.env ] || refuse "This site was installed by hand. Upgrade it as docs/operate/install.md says."
+  [ -e /etc/assize-owner.env ] || refuse "This site was installed by hand. Upgrade it as docs/operate/upgrade.md says."
   grep -qF "$host" /etc/assize.env || refuse "This site has another name. Change it in /etc/assize.env and /etc/caddy/assize first."
 elif [ -e /var/lib/assize/postgres ]; then
   refuse "/var/lib/assize holds the data of 'assize start'. Back it up, move the folder away, install, and restore the backup."

@@ -381,7 +381,7 @@ class Recovering(Case):
         assert states(queue, *(receipt.job for receipt in receipts)) == ["running", "queued"]
 
     def test_a_lapsed_one_that_gives_way_to_an_urgent_one_is_ended(self, store, queue, lane, box_1, box_2):
-        """Seed 003: a take ends the expired lease of a head that an urgent one displaced."""
+        """A take ends the expired lease of a head that an urgent one displaced."""
         receipt = queue.submit(lane)
         late = claimed(queue, box_1)
         urgent = queue.rejudge(receipt.submission, urgent=True)

@@ -121,7 +121,7 @@ class Holding(Case):
         assert queue.job(delivery.job).heard
 
     def test_a_call_that_was_gated_and_then_refused_was_heard_all_the_same(self, queue, lane, box_1):
-        """Seed 000: anything you did answer against, even once, counts."""
+        """A lease counts once its runner has answered under it, even a single time."""
         for _ in range(3):
             queue.submit(lane)
         attaching, forwarding, reporting = (claimed(queue, box_1) for _ in range(3))

@@ -34,7 +34,7 @@ SUM = {
 
 
 def printed_client() -> str:
-    section = (launch.PROJECT / "docs/develop/writing-a-runner.md").read_text().split("## Judge over a WebSocket")[1].split("\n## ")[0]
+    section = (launch.PROJECT / "docs/reference/channel.md").read_text().split("## Judge over a WebSocket")[1].split("\n## ")[0]
     found = re.search(r"```python\n(.*?)```", section, re.DOTALL)
     assert found is not None
     return found[1]

@@ -1,4 +1,4 @@
-"""Audits that run all along while several writers do anything at random never see a difference (issue: must show)."""
+"""Audits that run all along while several writers do anything at random never see a difference."""
 
 import random
 import threading
