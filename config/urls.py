@@ -29,6 +29,7 @@ urlpatterns: list[URLPattern | URLResolver] = [
     path("api/", include("contests.api.icpc.urls")),
     path("metrics", metrics, {"collectors": [TaskCollector()]}),
     path("runner/", include("config.deploy.runner_downloads")),
+    path("", include("config.manual.urls")),
     path("", include("contests.site.urls")),
     # Without a token, as the theme (contests/site/theme.py).
     path("language", csrf_exempt(set_language), name="set_language"),

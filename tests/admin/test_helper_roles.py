@@ -60,7 +60,7 @@ def addresses(ours):
     for route in routes(get_resolver()):
         row = rows.get("/".join(route.split("/")[:4]) + "/")
         ids = known | {"object_id": row.pk} if row else known
-        if "^" not in route and "schema" not in route and set(re.findall(r"(\w+)>", route)) <= set(ids):
+        if not re.search(r"\^|schema|manual", route) and set(re.findall(r"(\w+)>", route)) <= set(ids):
             yield re.sub(r"<\w*:?\b(\w+)>", r"{\1}", route).format(**ids)
     for row in rows.values():
         yield f"/admin/r/{ContentType.objects.get_for_model(row).pk}/{row.pk}/"

@@ -139,8 +139,8 @@ def addresses(resolver: URLResolver, before: str = "") -> Iterator[str]:
 
 def test_every_address_with_an_id_in_it_is_tested_here():
     # No session opens the Contest API: tests/contest_api/test_reading.py asks it with the logins of another contest.
-    # The link of a password's reset is itself a secret, and belongs to no organization.
-    elsewhere = ("admin/", "api/ccs/", "api/^contests/", "account/reset/")
+    # The link of a password's reset is itself a secret, and belongs to no organization. Nor does the manual.
+    elsewhere = ("admin/", "api/ccs/", "api/^contests/", "account/reset/", "manual/")
     with_id = {place for place in addresses(get_resolver()) if "<" in place and not place.startswith(elsewhere)}
 
     assert with_id == DOORS.keys() | OF_MACHINES

@@ -1,0 +1,1 @@
+"""Template tags that concern the whole installation."""

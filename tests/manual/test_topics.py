@@ -1,0 +1,89 @@
+"""Each page of the operators' site links to the section of the manual that explains it."""
+
+from fnmatch import fnmatchcase
+from pathlib import PurePosixPath
+
+import pytest
+from django.urls import URLResolver, get_resolver
+
+from config.manual import sources, topics
+from tests.factories import UserFactory
+from tests.support.reading import attributes
+
+MANUAL_LINKS = 'a[href^="/manual/"]'
+
+
+def routes(patterns, prefix="", namespace=""):
+    """Yield the address and the name of each route that has a name."""
+    for one in patterns:
+        address = prefix + str(one.pattern).removeprefix("^")
+        if isinstance(one, URLResolver):
+            inner = f"{namespace}{one.namespace}:" if one.namespace else namespace
+            yield from routes(one.url_patterns, address, inner)
+        elif one.name:
+            yield address, namespace + one.name
+
+
+def operators_views():
+    return {name for address, name in routes(get_resolver().url_patterns) if address.startswith("admin/")}
+
+
+def test_every_view_of_the_operators_site_has_a_topic():
+    views = operators_views()
+
+    assert "admin:runners_runner_changelist" in views
+    unexplained = sorted(name for name in views if topics.topic_of(name) is None)
+    assert unexplained == [], "Name them in a comment <!-- explains: … --> below a heading of the manual"
+
+
+def test_every_pattern_is_declared_once_and_fits_a_view():
+    patterns = [pattern for pattern, _ in topics.declared(sources.read())]
+    views = operators_views()
+
+    assert [pattern for pattern in patterns if patterns.count(pattern) > 1] == []
+    assert [pattern for pattern in patterns if not any(fnmatchcase(view, pattern) for view in views)] == []
+
+
+def test_a_comment_belongs_to_the_heading_above_it_and_an_example_to_none():
+    page = b"""# Pools
+<!-- explains: pool_* -->
+
+## Raise nginx's limits
+
+<!-- explains: one
+     two -->
+
+```
+## Example
+<!-- explains: three -->
+```
+"""
+
+    assert topics.declared({PurePosixPath("docs/operate/pools.md"): page}) == [
+        ("pool_*", "operate/pools.html"),
+        ("one", "operate/pools.html#raise-nginxs-limits"),
+        ("two", "operate/pools.html#raise-nginxs-limits"),
+    ]
+
+
+def test_the_longest_pattern_decides():
+    assert topics.topic_of("admin:runners_runner_change") == "operate/runners.html"
+    assert topics.topic_of("admin:runners_runner_retag") == "operate/pools.html#retag-a-runner"
+
+
+@pytest.mark.parametrize(
+    ("address", "topic"),
+    [
+        ("/admin/runners/pool/", "operate/pools.html"),
+        ("/admin/reaper/", "operate/reaper.html"),
+        ("/admin/health/", "operate/maintain.html#monitor-the-site"),
+    ],
+)
+def test_a_page_links_to_its_topic(client, db, address, topic):
+    client.force_login(UserFactory(superuser=True))
+
+    assert attributes(client.get(address), MANUAL_LINKS, "href") == [f"/manual/{topic}"]
+
+
+def test_the_login_links_to_its_topic(client, db):
+    assert attributes(client.get("/admin/login/"), MANUAL_LINKS, "href") == ["/manual/operate/operators.html"]
