@@ -3,6 +3,8 @@
 import re
 from pathlib import Path
 
+import yaml
+
 from config.launch import PROJECT as ROOT
 
 PAGES = [
@@ -58,3 +60,10 @@ def test_tests_that_pages_name_exist():
     tests = "\n".join(path.read_text() for folder in ("tests", "queue_contract") for path in (ROOT / folder).rglob("*.py"))
 
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
+
+
+def test_the_workflow_runs_every_section_of_the_checks():
+    sections = re.search(r"(?m)^SECTIONS=\((.+)\)$", (ROOT / ".ci/run").read_text())[1].split()
+    workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
+
+    assert workflow["jobs"]["section"]["strategy"]["matrix"]["section"] == sections
