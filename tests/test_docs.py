@@ -1,11 +1,13 @@
 """The documentation's links lead somewhere: files exist, and so do the headings that they name."""
 
 import re
+from fnmatch import fnmatchcase
 from pathlib import Path
 
 import yaml
 
 from config.launch import PROJECT as ROOT
+from config.manual import sources
 
 PAGES = [
     *(ROOT / name for name in ("README.md", "CONTRIBUTING.md", "SECURITY.md", "runners/agent/README.md")),
@@ -67,3 +69,12 @@ def test_the_workflow_runs_every_section_of_the_checks():
     workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
 
     assert workflow["jobs"]["section"]["strategy"]["matrix"]["section"] == sections
+
+
+def test_the_build_of_an_image_gets_every_file_of_the_manual():
+    allowed = [line[1:].split("/") for line in (ROOT / ".dockerignore").read_text().splitlines() if line.startswith("!")]
+
+    def is_allowed(file):
+        return any(all(map(fnmatchcase, file.parts, pattern)) for pattern in allowed)
+
+    assert [str(file) for file in sources.read() if not is_allowed(file)] == []

@@ -7,7 +7,6 @@ import hashlib
 import json
 import os
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -35,7 +34,8 @@ def render(folder: Path, *, project: Path = sources.PROJECT) -> str:
         for page in html.rglob("*.html"):
             _fit_to_site(page, html)
         (html / topics.FILE).write_text(json.dumps(dict(topics.declared(files))))
-        shutil.rmtree(html / "_sources", ignore_errors=True)
+        # It depends on where the sources lay, and two builds of a commit must give the same wheel.
+        (html / ".buildinfo").unlink()
         html.rename(folder)
     return warnings
 
