@@ -52,6 +52,7 @@ urlpatterns = [
     path("<slug:slug>/drops/<uuid:drop>/hide", dropping.hide, name="jury_drop_hide"),
     path("<slug:slug>/problems/order", problems.order, name="jury_order"),
     path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
+    path("<slug:slug>/problems/checked", problems.check_warnings, name="jury_check_warnings"),
     path("<slug:slug>/problems/measure", problems.measure, name="jury_measure"),
     path("<slug:slug>/problems/accept-limits", problems.accept_limits, name="jury_accept_limits"),
     path("<slug:slug>/problems/<slug:letter>/preview/", preview.page, name="jury_preview"),

@@ -85,6 +85,19 @@ class HiddenOutput(models.Model):
         return f"hidden output of {self.assignment}"
 
 
+class CheckedWarnings(models.Model):
+    """The warnings about a problem that a director has checked. They are known by their texts, so a new one is open again."""
+
+    assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="checked_warnings")
+    digests = ArrayField(models.CharField(max_length=64), default=list)
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"checked warnings of {self.assignment}"
+
+
 class StatementPdf(models.Model):
     """A PDF that teams read in place of the package's statement: in one language, or in all if `language` is empty."""
 

@@ -1,11 +1,19 @@
 """List everything that was dropped, cut or guessed when a problem's package was read."""
 
+import hashlib
 import re
+from collections.abc import Iterable
 
 from contests.models import Assignment
+from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
-from contests.problems.statements import statement_of
+from contests.problems.statements import Statement, statement_of
 from judging.models import ProblemVersion, PromiseState, VerificationItem
+from judging.verification import checker_trial
+from judging.verification.expected import has_demands
+from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.harmless_keys import HARMLESS_KEY
+from runners.agent.packages.sizes import MB
 
 WARNING = "warning: "
 """Begins a note that can matter for verdicts."""
@@ -15,15 +23,72 @@ NO_LOSS = re.compile(
 )
 """Notes of the reader that are only for a package's author, or that the list of problems has in its own words."""
 
+UNKNOWN_KEY = re.compile(r"(?!warning: ).*: unknown key '(?P<key>.*)'")
+MIN_TIME_MS, MIN_MEMORY_MB = 50, 4
+"""Below these, whoever typed a limit has probably meant another unit."""
+
+NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
+ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
+
 
 def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
     """Return the notes of the conversion and of the package's reader, warnings first. The statement has its own."""
     origin, own, seconds = getattr(version, "origin", None), statement_of(version), time_limit(task)
-    notes = [*(origin.notes if origin else ()), *(note for note in own.package_notes if not NO_LOSS.fullmatch(note))]
+    notes = [*(origin.notes if origin else ()), *(_rated(note) for note in own.package_notes if not NO_LOSS.fullmatch(note))]
+    notes += _on_impossible_limits(statement_of(version, task.lane.config))
     if seconds and own.time_ms and round(seconds * 1000) != own.time_ms:
         notes.append(f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s.")
     notes += _on_lost_points(version)
     return sorted(dict.fromkeys(notes), key=lambda note: not note.startswith(WARNING))
+
+
+def _rated(note: str) -> str:
+    """Make a warning of the reader's note on an unknown key, unless that key cannot matter for judging."""
+    unknown = UNKNOWN_KEY.fullmatch(note)
+    if unknown and not HARMLESS_KEY.fullmatch(unknown["key"]):
+        return f"{WARNING}{note}, which could matter for judging, but has no effect here."
+    return note
+
+
+def _on_impossible_limits(statement: Statement) -> list[str]:
+    limits = []
+    if statement.time_ms and statement.time_ms < MIN_TIME_MS:
+        limits.append(f"time limit of {statement.time_ms} ms")
+    if statement.memory_bytes and statement.memory_bytes < MIN_MEMORY_MB * MB:
+        limits.append(f"memory limit of {statement.megabytes} MB")
+    return [f"{WARNING}Hardly any program can meet its {limit}. Check the unit in its settings." for limit in limits]
+
+
+def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
+    """Return what a finished trial shows beyond its broken promises. A solution of which nothing is expected breaks none."""
+    checker = None
+    judged = []
+    for item in items:
+        if item.name == checker_trial.NAME:
+            checker = item
+        elif item.found:
+            judged.append(item)
+    without_promise = [item for item in judged if not has_demands(item.promise)]
+    has_accepted = any(item.found == Verdict.ACCEPTED for item in judged)
+    warnings = []
+    if without_promise and not has_accepted:
+        warnings.append(NONE_ACCEPTED)
+    if uncompiled := [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]:
+        warnings.append(f"These were tried as solutions, and do not compile: {', '.join(uncompiled[:10])}. Check that none is a grader.")
+    if checker and checker.state == PromiseState.BROKEN:
+        warnings.append(f"{checker.note.rstrip('.')}.")
+    elif checker and checker.found == Verdict.WRONG_ANSWER and not has_accepted:
+        warnings.append(ANSWERS_REJECTED)
+    return warnings
+
+
+def digest_of(warning: str) -> str:
+    return hashlib.sha256(warning.encode(errors="replace")).hexdigest()
+
+
+def mark_checked(assignment: Assignment, warnings: Iterable[str]) -> None:
+    """Store that a director has checked these warnings, and no others."""
+    CheckedWarnings.objects.update_or_create(assignment=assignment, defaults={"digests": sorted(map(digest_of, warnings))})
 
 
 def _on_lost_points(version: ProblemVersion) -> list[str]:

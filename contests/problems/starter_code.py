@@ -1,6 +1,5 @@
-"""The code with which a team's editor begins. A package has it in `attachments/template/LANGUAGE/`."""
+"""The code with which a team's editor begins. A package has it in `attachments/templates/LANGUAGE/`."""
 
-import re
 from collections.abc import Mapping
 from functools import lru_cache
 
@@ -11,10 +10,20 @@ from contests.problems.statements.contents import KEPT, Statement, extract_again
 from judging.models import ProblemVersion
 from runners.agent.judging.language_table import languages
 
-TEMPLATES = "template"
-"""Below `attachments/`."""
+TEMPLATES, EARLIER_TEMPLATES = "templates", "template"
+"""Below `attachments/`: the folder of the ICPC format, and the one that release 0.3.1 wrote."""
+FORMAT_CODES = {"python": "python3"}
+"""The ICPC format's names for the families that it calls otherwise."""
+DEFAULT = "default"
 MAX_BYTES = 64 << 10
-PLACE = re.compile(rf"{TEMPLATES}/(?P<language>[^/]+)/[^/]+")
+
+
+def folders_for(name: str) -> list[str]:
+    """Return the folders below `attachments/` for the code of a language or a family. New code goes into the first."""
+    earlier = f"{EARLIER_TEMPLATES}/{name}"
+    if name in FORMAT_CODES.values():
+        return [earlier]  # In the format's folder, this name stands for the whole family.
+    return [f"{TEMPLATES}/{FORMAT_CODES.get(name, name)}", earlier]
 
 
 def starter_code(version: ProblemVersion | None) -> Mapping[str, str]:
@@ -27,14 +36,14 @@ def _starter_code(version: ProblemVersion) -> dict[str, str]:
     statement = statement_of(version)
     files: dict[str, list[Download]] = {}
     for file in statement.attachments:
-        place = PLACE.fullmatch(file.name)
-        if place and file.size <= MAX_BYTES:
-            files.setdefault(place["language"].lower(), []).append(file)
+        if file.size <= MAX_BYTES:
+            files.setdefault(file.name.rpartition("/")[0].lower(), []).append(file)
 
     code = {}
     for language in languages():
         # A folder of the language itself comes before that of its family.
-        folder = files.get(language.id) or files.get(language.family, [])
+        names = [name for wanted in (language.id, language.family, DEFAULT) for name in folders_for(wanted)]
+        folder = next((files[name] for name in names if name in files), [])
         sources = [file for file in folder if language.takes(file.name)]
         # An editor holds one file. Teams download a template of several.
         if len(sources) == 1:

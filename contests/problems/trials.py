@@ -60,7 +60,7 @@ WITHOUT_SOLUTIONS = Proposal(
 def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
     _stop_measuring(task, version, by=by)
-    verification.begin(version.id, by=by, wanted=_wanted(task, f"Before {task.round.activity.title}", task.lane.config))
+    verification.begin(version.id, by=by, wanted=_wanted(task, version, f"Before {task.round.activity.title}", task.lane.config))
 
 
 def try_model_solution(assignment: Assignment, *, by: str) -> None:
@@ -71,6 +71,33 @@ def try_model_solution(assignment: Assignment, *, by: str) -> None:
     # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
     with suppress(Refusal):
         begin(assignment, version, by=by)
+
+
+def can_be_tried(statement: Statement) -> bool:
+    """Return True if a problem has solutions, or a checker that can be given the answers themselves."""
+    return bool(statement.solutions) or _has_checker(statement)
+
+
+def _has_checker(statement: Statement) -> bool:
+    # A checker that asks for the grader's token would reject the bare answers.
+    return statement.own_program == "checker" and not statement.has_token
+
+
+def prove(assignment: Assignment, *, by: str) -> None:
+    """Have a new version tried once it has all its tests, or measured if it needs a time limit. It does nothing twice."""
+    version = present_version(assignment)
+    if version is None or lacks_tests(version):
+        return
+    statement = statement_of(version, assignment.lane.config)
+    if not can_be_tried(statement):
+        return
+    trial, measurement = latest(assignment, version.verifications.select_related("lane"))
+    # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
+    with suppress(Refusal):
+        if statement.needs_limit and measurement is None:
+            measure(assignment, version, by=by)
+        elif not statement.needs_limit and trial is None:
+            begin(assignment, version, by=by)
 
 
 def _stop_measuring(task: Assignment, version: ProblemVersion, *, by: str) -> None:
@@ -88,11 +115,13 @@ def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     earlier = version.verifications.filter(reason=MEASURING)
     was_short = any(one.must_pass and one.timed_out for batch in earlier for one in timings(batch))
     config = with_time_limit(task.lane.config, LONG_SECONDS if was_short else FIRST_SECONDS)
-    verification.begin(version.id, by=by, wanted=_wanted(task, MEASURING, config))
+    verification.begin(version.id, by=by, wanted=_wanted(task, version, MEASURING, config))
 
 
-def _wanted(task: Assignment, reason: str, config: str) -> verification.Wanted:
-    return verification.Wanted(reason, tuple(task.lane.pools), config, languages=tuple(options_of(task.round.activity).languages))
+def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str) -> verification.Wanted:
+    languages = tuple(options_of(task.round.activity).languages)
+    tries_checker = _has_checker(statement_of(version))
+    return verification.Wanted(reason, tuple(task.lane.pools), config, languages=languages, tries_checker=tries_checker)
 
 
 def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verification | None, Verification | None]:
@@ -105,7 +134,8 @@ def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verificat
 
 def timings(batch: Verification) -> list[Timing]:
     """Return the solutions, the correct ones first, from fast to slow."""
-    return sorted(map(_timing, verification.progress(batch).rows), key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
+    solutions = [row for row in verification.progress(batch).rows if row.is_solution]
+    return sorted(map(_timing, solutions), key=lambda one: (not one.must_pass, one.seconds or 0, one.name))
 
 
 def _timing(row: Row) -> Timing:

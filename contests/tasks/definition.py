@@ -28,6 +28,15 @@ WHERE {_WITH_ARGUMENTS} AND status = 'doing' RETURNING id
 """
 
 
+_OTHERS_WAIT = """
+SELECT 1 FROM procrastinate_jobs j
+WHERE queue_name = %s AND status = 'todo' AND coalesce(scheduled_at, now()) <= now()
+    AND NOT EXISTS (SELECT 1 FROM procrastinate_jobs r WHERE r.lock = j.lock AND r.status = 'doing')
+LIMIT 1
+"""
+_WITHDRAW = "DELETE FROM procrastinate_jobs WHERE lock = %s AND status = 'todo' AND priority = 0 RETURNING id"
+
+
 class Queue(StrEnum):
     """Each queue has its own places in the worker, so that a mail never waits behind an import."""
 
@@ -64,7 +73,24 @@ class Task:
 
     def defer(self, **arguments: Any) -> None:
         """Have a worker do the work, if the caller's transaction commits."""
-        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments))
+        self._defer(arguments, priority=0)
+
+    def defer_first(self, **arguments: Any) -> None:
+        """Do what `defer` does, ahead of the tasks that wait. It is for short steps that somebody waits for."""
+        self._defer(arguments, priority=1)
+
+    def defer_last(self, **arguments: Any) -> None:
+        """Do what `defer` does, in place of the equal tasks that wait. A long task gives way to the others like this."""
+        with transaction.atomic():
+            rows(_WITHDRAW, self._lock(arguments))
+            self.defer(**arguments)
+
+    def keeps_others_waiting(self) -> bool:
+        """Return True if a task of its queue could begin as soon as a place is free."""
+        return bool(rows(_OTHERS_WAIT, self.queue.value))
+
+    def _defer(self, arguments: dict[str, Any], *, priority: int) -> None:
+        deferrer = app().configure_task(self.name, queue=self.queue.value, lock=self._lock(arguments), priority=priority)
         with django_errors():
             deferrer.defer(**arguments)
         transaction.on_commit(supervisor.hurry)

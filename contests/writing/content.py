@@ -7,7 +7,7 @@ from dataclasses import dataclass, field, fields, replace
 from enum import StrEnum
 
 from contests.errors import PackageRefused
-from contests.writing.line_ends import unix_line_ends
+from contests.importing.formats.cleaning import with_unix_line_ends
 from judging.errors import Refusal
 
 MAX_TESTS = 150
@@ -114,10 +114,6 @@ class WrittenProblem:
 
     starter_code: Mapping[str, str] = field(default_factory=dict)
     """By the name of a language or of a family."""
-
-
-def with_unix_line_ends(text: str) -> str:
-    return unix_line_ends(text.encode(errors="surrogatepass")).decode(errors="surrogatepass")
 
 
 def as_file_content(typed: str) -> str:

@@ -7,7 +7,7 @@ from pathlib import Path
 
 from contests.errors import PackageRefused
 from contests.problems import packages
-from contests.problems.starter_code import MAX_BYTES, TEMPLATES
+from contests.problems.starter_code import MAX_BYTES, folders_for
 from contests.problems.statements.converter.source import Source, Unconvertible
 from contests.problems.statements.sources import MAX_TEXT_KB, texts_in
 from contests.problems.titles import title_in
@@ -102,7 +102,8 @@ def _with_starter_code(opened: OpenedProblem, root: Path) -> OpenedProblem:
     files, code = {}, {}
     for language in languages():
         for name in (language.family, language.id):
-            sources = [path for path in root.glob(f"attachments/{TEMPLATES}/{name}/*") if language.takes(path.name)]
+            paths = [path for folder in folders_for(name) for path in root.glob(f"attachments/{folder}/*")]
+            sources = [path for path in paths if language.takes(path.name)]
             if len(sources) != 1 or not sources[0].is_file() or sources[0].stat().st_size > MAX_BYTES:
                 continue
             files[name] = str(sources[0].relative_to(root))

@@ -11,7 +11,7 @@ import yaml
 
 from contests.errors import PackageRefused
 from contests.problems import packages
-from contests.problems.starter_code import TEMPLATES
+from contests.problems.starter_code import folders_for
 from contests.writing.content import WrittenProblem
 from contests.writing.opening import OpenedProblem
 from contests.writing.tests_writer import Files, settings_of, with_known_answers, write_settings, write_tests
@@ -83,12 +83,14 @@ def _write_text(path: Path, text: str) -> None:
 def _new_starter_file(root: Path, name: str) -> str:
     """Raises PackageRefused if the language has starter code that the form does not show: it must not be overwritten unseen."""
     language = next(language for language in languages() if name in {language.family, language.id})
-    folder = f"attachments/{TEMPLATES}/{name}"
-    if any(language.takes(path.name) for path in root.glob(f"{folder}/*")):
-        raise PackageRefused(f"The form cannot show the starter code in {folder}. Empty that field, or download the package to change it.")
+    folders = [f"attachments/{folder}" for folder in folders_for(name)]
+    for folder in folders:
+        if any(language.takes(path.name) for path in root.glob(f"{folder}/*")):
+            advice = "Empty that field, or download the package to change it."
+            raise PackageRefused(f"The form cannot show the starter code in {folder}. {advice}")
     # Java wants a file to be called after its public class.
     stem = "Main" if language.named_by else "starter"
-    return f"{folder}/{stem}{language.extensions[0]}"
+    return f"{folders[0]}/{stem}{language.extensions[0]}"
 
 
 def _write_time_limit(root: Path, seconds: float) -> None:

@@ -1,30 +1,30 @@
 """Take in the pictures and test files that an operator adds to a draft."""
 
-import codecs
 import hashlib
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
-from pathlib import PurePosixPath
+from io import BytesIO
+from pathlib import Path, PurePosixPath
 from typing import IO
 
 from django.utils.text import slugify
 
 from contests.errors import PackageRefused
-from contests.importing.formats.source import UTF_16, listed, natural
+from contests.importing.formats.cleaning import clean, needs_cleaning
+from contests.importing.formats.pairs import by_test, rival_answers, unknown_pairs
+from contests.importing.formats.source import listed, natural
 from contests.problems import packages
 from contests.problems.statements.converter.source import PICTURE_ENDINGS
 from contests.problems.statements.sources import MAX_FILE_MB
 from contests.writing.content import MAX_TESTS, MAX_TESTS_BYTES, TestData, TestFile, WrittenTest, as_test_data
 from contests.writing.drafts import PICTURE_PREFIX, Draft
-from contests.writing.line_ends import unix_line_ends
 from judging.text import storable
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, hidden_part, refusing
+from runners.agent.packages.tar_reader import is_tar_name, repack_as_zip
 from runners.agent.packages.zip_reader import open_archive
 
-INPUT_WORD = re.compile(r"(?<![a-z])(?:inputs?|in)(?![a-z])")
-ANSWER_WORD = re.compile(r"(?<![a-z])(?:outputs?|out|answers?|ans|expected|sol|ok)(?![a-z])")
 SAMPLE_WORD = re.compile(r"(?<![a-z])(?:sample|example)")
 SECRET_WORD = re.compile(r"secret|hidden")
 NAMING = "Call the files of a test 1.in and 1.out, or input1.txt and output1.txt."
@@ -39,6 +39,8 @@ class AddedTests:
 
     rows: list[WrittenTest] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)
+    choices: list[str] = field(default_factory=list)
+    """In place of rows: two files of one test, of which the operator must say which is the input."""
 
 
 def add_picture(draft: Draft, name: str, content: IO[bytes]) -> str:
@@ -61,29 +63,57 @@ def add_data(draft: Draft, name: str, content: IO[bytes]) -> TestData:
     return _data(draft, name, _read(content, MAX_TESTS_BYTES))
 
 
-def add_tests(draft: Draft, uploads: Iterable[Upload]) -> AddedTests:
-    """Pair inputs and outputs by their names, also inside a ZIP. Raises PackageRefused, and what storing a file raises."""
+def add_tests(draft: Draft, uploads: Iterable[Upload], *, first_input: str = "") -> AddedTests:
+    """Pair inputs and outputs by their names, also inside an archive. Raises PackageRefused, and what storing a file raises.
+
+    For pairs under unknown names, it returns only a question. `first_input` is the answer: the name of one input.
+    """
     try:
         files = _contents(uploads)
     except Invalid as error:
         raise packages.refusal(error.faults) from error
-    inputs, answers = _by_test(files)
-    if not inputs:
+    tests = _known_tests(files)
+    unknown = None if any(tests.values()) else unknown_pairs(map(Path, files), Path())
+    if unknown:
+        example = [str(path) for path in unknown.pairs[0]]
+        if first_input not in example:
+            return AddedTests(choices=example)
+        pairs = unknown.pairs if first_input == example[0] else unknown.swapped
+        tests = {str(given): str(answer) for given, answer in pairs}
+    if not tests:
         raise PackageRefused(f"No input was found among these files. {NAMING}")
-    if len(inputs) > MAX_TESTS:
-        raise PackageRefused(f"These are {len(inputs)} tests, and the form takes {MAX_TESTS}. Drop so large a problem as a ZIP.")
+    if len(tests) > MAX_TESTS:
+        raise PackageRefused(f"These are {len(tests)} tests, and the form takes {MAX_TESTS}. Drop so large a problem as a ZIP.")
 
     added = AddedTests()
-    for key in sorted(inputs, key=natural):
-        given = _data(draft, inputs[key], files.pop(inputs[key]))
-        answer = _data(draft, answers[key], files.pop(answers[key])) if key in answers else None
-        added.rows.append(WrittenTest(given, answer, is_sample=_is_sample(key)))
-    samples = [name for key, name in inputs.items() if _is_sample(key)]
+    _refuse_rivals(tests, files)
+    for name, answer_name in tests.items():
+        given = _data(draft, name, files.pop(name))
+        answer = _data(draft, answer_name, files.pop(answer_name)) if answer_name else None
+        added.rows.append(WrittenTest(given, answer, is_sample=_is_sample(name.lower())))
+    samples = [name for name in tests if _is_sample(name.lower())]
     if files:
         added.notes.append(f"Not used: {listed(sorted(files))}. {NAMING}")
     if samples:
         added.notes.append(f"Marked as Sample, and so shown below the text: {listed(sorted(samples))}.")
     return added
+
+
+def _known_tests(names: Iterable[str]) -> dict[str, str]:
+    """Return each input's output, in the order of their numbers. It is empty for an input without one."""
+    inputs, answers = by_test(map(Path, names), Path())
+    for paths in (*inputs.values(), *answers.values()):
+        if len(paths) > 1:
+            raise PackageRefused(f"{paths[0]} and {paths[1]} would be the same part of one test. Add only one of them.")
+    return {str(inputs[key][0]): str(answers[key][0]) if key in answers else "" for key in sorted(inputs, key=natural)}
+
+
+def _refuse_rivals(tests: dict[str, str], files: dict[str, bytes]) -> None:
+    pairs = [(Path(given), Path(answer)) for given, answer in tests.items() if answer]
+    others = files.keys() - tests.keys() - set(tests.values())
+    for answer, rival in rival_answers(pairs, map(Path, sorted(others)), Path()):
+        if files[str(answer)].split() != files[str(rival)].split():
+            raise PackageRefused(f"{answer} and {rival} could both be the output of one test, and they differ. Add only one of them.")
 
 
 def _is_sample(name: str) -> bool:
@@ -95,13 +125,24 @@ def _contents(uploads: Iterable[Upload]) -> dict[str, bytes]:
     files: dict[str, bytes] = {}
     room = MAX_TESTS_BYTES
     for upload_name, upload in uploads:
-        is_zip = upload_name.lower().endswith(".zip")
-        for name, content in _unzipped(upload, room) if is_zip else [(upload_name, _read(upload, room))]:
+        for written_name, content in _files_in(upload_name, upload, room):
+            name = str(PurePosixPath(written_name.lstrip("/")))
             if name in files:
                 raise PackageRefused(f"Two files are called {name}. Add them one after the other.")
             files[name] = content
             room -= len(content)
     return files
+
+
+def _files_in(name: str, upload: IO[bytes], room: int) -> Iterable[tuple[str, bytes]]:
+    if is_tar_name(name):
+        repacked = BytesIO()
+        with refusing():
+            repack_as_zip(upload, repacked, max_bytes=room, max_entries=MAX_ENTRIES)
+        return _unzipped(repacked, room)
+    if name.lower().endswith(".zip"):
+        return _unzipped(upload, room)
+    return [(name, _read(upload, room))]
 
 
 def _unzipped(upload: IO[bytes], room: int) -> Iterator[tuple[str, bytes]]:
@@ -123,24 +164,6 @@ def _check_room(size: int, room: int) -> None:
         raise PackageRefused(f"The tests have more than {MAX_TESTS_BYTES >> 20} MB together. Drop so large a problem as a ZIP.")
 
 
-def _by_test(names: Iterable[str]) -> tuple[dict[str, str], dict[str, str]]:
-    """Return the inputs and the outputs, each by what remains of its name without the word that tells them apart."""
-    inputs: dict[str, str] = {}
-    answers: dict[str, str] = {}
-    for name in names:
-        lower = name.lower().removesuffix(".txt")
-        words = [(found.start(), inputs) for found in INPUT_WORD.finditer(lower)]
-        words += [(found.start(), answers) for found in ANSWER_WORD.finditer(lower)]
-        if not words:
-            continue
-        # The last word decides: in-order/1.out is an output.
-        _, side = max(words, key=lambda word: word[0])
-        key = ANSWER_WORD.sub("", INPUT_WORD.sub("", lower))
-        if side.setdefault(key, name) != name:
-            raise PackageRefused(f"{side[key]} and {name} would be the same part of one test. Add only one of them.")
-    return inputs, answers
-
-
 def _data(draft: Draft, name: str, content: bytes) -> TestData:
     """Return a short text as such, and store anything else."""
     content = _cleaned(content)
@@ -153,11 +176,8 @@ def _data(draft: Draft, name: str, content: bytes) -> TestData:
 
 def _cleaned(content: bytes) -> bytes:
     """Make a text what it would be if it were typed: UTF-8 without a byte order mark, and Unix line ends. A NUL means binary data."""
-    if content.startswith(UTF_16):
-        content = content.decode("utf-16", errors="replace").encode()
-    if b"\0" in content:
+    original, cleaned = BytesIO(content), BytesIO()
+    if not needs_cleaning(original, final_newline=True):
         return content
-    content = unix_line_ends(content.removeprefix(codecs.BOM_UTF8))
-    if content and not content.endswith(b"\n"):
-        return content + b"\n"
-    return content
+    clean(original, cleaned, final_newline=True)
+    return cleaned.getvalue()

@@ -15,6 +15,7 @@ from judging.health.why_waiting import NO_TESTS_YET, Candidate, Need, Obstacle, 
 from judging.models import ItemState, Job, Rejudging, RejudgingState
 from judging.models.present import lanes_without_tests
 from judging.rules.states import JobState
+from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.models import Runner, RunnerState
 
 KINDS_CAP = 100
@@ -94,8 +95,9 @@ def explain(works: Iterable[Work]) -> dict[Work, Wait]:
     fleet = [(str(runner.id), runner, frozenset(counted_as(runner))) for runner in runners]
     found = {}
     for lane, needs, problem_type, external, pools, features, causes, fits in rows:
+        wanted = frozenset(features or ()) - {TESTS_TO_GENERATE}
         candidates = [
-            Candidate(runner.id, runner.name, fits[key], counted, frozenset(features or ()).difference(runner.features or ()))
+            Candidate(runner.id, runner.name, fits[key], counted, wanted.difference(runner.features or ()))
             for key, runner, counted in fleet
             if fits and key in fits
         ]

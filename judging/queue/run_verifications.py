@@ -16,6 +16,7 @@ from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
+from judging.verification import checker_trial
 from judging.verification.expected import fallback_language, may_lose_points, not_kept
 from judging.verification.languages import declared_languages, runners_for
 from runners.agent.judging.verdicts import Verdict
@@ -147,7 +148,10 @@ def compare(item: int) -> bool:
 
 def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> tuple[PromiseState, str, str]:
     if result is None or not result.verdict:
-        return _without_verdict(job, result)
+        state, found, note = _without_verdict(job, result)
+        return state, found, checker_trial.without_verdict(note) if row.name == checker_trial.NAME else note
+    if row.name == checker_trial.NAME:
+        return checker_trial.outcome(result.verdict, result.props)
     left = _left(result.token)
     faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
     if faults:

@@ -9,8 +9,12 @@ DECLARE
 BEGIN
     SELECT j.version_id, s.props, l.problem_type INTO job
         FROM judging_job j JOIN judging_submission s ON s.id = j.submission_id JOIN judging_lane l ON l.id = j.lane_id WHERE j.id = p_job;
-    -- A job that generates tests needs only its type. Its version is one that nobody can judge.
+    -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
+    -- so the needs say what the job does, in capitals, which no language has.
     IF job.problem_type = 'generate-tests@1' THEN
+        IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id AND 'recipes' = ANY (f.features)) THEN
+            RETURN job.version_id || ' GENERATING';
+        END IF;
         RETURN '';
     END IF;
     IF job.props <> '' AND job.problem_type <> 'output-only@1' THEN

@@ -29,6 +29,12 @@ def fallback_language(promise: str) -> str:
     return str(json.loads(promise).get(FALLBACK, ""))
 
 
+def has_demands(promise: str) -> bool:
+    """Return False for a solution that is only tried."""
+    said = json.loads(promise)
+    return bool(said["unclear"]) or any(demand != Demand() for demand in _demands(said))
+
+
 def may_lose_points(promise: str) -> bool:
     """Return True for a correct solution that is as expected even with a part of the points."""
     return list(_demands(json.loads(promise))[:2]) == [ACCEPTED_BY_GRADER, IN_TIME]

@@ -10,6 +10,7 @@ from django.db.models import Count, OuterRef, Subquery
 
 from judging.models import Job, PromiseState, Result, Verification, VerificationItem
 from judging.rules.states import JobState
+from judging.verification import checker_trial
 from judging.verification.expected import in_words
 
 
@@ -22,10 +23,14 @@ class Row:
     now: str
     result: Result | None
 
+    @property
+    def is_solution(self) -> bool:
+        return self.item.name != checker_trial.NAME
+
 
 @dataclass(frozen=True, slots=True)
 class Tally:
-    """The number of submissions of each kind; `unjudged` ones never get a verdict."""
+    """The number of solutions of each kind; `unjudged` ones never get a verdict."""
 
     kept: int
     broken: int
@@ -54,6 +59,8 @@ class Tally:
     @property
     def summary(self) -> str:
         """Return what came of it so far, in a sentence."""
+        if not self.total:
+            return "There are no solutions to try."
         if self.open:
             return f"{self.over} of {self.total} compared so far: {self.kept} as expected, {self.broken} not."
         if self.kept == self.total:
@@ -72,7 +79,8 @@ class Progress:
 def tallies(batches: Iterable[Verification]) -> dict[UUID, Tally]:
     """Of many, in one query."""
     by: dict[UUID, dict[str, int]] = {batch.id: {} for batch in batches}
-    counted = VerificationItem.objects.filter(verification__in=list(by)).values_list("verification", "state")
+    solutions = VerificationItem.objects.filter(verification__in=list(by)).exclude(name=checker_trial.NAME)
+    counted = solutions.values_list("verification", "state")
     for batch, state, number in counted.annotate(n=Count("id")).order_by():
         by[batch][state] = number
     return {batch: Tally.of(states) for batch, states in by.items()}
@@ -85,8 +93,12 @@ def progress(batch: Verification) -> Progress:
     results: dict[UUID | None, Result] = {
         result.job_id: result for result in Result.objects.filter(job__in=[item.job for item in items if item.job])
     }
-    rows = [Row(item, in_words(item.promise), _now(item), results.get(item.job)) for item in items]
-    return Progress(rows, Tally.of(Counter(item.state for item in items)))
+    rows = [Row(item, _expected(item), _now(item), results.get(item.job)) for item in items]
+    return Progress(rows, Tally.of(Counter(row.item.state for row in rows if row.is_solution)))
+
+
+def _expected(item: VerificationItem) -> str:
+    return checker_trial.EXPECTED if item.name == checker_trial.NAME else in_words(item.promise)
 
 
 def _now(item: VerificationItem) -> str:

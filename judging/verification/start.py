@@ -28,6 +28,7 @@ from judging.models import (
 from judging.rules.states import Priority
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
+from judging.verification import checker_trial
 from judging.verification.expected import stored
 from judging.verification.languages import declared_languages, runners_for
 from runners.agent.errors import Invalid
@@ -70,6 +71,9 @@ class Wanted:
     languages: tuple[str, ...] = ()
     """The languages that teams can choose; all if there are none. A solution that suits several is judged in one of these."""
 
+    tries_checker: bool = False
+    """True to also give the package's checker the answers themselves, and garbled ones. The package then needs no submissions."""
+
 
 @dataclass(frozen=True, slots=True)
 class Preview:
@@ -110,6 +114,8 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
             raise VerificationBusy
     with _opened(row, wanted) as promised:
         kept = [_keep(one) for one in promised]
+    if wanted.tries_checker:
+        kept.insert(0, _keep_checker_trial())
     with one_transaction():
         # The version's row is the lock: of two that ask at once the second is told.
         ProblemVersion.objects.select_for_update(no_key=True).get(id=version)
@@ -131,7 +137,7 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
         disk.mkdir(parents=True, exist_ok=True)
         kind, available = version.problem.problem_type, _available(version, wanted)
         with open_file(version.package) as package, opened(package, kind, over, scratch=disk, available=available) as promised:
-            if not promised:
+            if not promised and not wanted.tries_checker:
                 raise NothingPromised
             if len(promised) > MOST:
                 raise PackageUnfit(f"It has {len(promised)} submissions; at most {MOST} are judged.")
@@ -171,6 +177,14 @@ def _keep(promised: Promised) -> _Kept:
         promise = store(BytesIO(stored(promised).encode()), name=PROMISE_NAME, most_bytes=settings.LIMITS.upload_bytes)
         files.append((PROMISE, PROMISE_NAME, promise.id))
     return _Kept(promised, tuple(files))
+
+
+def _keep_checker_trial() -> _Kept:
+    most = settings.LIMITS.upload_bytes
+    source = store(BytesIO(checker_trial.SOURCE), name=checker_trial.SOURCE_NAME, most_bytes=most)
+    promise = store(BytesIO(checker_trial.PROMISE.encode()), name=PROMISE_NAME, most_bytes=most)
+    files = (("source", checker_trial.SOURCE_NAME, source.id), (PROMISE, PROMISE_NAME, promise.id))
+    return _Kept(Promised(checker_trial.NAME, checker_trial.SOURCE_NAME, {}, checker_trial.LANGUAGE), files)
 
 
 def _stored(path: Path, name: str) -> UUID:

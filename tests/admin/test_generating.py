@@ -113,7 +113,9 @@ def test_the_director_sees_each_step_and_the_tests_are_generated_once(client, co
 
     assert "Unchanged" in words(drop(client, contest, sum=standard()))
     queue.sweep()
-    assert (Job.objects.count(), ProblemVersion.objects.count(), Attachment.objects.count()) == (1, 2, 0)
+    generating = Job.objects.filter(lane__problem_type=GENERATING_TYPE)
+    assert (generating.count(), ProblemVersion.objects.count(), Attachment.objects.count()) == (1, 2, 0)
+    assert "0 of 1 tried" in shown(client)
     equal()
 
 

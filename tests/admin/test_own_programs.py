@@ -50,7 +50,7 @@ def test_a_program_that_never_ran_is_not_ready(cup, client, name):
 
     assert f"{name} not tried" in last_row(client)
     assert f"Its {name} has accepted nothing yet" in words(page)
-    assert "Try all" not in words(page)
+    assert ("Try all" in words(page)) is (name == "checker")
 
 
 def test_trying_all_from_the_list_makes_it_ready(cup, client):
@@ -59,6 +59,7 @@ def test_trying_all_from_the_list_makes_it_ready(cup, client):
     assert f"{PAGE}try" in attributes(page, "#problems form", "action")
 
     client.post(f"{PAGE}try")
+    judge_next("Accepted")  # the trial of the checker itself
     judge_next("Accepted")
 
     assert "ready" in last_row(client)

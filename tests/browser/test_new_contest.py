@@ -76,7 +76,6 @@ def test_a_contest_of_twelve_problems_and_sixty_teams_takes_25_clicks(visit, log
     clicks(dialog.get_by_role("link", name="I have them"))
 
     told(page, "Before the start")
-    clicks(page.get_by_role("button", name="Try all"))
     told(page, "Jury solutions: 0 of")
     shoot(page, "new-contest-ready")
 

@@ -78,7 +78,7 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     with open_file(ProblemVersion.objects.get().package) as content:
         files = unzipped(content.read())
     assert [text for name, text in files.items() if name.endswith(".in")] == [b"1\n2\n", LARGE, b"-1 1\n"]
-    assert files["attachments/template/python/starter.py"] == b"a = int(input())\n"
+    assert files["attachments/templates/python3/starter.py"] == b"a = int(input())\n"
     assert png.getvalue() in files.values()
     phone.get_by_role("link", name="Write a problem").click()
     assert phone.get_by_label("Title").input_value() == ""

@@ -5,8 +5,8 @@ import json
 
 from tests.agent.icpc import ADD, legacy, new
 from tests.support import foreign_problems as foreign
-from tests.support import other_systems
-from tests.support.dropping import under
+from tests.support import other_systems, recipes
+from tests.support.dropping import tar, under
 from tests.support.zip_files import workbook_files, zip_file
 
 ANSWERS = {"answers.zip": {"answers/1a.out": "3\n" * 50, "answers/1b.out": "42\n", "__MACOSX/._1a.out": "x"}}
@@ -63,6 +63,12 @@ _POLYGON = foreign.polygon(
     more='<statements><statement language="english" path="statements/problem.html" type="text/html" charset="UTF-8"/></statements>',
 )
 _LISTED = "- {id: sum, label: B, rgb: '#112233', time_limit: 2.5, memory_limit: 256, ordinal: 1, name: Sum}\n"
+
+
+def _present(files):
+    return {name: text for name, text in files.items() if text is not None}
+
+
 DROPPED = PACKAGES | {
     "polygon": _POLYGON | {"solutions/a.py": ADD, "statements/problem.html": "<p>Add.</p>"},
     "cms": foreign.cms(),
@@ -82,6 +88,12 @@ DROPPED = PACKAGES | {
     "uoj": other_systems.uoj("use_builtin_checker ncmp\nn_subtasks 2\nsubtask_end_1 1\nsubtask_end_2 3\nsubtask_dependence_2 1\n"),
     "fps": other_systems.fps('<img><src>a.png</src><base64>QQ==</base64></img><solution language="Python">1</solution>'),
     "plain": foreign.pairs("{}.in", "{}.out") | {"statement.md": "# Sum\nAdd.\n"},
+    "cms with a recipe": _present(recipes.CMS),
+    "task-maker": _present(recipes.RECIPES_OF["task-maker"]),
+    "tps with a recipe": _present(recipes.TPS),
+    "rime with a generator": recipes.RIME,
+    "unknown names": foreign.pairs("t{}.dat", "t{}.res"),
+    "tar": {"sum.tgz": tar(foreign.pairs("{}.in", "{}.out"))},
     "repository": under("sum", new()) | {"problems.yaml": _LISTED, "other.zip": zip_file(new())},
 }
 

@@ -204,7 +204,7 @@ def test_the_answers_of_an_output_only_task_try_its_checker(tmp_path):
         (cms() | {"task.yaml": "time_limit: 1,5"}, "time_limit must be a number"),
         (cms() | {"sol/grader.pas": ""}, "Graders must be in"),
         (tps(type="TwoSteps"), "TwoSteps"),
-        ({"problem.json": "{}", "gen/data": ""}, "TPS task: The tests are not generated"),
+        ({"problem.json": "{}", "gen/data": ""}, "TPS task: It has no tests, and no gen/data"),
         (dmoj("generator: gen.cpp"), "DMOJ problem: generator"),
         (dmoj("points+: 1 + 1"), "dynamic key"),
         (dmoj("checker: linecount"), "linecount"),

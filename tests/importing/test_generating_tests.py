@@ -10,7 +10,6 @@ from contests.importing.generating.filling import fill_in_tests
 from runners.agent.client.responses import Refused, Unreachable
 from runners.agent.errors import InfrastructureFailure, Invalid, Unjudgeable
 from runners.agent.generating import result
-from runners.agent.generating.tests import generate_tests
 from runners.agent.packages.icpc.generating_plan import PLAN_FILE
 from runners.agent.packages.icpc.package import read_package
 from runners.agent.sandbox.memfd import Blob
@@ -43,16 +42,8 @@ def contents(root):
 
 def generated(runner, folder, files):
     """Return the files of the completed package, and the notes."""
-    package, notes = converted(folder, files)
-    parts = []
-    try:
-        with result.zipped_in_parts(lambda _role, part: parts.append(part)) as store:
-            generate_tests(package.root, runner.trial, store)
-    finally:
-        runner.box.discard_prepared()
-    (folder / "tests.zip").write_bytes(b"".join(parts))
-    notes += "".join(fill_in_tests(package.root, folder / "tests.zip"))
-    return contents(package.root), notes
+    root, notes = converted_problems.generate(runner, folder, files)
+    return contents(root), notes
 
 
 def filled(folder, files, supplied):

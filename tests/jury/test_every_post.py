@@ -271,6 +271,7 @@ def _problems(jury: Operating) -> None:
     jury.send("contests_assignment_set_limit", timed)
     jury.send("judging_problemversion_verify", present_version(timed), anyway="on")
     jury.press("jury_try")
+    jury.press("jury_check_warnings")
 
     drop_from_page(client, contest, {"polygon.zip": archive(standard())}, part=first_part)
     run_tasks()

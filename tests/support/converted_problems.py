@@ -4,8 +4,11 @@ import contextlib
 import math
 from datetime import timedelta
 
+from contests.importing.generating.filling import fill_in_tests
 from contests.standings import compute
 from contests.standings.points import Subtask, VersionPoints, identify_subtasks
+from runners.agent.generating.result import zipped_in_parts
+from runners.agent.generating.tests import generate_tests
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import Bench
 from runners.agent.judging.judgement import Submission
@@ -16,6 +19,7 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.sandbox.memfd import Blob
+from tests.support.foreign_problems import converted
 from tests.support.judging import never
 
 
@@ -37,6 +41,19 @@ class Runner:
             blobs = {name: stack.enter_context(contextlib.closing(Blob.of(text.encode()))) for name, text in files.items()}
             first = next(iter(blobs))
             return judge_for(icpc.TYPE, self.trial).judge(package, config, Submission(blobs.pop(first), first, language, blobs))
+
+
+def generate(runner, folder, files):
+    """Convert a problem that lacks tests, and complete it as runner and server do. Return the package's folder and all notes."""
+    package, notes = converted(folder, files)
+    parts = []
+    try:
+        with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
+            generate_tests(package.root, runner.trial, store)
+    finally:
+        runner.box.discard_prepared()
+    (folder / "tests.zip").write_bytes(b"".join(parts))
+    return package.root, notes + "".join(fill_in_tests(package.root, folder / "tests.zip"))
 
 
 def result(judgement):

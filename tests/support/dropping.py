@@ -1,7 +1,9 @@
 """Small problems as maps of names to contents, and dropping them on a contest's page."""
 
+import gzip
 import io
 import stat
+import tarfile
 import zipfile
 from pathlib import Path
 
@@ -32,6 +34,18 @@ def archive(files):
             else:
                 written.writestr(name, text)
     return content.getvalue()
+
+
+def tar(files):
+    """Return a .tar.gz that is the same each time."""
+    content = io.BytesIO()
+    with tarfile.open(fileobj=content, mode="w") as written:
+        for name, text in files.items():
+            member = tarfile.TarInfo(f"./{name}")
+            data = text if isinstance(text, bytes) else text.encode()
+            member.size = len(data)
+            written.addfile(member, io.BytesIO(data))
+    return gzip.compress(content.getvalue(), mtime=0)
 
 
 def drop(client, contest, **zips):

@@ -40,7 +40,6 @@ def add_teams(reader, jury):
 
 
 def check_and_start(reader, jury):
-    reader.press(jury, "Try all")
     told(jury, "All 2 jury solutions fared as expected")
     reader.picture("first-contest-checks", jury.locator("#checks"))
     start_now(reader, jury)

@@ -1,5 +1,6 @@
 """Uploaded tests take a few times their size, and too many files are refused with the limit."""
 
+import io
 import itertools
 import re
 import tracemalloc
@@ -7,7 +8,8 @@ import tracemalloc
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 
-from contests.writing import line_ends, uploads
+from contests.importing.formats import cleaning
+from contests.writing import uploads
 from tests import factories
 from tests.support.reading import words
 
@@ -28,10 +30,12 @@ def test_other_line_ends_take_a_few_times_the_files_size(line_end):
 
 @pytest.mark.parametrize("piece_bytes", [1, 2, 3, 5])
 def test_the_pieces_of_a_file_do_not_change_its_lines(monkeypatch, piece_bytes):
-    monkeypatch.setattr(line_ends, "PIECE_BYTES", piece_bytes)
+    monkeypatch.setattr(cleaning, "PIECE_BYTES", piece_bytes)
 
     for content in map(bytes, itertools.product(b"a\r\n", repeat=7)):
-        assert line_ends.unix_line_ends(content) == re.sub(rb"\r{1,3}\n|\r", b"\n", content)
+        cleaned = io.BytesIO()
+        cleaning.clean(io.BytesIO(content), cleaned, final_newline=False)
+        assert cleaned.getvalue() == re.sub(rb"\r{1,3}\n|\r", b"\n", content)
 
 
 def test_too_many_files_are_refused_with_the_limit(db):

@@ -2,6 +2,7 @@
 
 import io
 import os
+import re
 from datetime import timedelta
 
 import pytest
@@ -110,7 +111,7 @@ def test_a_written_problem_is_a_package_that_can_be_dropped_again(client, contes
     assert Assignment.objects.count() == 1
     assert {name: text for name, text in files().items() if not name.endswith(".yaml")} == {
         "statement/problem.en.md": b"Add $a$\nand $b$.\n",
-        "attachments/template/python/starter.py": b"a = 1\nb = 2\n",
+        "attachments/templates/python3/starter.py": b"a = 1\nb = 2\n",
         "data/sample/001.in": b"1 2\n",
         "data/sample/001.ans": b"3\n",
         "data/secret/002.in": b"2 2\n",
@@ -219,6 +220,21 @@ def test_files_become_rows_as_if_they_were_typed_and_large_ones_survive_an_edit(
 
     data = [text.decode() for name, text in files().items() if name.endswith((".in", ".ans"))]
     assert data == ["è\n", "1 2\n3\n", "", "", "1\n", f"{large}\n"]
+
+
+@pytest.mark.slow
+def test_files_have_the_names_of_a_drop_and_unknown_pairs_get_a_question(client):
+    def added(files, **answer):
+        uploads = [SimpleUploadedFile(name, text.encode()) for name, text in files.items()]
+        return client.post(f"{WRITE}/upload", {"tests": uploads, **answer}).json()
+
+    assert len(added({"1.inp": "1", "1.out": "2", "02": "3", "02.a": "4"})["rows"]) == 2
+    assert "could both be the output" in added({"1.in": "1", "1.out": "0", "1.res": "2"})["refusal"]
+
+    unknown = {"t1.x": "answer", "t1.y": "question", "t2.x": "", "t2.y": ""}
+    assert added(unknown) == {"rows": [], "notes": [], "choices": ["t1.x", "t1.y"]}
+    first, _ = added(unknown, first_input="t1.y")["rows"]
+    assert re.findall(r"(question|answer)\s*</textarea>", first) == ["question", "answer"]
 
 
 @pytest.mark.slow

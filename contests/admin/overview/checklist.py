@@ -84,6 +84,8 @@ def _problems(contest: Activity, rows: Sequence[Row], refused: Mapping[str, str]
     for row in rows:
         if row.fault:
             yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
+        if row.urgent_notes:
+            yield Check(WARNING, f"Problem {row.balloon.letter} has {many(len(row.urgent_notes), 'warning')}", *show)
         if row.needs_submission:
             yield Check(WARNING, f"{row.balloon.letter}: {row.untried_program}", *show)
         if row.readability.state is State.INCOMPLETE:

@@ -19,9 +19,11 @@ from contests.admin.shared.actions import actor
 from contests.admin.shared.page import contest_page, note, shown
 from contests.problems import packages as problem_packages
 from contests.problems import trials
+from contests.problems.review import mark_checked
 from contests.site.viewer import Viewer
 from contests.tasks import why_tasks_wait
 from judging.errors import Refusal
+from judging.models import PromiseState
 from judging.text import many
 from judging.transactions import one_transaction
 from runners.agent.packages.sizes import max_package_bytes
@@ -64,7 +66,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "without_limit": without_limit,
         "proposals": sum(bool(row.proposal.seconds) for row in without_limit),
         "can_measure": any(row.can_measure for row in without_limit),
-        "can_try": request.user.has_perm(TRY) and any(row.statement.solutions and not _is_tried(row) for row in rows),
+        "can_try": request.user.has_perm(TRY) and any(not _is_tried(row) for row in rows),
         "max_bytes": max_package_bytes(),
         "refused": refusals_of(viewer.contest),
         "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
@@ -101,7 +103,7 @@ def order(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def try_all(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Have the jury's solutions in all packages judged, and compared with the verdicts that they must get."""
     require(request, TRY)
-    rows = [row for row in rows_of(viewer.contest) if row.statement.solutions and not _is_tried(row)]
+    rows = [row for row in rows_of(viewer.contest) if not _is_tried(row)]
     begun = [row for row in rows if _begin(request, row, trials.measure if row.needs_limit else trials.begin)]
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are tried")
     return back_to_list(request, viewer)
@@ -128,14 +130,33 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             with one_transaction():
                 problem_packages.set_time_limit(row.task, row.proposal.seconds)
             note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
-            if row.statement.solutions and request.user.has_perm(TRY):
+            if trials.can_be_tried(row.statement) and request.user.has_perm(TRY):
                 _begin(request, row, trials.begin)
         elif seen:
             messages.warning(request, f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")
     return back_to_list(request, viewer)
 
 
+@require_POST
+@contest_page("contests.view_assignment")
+def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Close the warnings that the page showed of one problem."""
+    require(request, ORDER)
+    for row in rows_of(viewer.contest):
+        seen = request.POST.get(str(row.task.id))
+        if seen == row.warnings_mark:
+            mark_checked(row.task, row.warnings)
+            note(request, viewer.contest, f"Warnings of problem {row.task.slug} checked")
+        elif seen:
+            messages.warning(request, f"The warnings of problem {row.task.slug} have changed meanwhile. Look at them again.")
+    return back_to_list(request, viewer)
+
+
 def _is_tried(row: Row) -> bool:
+    if not row.statement.solutions:
+        item = row.checker_trial
+        has_result = item is not None and item.state not in (PromiseState.SKIPPED, PromiseState.ENDED)
+        return has_result or bool(row.fault) or not trials.can_be_tried(row.statement)
     if row.needs_limit:
         return not row.can_measure or bool(row.proposal.seconds)
     return row.tally is not None and (row.tally.open > 0 or row.tally.kept == row.tally.total)

@@ -1,22 +1,25 @@
 """The problems of a contest as its director sees them: whether each is ready, and what its jury's solutions showed."""
 
-from collections.abc import Collection, Iterable
-from dataclasses import dataclass
+from collections import defaultdict
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass, replace
 from functools import cached_property
 from uuid import UUID
 
 from contests.importing.generating.status import Generating, generating_of
 from contests.models import Activity, Assignment
+from contests.models.problems import CheckedWarnings
 from contests.problems import trials
-from contests.problems.review import WARNING, notes_on
+from contests.problems.review import WARNING, digest_of, notes_on, warnings_of_trial
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
 from contests.writing.opening import can_edit
 from judging import verification
-from judging.models import ProblemVersion, Result, Verification, VerificationItem, VerificationState, present_versions
-from judging.verification import Tally
+from judging.models import ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
+from judging.text import many
+from judging.verification import Tally, checker_trial
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import KINDS
 
@@ -43,6 +46,12 @@ class Row:
     alike: Collection[UUID] = ()
     """The versions that judge as `version` does."""
 
+    checked: Collection[str] = ()
+    """The digests of the warnings that a director has checked."""
+
+    items: Sequence[VerificationItem] = ()
+    """Of the trial, or else of the measurement."""
+
     @property
     def needs_limit(self) -> bool:
         return self.statement.needs_limit
@@ -65,7 +74,21 @@ class Row:
         """Return what the director must look at; empty if it is ready."""
         if self.tally and (self.tally.broken or self.tally.unjudged == self.tally.total):
             return "look at the jury solutions"
-        return STATEMENT_WARNINGS.get(self.readability.state, f"{self.statement.own_program} not tried" if self.untried_program else "")
+        if self.urgent_notes:
+            return many(len(self.urgent_notes), "warning")
+        if self.readability.state in STATEMENT_WARNINGS:
+            return STATEMENT_WARNINGS[self.readability.state]
+        if self.is_being_tried:
+            return "being tried"
+        return f"{self.statement.own_program} not tried" if self.untried_program else ""
+
+    @property
+    def is_being_tried(self) -> bool:
+        return any(item.state in (PromiseState.WAITING, PromiseState.SENT) for item in self.items)
+
+    @property
+    def checker_trial(self) -> VerificationItem | None:
+        return next((item for item in self.items if item.name == checker_trial.NAME), None)
 
     @cached_property
     def untried_program(self) -> str:
@@ -73,7 +96,8 @@ class Row:
         program = self.statement.own_program
         if program and not self._has_given(Verdict.ACCEPTED, Verdict.PARTIAL):
             return f"Its {program} has accepted nothing yet, and may not even compile. Put a correct solution into the package and try it."
-        if self.statement.accepts_by_default and not self._has_given(Verdict.WRONG_ANSWER):
+        has_rejected = self.checker_trial is not None and self.checker_trial.state == PromiseState.KEPT
+        if self.statement.accepts_by_default and not has_rejected and not self._has_given(Verdict.WRONG_ANSWER):
             return (
                 "Its checker has rejected nothing yet. One that only prints a score, as for CMS, accepts everything. "
                 "Put a wrong solution into the package and try it."
@@ -84,7 +108,7 @@ class Row:
     def needs_submission(self) -> bool:
         """Return True if its own program is untried, and no jury solution is left to change that."""
         has_solutions_left = self.tally.open if self.tally else self.statement.solutions
-        return not has_solutions_left and bool(self.untried_program)
+        return not has_solutions_left and not self.is_being_tried and bool(self.untried_program)
 
     def _has_given(self, *verdicts: Verdict) -> bool:
         """Return True if these tests gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""
@@ -97,14 +121,31 @@ class Row:
     def _notes(self) -> list[str]:
         return notes_on(self.version, self.task) if self.version else []
 
-    @property
-    def notes(self) -> list[str]:
-        """Return all that was dropped, cut or guessed."""
-        return [*self.readability.notes, *(note.removeprefix(WARNING) for note in self._notes)]
+    @cached_property
+    def warnings(self) -> list[str]:
+        """Return all that could matter for verdicts, whether it was checked or not."""
+        of_trial = [] if self.is_being_tried else warnings_of_trial(self.items)
+        return [*(note.removeprefix(WARNING) for note in self._notes if note.startswith(WARNING)), *of_trial]
+
+    @cached_property
+    def urgent_notes(self) -> list[str]:
+        """Return the open warnings."""
+        return [warning for warning in self.warnings if digest_of(warning) not in self.checked]
 
     @property
-    def urgent_notes(self) -> list[str]:
-        return [note.removeprefix(WARNING) for note in self._notes if note.startswith(WARNING)]
+    def warnings_mark(self) -> str:
+        """Return what tells a form whether the warnings are still those that its page showed."""
+        return digest_of("\n".join(self.warnings))
+
+    @property
+    def plain_notes(self) -> list[str]:
+        """Return the checked warnings, and all else that was dropped, cut or guessed."""
+        checked = [f"Checked: {warning}" for warning in self.warnings if warning not in self.urgent_notes]
+        return [*checked, *self.readability.notes, *(note for note in self._notes if not note.startswith(WARNING))]
+
+    @property
+    def notes(self) -> list[str]:
+        return [*self.urgent_notes, *self.plain_notes]
 
     @cached_property
     def timings(self) -> list[trials.Timing]:
@@ -120,8 +161,7 @@ class Row:
         """Return True while what the list says of it changes by itself."""
         if self.generating and not self.generating.has_failed:
             return True
-        is_measuring = self.needs_limit and any(one.is_open for one in self.timings)
-        return is_measuring or bool(self.tally and self.tally.open) or self.readability.state is State.CONVERTING
+        return self.is_being_tried or self.readability.state is State.CONVERTING
 
     @cached_property
     def proposal(self) -> trials.Proposal:
@@ -166,16 +206,23 @@ def rows_of(contest: Activity) -> list[Row]:
     tallies = verification.tallies(batches)
     batches = [one for one in batches if not _is_void(one, tallies[one.id])]
     generating = generating_of(versions.values())
+    checked = dict(CheckedWarnings.objects.filter(assignment__in=tasks).values_list("assignment", "digests"))
+    items: defaultdict[UUID, list[VerificationItem]] = defaultdict(list)
+    for item in VerificationItem.objects.filter(verification__in=batches).order_by("id"):
+        items[item.verification_id].append(item)
     rows = []
     for place, task in enumerate(tasks):
         version = versions.get(task.id)
         own = alike[version.id] if version else set()
         trial, measurement = trials.latest(task, (batch for batch in batches if batch.version_id in own))
         statement = statement_of(version, task.lane.config) if version else Statement()
-        tally = tallies[trial.id] if trial else None
+        # A trial can consist of the checker alone.
+        tally = tallies[trial.id] if trial and tallies[trial.id].total else None
+        newest = trial or measurement
         progress = generating.get(version.id) if version else None
         readable = readability(version, task)
-        rows.append(Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own))
+        row = Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own)
+        rows.append(replace(row, checked=checked.get(task.id, ()), items=items[newest.id] if newest else ()))
     return rows
 
 

@@ -13,8 +13,8 @@ from contests.access import has_started
 from contests.admin.shared.actions import Reason
 from contests.errors import PackageRefused
 from contests.importing import participant_import
+from contests.importing.formats.code_pages import CODE_PAGES
 from contests.importing.teams.columns import NAMING, TITLES
-from contests.importing.teams.encodings import CODE_PAGES
 from contests.importing.teams.files import read_files
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import Row, Table, parse

@@ -66,12 +66,12 @@ def upload(request: HttpRequest, subject: Subject) -> HttpResponse:
             return JsonResponse({"file": str(data), "html": render_to_string("operators/writing/file.html", {"file": data})})
         return JsonResponse({"text": as_typed(data)})
     if files := _files(request, "tests"):
-        added = uploads.add_tests(subject.draft, files)
+        added = uploads.add_tests(subject.draft, files, first_input=request.POST.get("first_input", ""))
         fields = QueryDict(mutable=True)
         for test in added.rows:
             add_row(fields, test)
         rows = [render_to_string("operators/writing/row.html", {"row": row}) for row in rows_in(fields, {})]
-        return JsonResponse({"rows": rows, "notes": added.notes})
+        return JsonResponse({"rows": rows, "notes": added.notes, "choices": added.choices})
     raise PackageRefused("No file arrived. Choose it again.")
 
 

@@ -1,7 +1,7 @@
 """Import the problems of one drop. A candidate is marked as done in the transaction that adds its problem, so a repeat doubles none."""
 
+import time
 from collections.abc import Iterable
-from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,6 +15,7 @@ from contests.changes.path import EffectsUnconfirmed, current_attempt, make_chan
 from contests.changes.sentences import sentences_of
 from contests.errors import PackageRefused
 from contests.importing.drops import states
+from contests.importing.drops.turns import Turn
 from contests.importing.problems.adding import (
     PreparedPackage,
     State,
@@ -45,22 +46,28 @@ CANDIDATE_STATES = {
 }
 
 
-def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False) -> None:
-    """Search the upload, record its candidates, and import those that are recognised or confirmed. Raises DropEnded, a Refusal.
+def import_problems_of(drop: Drop, upload: Path, *, for_program: bool = False, turn: Turn | None = None) -> None:
+    """Search the upload, record its candidates, and import those that are recognised or confirmed.
 
     A program that waits for the import also gets the guesses that 0.3.0 made without asking, and is asked nothing else.
+    Raises DropEnded, TurnOver, a Refusal.
     """
     search = Search()
+    began_at = time.monotonic()
+    turn = turn or Turn(others_wait=lambda: False)
     with search.readings_of(upload, name=drop.name) as readings:
+        turn.allow_for(time.monotonic() - began_at)
         if drop.candidates.exists():
-            # The last attempt may have been killed between adding a problem and measuring it.
+            # The last attempt may have been killed between adding a problem and trying it.
             for imported in drop.candidates.exclude(assignment=None):
-                _measure(imported)
+                _prove(imported, for_program=for_program)
         else:
             _record(drop, _without_old_questions(readings) if for_program else readings, search)
         by_key = {storable(found.key): found for found in readings.candidates}
         while candidate := _next_or_finish(drop):
+            turn.end_if_due()
             _import(drop, candidate, by_key.get(candidate.key), asks=not for_program)
+            turn.note_step()
 
 
 def _without_old_questions(readings: Readings) -> Readings:
@@ -160,7 +167,7 @@ def _import(drop: Drop, candidate: DropCandidate, found: Found | None, *, asks: 
             if _is_waiting(candidate):
                 mark(candidate, CandidateState.REFUSED, reason=storable(refusal.detail))
     else:
-        _measure(candidate)
+        _prove(candidate, for_program=not asks)
 
 
 def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage, *, asks: bool) -> None:
@@ -290,18 +297,15 @@ def permitted_user(drop: Drop) -> User:
     raise PackageRefused("The account that dropped it may no longer change this contest. Drop it again.")
 
 
-def _measure(candidate: DropCandidate) -> None:
-    """Have the jury's solutions timed, if the problem has no time limit and was not measured yet."""
+def _prove(candidate: DropCandidate, *, for_program: bool) -> None:
+    """Have the problem's solutions and its checker tried. A program gets only the measurement that a missing time limit needs."""
     problem = candidate.assignment
     version = present_version(problem) if problem else None
     if problem is None or version is None:
         return
     statement = statement_of(version, problem.lane.config)
-    if not statement.needs_limit or not statement.solutions:
+    if not trials.can_be_tried(statement) or (for_program and not (statement.needs_limit and statement.solutions)):
         return
     user = User.objects.filter(id__in=Drop.objects.filter(id=candidate.drop_id).values("user")).first()
-    _, measurement = trials.latest(problem, version.verifications.select_related("lane"))
-    if measurement is None and user and user.has_perm("judging.verify_problemversion"):
-        # The list then offers the button that measures, and that button tells the reason.
-        with suppress(Refusal):
-            trials.measure(problem, version, by=f"user:{user.pk}")
+    if user and user.has_perm("judging.verify_problemversion"):
+        trials.prove(problem, by=f"user:{user.pk}")

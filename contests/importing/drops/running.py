@@ -12,6 +12,7 @@ from django.contrib.auth.models import User
 from contests.importing.drops import states
 from contests.importing.drops.contest_reading import read_contest_drop
 from contests.importing.drops.problem_import import import_problems_of, mark
+from contests.importing.drops.turns import Turn, TurnOver
 from contests.models import CandidateState, Drop, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS
 from contests.tasks import Queue, scratch, task
@@ -38,10 +39,16 @@ def _show_failure(reason: str, *, contest: str) -> None:
 
 @task(Queue.IMPORTS, on_failure=_show_failure)
 def import_drops(*, contest: str) -> None:
-    """Work off all drops of the contest. After a kill, it goes on with the first problem that was not added."""
+    """Work off the drops of the contest for one turn. The next turn, also after a kill, begins with the first problem not added."""
     unfinished = Drop.objects.filter(contest=UUID(contest), state__in=IN_PROGRESS)
-    while drop := unfinished.first():
-        _run(drop)
+    turn = Turn(import_drops.keeps_others_waiting)
+    try:
+        while drop := unfinished.first():
+            turn.end_if_due()
+            _run(drop, turn=turn)
+            turn.note_step()
+    except TurnOver:
+        import_drops.defer_last(contest=contest)
 
 
 @task(Queue.IMPORTS)
@@ -75,11 +82,11 @@ def confirm_and_import(drop: Drop, keys: Collection[str], *, by: User) -> None:
     """Have the chosen guesses imported in the background. Raises DropDecided, PackageRefused."""
     with one_transaction():
         states.confirm(drop, keys, by=by)
-        import_drops.defer(contest=str(drop.contest_id))
+        import_drops.defer_first(contest=str(drop.contest_id))
 
 
-def _run(drop: Drop, *, for_program: bool = False) -> None:
-    """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable; then it can be run again."""
+def _run(drop: Drop, *, for_program: bool = False, turn: Turn | None = None) -> None:
+    """Do all that can be done for one drop. Raises StorageBusy, StorageUnavailable, TurnOver; then it can be run again."""
     try:
         with one_transaction():
             drop = states.lock_running(drop)
@@ -89,10 +96,10 @@ def _run(drop: Drop, *, for_program: bool = False) -> None:
             if drop.purpose == DropPurpose.CONTEST:
                 read_contest_drop(drop, path)
             else:
-                import_problems_of(drop, path, for_program=for_program)
+                import_problems_of(drop, path, for_program=for_program, turn=turn)
     except states.DropEnded:
         return
-    except (StorageBusy, StorageUnavailable):
+    except (StorageBusy, StorageUnavailable, TurnOver):
         raise
     except Refusal as refusal:
         with suppress(states.DropEnded), one_transaction():

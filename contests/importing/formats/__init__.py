@@ -8,8 +8,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from contests.importing.formats import boca, cms, dmoj, domjudge, fps, hydro, plain, polygon, rime, sinol, themis, tps, uoj
-from contests.importing.formats.leftovers import warn_of_leftovers
+from contests.importing.formats.account import account_for_rest
+from contests.importing.formats.completing import complete
 from contests.importing.formats.mistakes import Mistake
+from contests.importing.formats.own_packages import account_for_package
+from contests.importing.formats.problem import Problem
 from contests.importing.formats.recognition import Format, foreign_settings, format_of
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import write
@@ -32,8 +35,9 @@ IMPORTERS = {
     Format.THEMIS: themis.read,
     Format.PLAIN: plain.read,
 }
-WITHOUT_SPARE_FILES = frozenset({Format.HYDRO, Format.SINOL, Format.BOCA, Format.UOJ, Format.FPS, Format.RIME, Format.THEMIS})
-"""An unused test or checker is suspicious in these. The tools of other formats leave examples and public graders."""
+FOREIGN_SETTINGS = "is of a system that Assize does not know. Its limits, subtasks and checker are not used."
+CODE_PAGES = {Format.HYDRO: "gb18030", Format.UOJ: "gb18030", Format.SINOL: "cp1250", Format.RIME: "cp932"}
+"""A title is too short to guess its code page, so that of the format's home is tried first."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,6 +46,14 @@ class Conversion:
 
     notes: tuple[str, ...]
     mended: frozenset[Mistake]
+
+
+def read_problem(found: Format, source: Source) -> Problem:
+    """Return what the format's importer reads, with what else the folder has for it. Raises Unconvertible."""
+    source.code_page = CODE_PAGES.get(found, "")
+    problem = IMPORTERS[found](source)
+    complete(problem, source)
+    return problem
 
 
 def convert(folder: Path, target: Path) -> tuple[str, ...]:
@@ -63,14 +75,13 @@ def run_conversion(folder: Path, target: Path) -> Conversion:
             source = Source(folder.resolve(), Path(scratch).resolve())
             if found is Format.DOMJUDGE:
                 domjudge.rewrite(source, target)
+                source.notes += account_for_package(target)
             else:
-                write(IMPORTERS[found](source), source, target)
-            if found in WITHOUT_SPARE_FILES:
-                warn_of_leftovers(source)
+                write(read_problem(found, source), source, target)
+            for name in foreign_settings(folder):
+                source.notes.append(f"warning: {name} {FOREIGN_SETTINGS}")
+            account_for_rest(source)
         read_package(target)
     except Invalid as error:
         raise Invalid("package", [f"{found}: {fault}" for fault in error.faults]) from error
-    for name in foreign_settings(folder):
-        source.notes.append(f"warning: {name} is of a system that Assize does not know. Its limits, subtasks and checker are not used.")
-    source.note_unused()
     return Conversion(tuple(dict.fromkeys(source.notes)), frozenset(source.mended))

@@ -6,7 +6,7 @@ from pathlib import Path
 from contests.importing.formats.limits import by_family, family_called, use_largest
 from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test, TestLimits
-from contests.importing.formats.programs import mentions
+from contests.importing.formats.programs import family_of, mentions
 from contests.importing.formats.source import Source, Unconvertible, listed
 from contests.importing.formats.statements import KINDS, statement
 
@@ -19,6 +19,7 @@ SCRIPT_ORDER = {"cpp": -3, "cc": -2, "c": -1, "py2": 1}
 COMPARING_COMMAND = re.compile(r"(?:if \[|echo\b|exit\b|w?diff\b|wd=|(?:then|else|fi)$)")
 """BOCA's own compare script has no other commands."""
 
+STRICT_DIFF = re.compile(r"diff(?:\s+-[qbBZ]+)*\s+[^-\s]\S*\s+[^-\s]\S*\s*(?:$|[0-9&]?>)")
 RUNS_ALONE = rb"\A\x7fELF|\A#!(?s:.*?)\bexit\W{1,2}4\b"
 NEEDS_OTHER_FILES = rb"\A#!(?s:.*?)(?:\.\./|\.exe\b)"
 TALKS_TO_PROGRAM = rb"(?m)^[^#\n]*\binteractor"
@@ -26,6 +27,9 @@ TALKS_TO_PROGRAM = rb"(?m)^[^#\n]*\binteractor"
 
 def read(source: Source) -> Problem:
     info = {key: value.strip().strip("\"'") for key, value in SETTING.findall(source.text(source.file(INFO)))}
+    source.note_ignored(INFO, info.keys() - {"basename", "fullname", "descfile"})
+    # BOCA's template has these scripts for each language. Runners have their own.
+    source.spare.update(path for folder in ("compile", "run", "tests") for path in source.files(folder) if not family_of(path))
     for script in source.files("run"):
         if mentions(script, TALKS_TO_PROGRAM):
             raise Unconvertible(f"{source.name(script)} starts an interactor. BOCA's scripts for running programs are not supported.")
@@ -45,6 +49,8 @@ def read(source: Source) -> Problem:
 def _tests(limits: TestLimits, source: Source) -> list[Test]:
     """An input and its answer have the same name."""
     tests = [Test(path, source.file(f"output/{path.name}"), limits=limits) for path in source.files("input")]
+    if links := source.files("input", "*.link") + source.files("output", "*.link"):
+        raise Unconvertible(f"{source.name(links[0])} names a file on BOCA's judging machine. Put that file in its place.")
     if not tests:
         raise Unconvertible("There are no tests in input/.")
     return tests
@@ -101,7 +107,7 @@ def _checking(source: Source) -> Checking | None:
         return None
     script, name = scripts[0], source.name(scripts[0])
     source.used.update(scripts)
-    if not mentions(script, rb"\A\x7fELF") and all(COMPARING_COMMAND.match(command) for command in _commands(script, source)):
+    if not mentions(script, rb"\A\x7fELF") and _accepts_only_equal(_commands(script, source)):
         source.notes.append(
             f"warning: {name} is not used: it only calls diff. Output is compared word by word, so other spacing is accepted."
         )
@@ -114,6 +120,19 @@ def _checking(source: Source) -> Checking | None:
         "Output is compared word by word, so other right answers are rejected."
     )
     return None
+
+
+def _accepts_only_equal(commands: list[str]) -> bool:
+    """Return True if a script only compares, and says Yes only after a `diff` that ignores at most spacing."""
+    comparison = ""
+    for command in commands:
+        if not COMPARING_COMMAND.match(command):
+            return False
+        if re.search(r"\bw?diff\b", command) and not command.startswith("echo"):
+            comparison = command
+        elif re.match(r"exit\W+4\b", command) and not STRICT_DIFF.match(comparison):
+            return False
+    return True
 
 
 def _add_description(problem: Problem, name: str, source: Source) -> None:

@@ -2,45 +2,61 @@
 
 import contextlib
 import re
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.cms_generating import CASES, GEN, Listing, planned_tests, read_listing
 from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.plain import find_pairs, guessed_solutions
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import HEADERS, family_of
+from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
 from contests.importing.formats.statements import language_code, named_statements
 
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
+OTHER_SPELLINGS = {"input_file": "infile", "output_file": "outfile"}
+"""Of other loaders. They count only where CMS's own key is missing."""
+
 KEYS = frozenset(
     {*OLD_KEYS.values(), "n_input", "infile", "outfile", "output_only", "primary_language"}
     | {"total_value", "score_type", "score_type_parameters", "score_mode", "score_precision", "num_processes", "user_io"}
+    | {"output_only_testcases", "output_optional_testcases"}
 )
-NOT_GENERATED = "Generate the tests first, with cmsMake or task-maker."
+NOT_GENERATED = "Generate the tests with cmsMake or task-maker, and drop the task with them."
+MODEL_SOLUTIONS = ("solution", "soluzione")
+NO_SOLUTIONS = ("grader", "stub", "template")
 DEFAULT_SCORE_MODE = "max_tokened_last"
 MAX_PATTERN_OPERATORS = 8
 """A subtask's regular expression with more could keep the server busy."""
 
 
 def read(source: Source) -> Problem:
-    task = {OLD_KEYS.get(key, key): value for key, value in source.settings("task.yaml").items()}
+    # task-maker writes task.yaml from task.yaml.orig, so repositories keep only the latter.
+    settings = "task.yaml.orig" if source.find("task.yaml.orig") and not source.find("task.yaml") else "task.yaml"
+    task = {OLD_KEYS.get(key, key): value for key, value in source.settings(settings).items()}
+    for spelling, key in OTHER_SPELLINGS.items():
+        if spelling in task and key not in task:
+            task[key] = task.pop(spelling)
     for key in ("output_only_testcases", "output_optional_testcases"):
         if task.get(key) not in (None, ""):
             raise Unconvertible(f"Tasks that take both a program and answers ({key}) are not supported.")
-    source.note_ignored("task.yaml", task.keys() - KEYS)
-    checker, partner = _program(source, "check/checker", "cor/correttore"), _program(source, "check/manager", "cor/manager")
+    source.note_ignored(settings, task.keys() - KEYS)
+    checker = _program(source, "check/checker", "cor/correttore", "managers/checker")
+    partner = _program(source, "check/manager", "cor/manager", "managers/manager")
+    recipe = Recipe(source, NOT_GENERATED, needs_answers=not partner)
     language = language_code(str(task.get("primary_language")))
     statements = named_statements(source.files("statement"), source, language)
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(task, source, has_shares=bool(checker or partner)),
+        groups=_groups(task, recipe, has_shares=bool(checker or partner)),
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=limit(task.get("memory_limit"), "memory_limit"),
         output_only=bool(task.get("output_only")),
         statements=statements or named_statements(source.files("testo"), source, language or "it"),
-        attachments=source.tree("att"),
+        attachments=source.tree("attachments") | source.tree("att"),
     )
     if partner and not problem.output_only:
         use_communication(problem, partner, source, processes=task.get("num_processes", 1))
@@ -51,6 +67,7 @@ def read(source: Source) -> Problem:
         problem.attachments |= {f"{test.name.replace('output', 'input')}.txt": test.input for test in tests if test.input}
     else:
         _add_sources(problem, task, source, communicates=bool(partner))
+    recipe.finish(problem, [path for path in source.files("sol") if path.stem in MODEL_SOLUTIONS and path.suffix])
     # CMS also takes its default for a mode that it does not know.
     score_mode = task["score_mode"] if str(task.get("score_mode")) in SCORE_MODES else DEFAULT_SCORE_MODE
     note_scoring(problem, source, score_mode=score_mode, precision=task.get("score_precision") or 0)
@@ -64,8 +81,8 @@ def _program(source: Source, *names: str) -> Path | None:
 
 
 def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, communicates: bool) -> None:
-    """Add the graders and the solutions, which share the folder `sol`."""
-    files = source.files("sol")
+    """Add the graders and the solutions, which share the folder `sol`. CMS itself calls graders managers."""
+    files = source.files("sol") + source.files("managers")
     graders = [path for path in files if path.stem == ("stub" if communicates else "grader") and family_of(path)]
     graders += [path for path in files if graders and path.suffix in HEADERS]
     if communicates:
@@ -73,14 +90,20 @@ def _add_sources(problem: Problem, task: dict[str, Any], source: Source, *, comm
     else:
         streams = Streams(str(task.get("infile", "input.txt") or ""), str(task.get("outfile", "output.txt") or ""))
     include(problem, source, {path.name: path for path in graders}, module=str(task.get("name")), streams=streams)
-    problem.solutions = guessed_solutions([path for path in files if not path.stem.startswith(("grader", "stub", "template"))], source)
+    problem.solutions = guessed_solutions([path for path in source.files("sol") if not path.stem.startswith(NO_SOLUTIONS)], source)
 
 
-def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[Group]:
+def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool) -> list[Group]:
+    source = recipe.source
     output_only = bool(task.get("output_only"))
-    if task.keys() >= {"score_type", "score_type_parameters", "n_input"}:
+    inputs = source.files("input")
+    listing = read_listing(source, has_tests=bool(inputs))
+    count = len(listing.lines)
+    said = int(number(task.get("n_input", count or len(source.files("input", "input*.txt"))), "n_input"))
+    # Without n_input, CMS's own loader prefers the subtasks of gen/GEN to a score type.
+    if task.keys() >= {"score_type", "score_type_parameters"} and ("n_input" in task or not listing.subtasks):
         kind, parameters = task["score_type"], task["score_type_parameters"]
-        tests = _tests(task, int(number(task["n_input"], "n_input")), source)
+        tests = _tests(task, said, listing, recipe)
         if kind == "Sum":
             return summed_tests(tests, number(parameters, "score_type_parameters"), source, output_only=output_only)
         # Without a checker's shares, a product is the same as a minimum.
@@ -90,53 +113,48 @@ def _groups(task: dict[str, Any], source: Source, *, has_shares: bool) -> list[G
             raise Unconvertible("The score type GroupMul is not supported with a checker or a manager. Sum and GroupMin are.")
         raise Unconvertible(f"The score type {kind!s:.50} is not supported. Sum and GroupMin are.")
     source.note_ignored("task.yaml", task.keys() & {"score_type", "score_type_parameters"})
-    subtasks, count = _read_gen(source)
-    said = int(number(task.get("n_input", count or len(source.files("input", "input*.txt"))), "n_input"))
-    if subtasks and said != count:
+    if listing.subtasks and said != count:
         raise Unconvertible(f"n_input is {said}, but gen/GEN lists {count} tests.")
-    tests = _tests(task, count or said, source)
-    if subtasks:
-        return _subtasks(subtasks, tests, source)
+    tests = _tests(task, count or said, listing, recipe)
+    if listing.subtasks:
+        if listing.lines and not listing.lines[0].subtask:
+            raise Unconvertible(f"The first test of {GEN} comes before its first subtask.")
+        names = [[_codename(tests[at]) for at in listing.tests_of(subtask)] for subtask in listing.subtasks]
+        return _subtasks([[subtask.points, own] for subtask, own in zip(listing.subtasks, names, strict=True)], tests, source)
     source.notes.append("No subtasks were found in gen/GEN, so all tests weigh the same.")
     points = number(task.get("total_value", 100), "total_value") / len(tests)
     return summed_tests(tests, points, source, output_only=output_only)
 
 
-def _read_gen(source: Source) -> tuple[list[list[Any]], int]:
-    """Return the points and the number of tests of each subtask, and the number of all tests."""
-    path = source.find("gen/GEN")
-    subtasks: list[list[Any]] = []
-    count = 0
-    for line in source.text(path).splitlines() if path else ():
-        test, _, comment = (part.strip() for part in line.partition("#"))
-        if comment.startswith("ST:"):
-            subtasks.append([comment.removeprefix("ST:"), 0])
-        elif test or comment.startswith("COPY:"):
-            count += 1
-            if subtasks:
-                subtasks[-1][1] += 1
-    return subtasks, count
-
-
-def _tests(task: dict[str, Any], count: int, source: Source) -> list[Test]:
+def _tests(task: dict[str, Any], count: int, listing: Listing, recipe: Recipe) -> list[Test]:
     """Name the tests as CMS does, since teams name their answers to an output-only task after them."""
+    source = recipe.source
+    if source.find("input/input0.txt"):
+        tests = _numbered_tests(count, recipe)
+    elif source.files("input"):
+        tests = [Test(given, answer) for given, answer in _otherwise_named_tests(count, source)]
+    elif not listing.lines:
+        raise Unconvertible(f"input/input0.txt is missing, and neither {GEN} nor {CASES} lists a test. {NOT_GENERATED}")
+    elif count != len(listing.lines):
+        raise Unconvertible(f"n_input is {count}, but {GEN} lists {len(listing.lines)} tests.")
+    else:
+        tests = planned_tests(listing, recipe)
     prefix = "output_" if task.get("output_only") else ""
-    pairs = _numbered_tests(count, source) if source.find("input/input0.txt") else _otherwise_named_tests(count, source)
-    return [Test(given, answer, name=f"{prefix}{at:03}") for at, (given, answer) in enumerate(pairs)]
+    return [replace(test, name=f"{prefix}{at:03}") for at, test in enumerate(tests)]
 
 
-def _numbered_tests(count: int, source: Source) -> list[tuple[Path, Path]]:
-    return [
-        (source.file(f"input/input{at}.txt", NOT_GENERATED), source.file(f"output/output{at}.txt", NOT_GENERATED))
-        for at in range(max(count, 1))
-    ]
+def _numbered_tests(count: int, recipe: Recipe) -> list[Test]:
+    """The answers are computed only if none is there. A few missing ones mean an incomplete copy."""
+    source = recipe.source
+    inputs = [source.file(f"input/input{at}.txt", NOT_GENERATED) for at in range(max(count, 1))]
+    if not source.files("output"):
+        return [recipe.given(path) for path in inputs]
+    return [Test(path, source.file(f"output/output{at}.txt", NOT_GENERATED)) for at, path in enumerate(inputs)]
 
 
 def _otherwise_named_tests(count: int, source: Source) -> list[tuple[Path, Path]]:
     """Take tests such as `input00.txt` or `1.in` in the order of their numbers, if there are as many as the task says."""
     inputs = source.files("input")
-    if not inputs:
-        raise Unconvertible(f"input/input0.txt is missing. {NOT_GENERATED}")
     pairs = find_pairs([*inputs, *source.files("output")], source)
     names = listed([path.name for path in inputs])
     if not pairs or len(pairs) != (count or len(inputs)):

@@ -2,10 +2,11 @@
 
 from pathlib import Path
 
+from contests.importing.formats.account import account_for_rest
 from contests.importing.formats.dmoj_checkers import add_checking
 from contests.importing.formats.dmoj_tests import Settings, checked, read_groups
 from contests.importing.formats.graders import Streams, include
-from contests.importing.formats.plain import guessed_statements, named_solutions
+from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Problem
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.source import Source, Unconvertible, limit, mapping
@@ -28,10 +29,11 @@ def read(source: Source) -> Problem:
         seconds=limit(top.get("time_limit"), "time_limit"),
         text_tests=not top.get("binary_data"),
         final_newline=True,
-        statements=guessed_statements(source.files("."), source),
         solutions=named_solutions([*source.files("."), *source.files("solutions")], source),
     )
-    archive.note_unused()
+    archive.tests_taken = [(test.input, test.answer) for test in problem.tests if test.input and test.answer]
+    archive.used |= problem.files
+    account_for_rest(archive)
     source.notes.append("DMOJ keeps no title and no samples with a problem. It is named after its folder, and no test is shown.")
     if problem.total:
         source.notes.append(

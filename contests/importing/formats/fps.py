@@ -32,7 +32,11 @@ NOT_ONE_TEST = re.compile(r"<(?:br|p|pre|div|span)\b|&(?:nbsp|lt|gt|amp);|样例
 """A sample with markup, or several samples in one text."""
 
 SWAPPED_TESTLIB = rb"ouf\.init\(\s*argv\[3\]"
-THIRD_ARGUMENT = rb"\[\s*3\s*\]|\[\s*1\s*:"
+ARGUMENTS_OF_MAIN = re.compile(rb"\bmain\s*\([^,()]{1,50},[^,()]{0,50}?(\w{1,50})\s*(?:\[\s*\]\s*)?\)")
+KEYS = frozenset(
+    {"title", "time_limit", "memory_limit", "description", "input", "output", "hint", "img", "sample_input", "sample_output"}
+    | {"test_input", "test_output", "solution", "prepend", "append", "template", "spj", "tpj", "interactor", "remote_oj", "remote_id"}
+)
 
 
 def read(source: Source) -> Problem:
@@ -41,6 +45,7 @@ def read(source: Source) -> Problem:
     if len(items) != 1:
         raise Unconvertible(f"{ITEM_FILE} must hold one problem. Give a file with several another name.")
     item = items[0]
+    source.note_ignored(ITEM_FILE, {element.tag for element in item} - KEYS)
     completed = _completed_languages(item, source)
     problem = Problem(
         name=(item.findtext("title") or "").strip() or source.root.name,
@@ -148,7 +153,7 @@ def _completed_languages(item: Element, source: Source) -> set[str]:
 def _checking(item: Element, source: Source) -> Checking | None:
     for element in _with_code(item, "interactor"):
         interactor = _written("interactor.cpp", element.text or "", source)
-        return with_header(Checking("testlib", interactor=interactor), source)
+        return with_header(Checking("testlib", interactor=interactor, rejects_by_failing=True), source)
     for element in _with_code(item, "tpj", "spj"):
         language = _language(element) or "c"
         if language == "text":
@@ -156,7 +161,7 @@ def _checking(item: Element, source: Source) -> Checking | None:
         if ENDINGS.get(language) not in MAIN_ENDINGS:
             raise Unconvertible(f"Its checker is in {language:.50}. Checkers must be in C, C++ or Python 3.")
         checker = _written(f"{element.tag}.{ENDINGS[language]}", element.text or "", source)
-        return with_header(Checking(_protocol(checker, source), checker), source)
+        return with_header(Checking(_protocol(checker, source), checker, rejects_by_failing=True), source)
     source.notes.append(LINES_IGNORED)
     return None
 
@@ -166,12 +171,19 @@ def _protocol(checker: Path, source: Source) -> Protocol:
     protocol: Protocol
     if mentions(checker, INCLUDES_TESTLIB) or (mentions(checker, rb"registerTestlibCmd") and not mentions(checker, SWAPPED_TESTLIB)):
         protocol, files = "testlib", "the input, the team's output and the answer"
-    elif mentions(checker, rb"\[\s*2\s*\]") and not mentions(checker, THIRD_ARGUMENT):
+    elif _reads_two_arguments(checker):
         protocol, files = "qduoj", "the input and the team's output"
     else:
         protocol, files = "hustoj", "the input, the answer and the team's output"
     source.notes.append(f"The checker is called with {files}. Try it with a right and a wrong solution.")
     return protocol
+
+
+def _reads_two_arguments(checker: Path) -> bool:
+    """Look only at the array of arguments. Any other array can have a third member."""
+    declared = ARGUMENTS_OF_MAIN.search(checker.read_bytes())
+    arguments = rb"\b" + (declared[1] if declared else b"argv") + rb"\s*\[\s*"
+    return mentions(checker, arguments + rb"2\s*\]") and not mentions(checker, arguments + rb"(?:3\s*\]|1\s*:)")
 
 
 def _solutions(item: Element, completed: set[str], source: Source) -> list[Solution]:

@@ -74,6 +74,8 @@ def include(
     """
     if not graders and not streams.links:
         return
+    # The note below says which languages are left.
+    source.explained.update(graders.values())
     has_files = bool(streams.links) and not streams.are_pipes
     families = {family_of(Path(name)) for name in graders} - {""} or set(GRADER_LANGUAGES)
     families &= GRADER_LANGUAGES.keys() - ({"java"} if has_files else set())

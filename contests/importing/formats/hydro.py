@@ -8,7 +8,7 @@ from contests.importing.formats.graders import STANDARD_STREAMS, Streams, includ
 from contests.importing.formats.hydro_statements import add_statements
 from contests.importing.formats.hydro_tests import Settings, read_groups, read_ini
 from contests.importing.formats.limits import use_largest
-from contests.importing.formats.plain import guessed_statements, named_solutions
+from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Files, Problem, Protocol, Solution
 from contests.importing.formats.programs import HEADERS, LINES_IGNORED, as_on_online_judge, family_of, headers_beside, mentions
 from contests.importing.formats.source import Source, Unconvertible, beginning, listed, number, sequence
@@ -76,6 +76,7 @@ def read(source: Source) -> Problem:
     config = read_ini(config_name, files, source) if config_name in INI_FILES else _settings(config_name, source)
     _check_type(config)
     source.note_ignored(config_name, config.keys() - KEYS)
+    source.note_ignored("problem.yaml", record.keys() - {"title", "content"})
     groups = read_groups(config, files, source)
     problem = Problem(name=str(record.get("title") or source.root.name), groups=groups, text_tests=True)
     use_largest(problem, source)
@@ -83,9 +84,6 @@ def read(source: Source) -> Problem:
     streams = Streams(f"{config['filename']}.in", f"{config['filename']}.out") if config.get("filename") else STANDARD_STREAMS
     include(problem, source, _graders(config, files, source), streams=streams)
     add_statements(problem, record.get("content"), source)
-    # Without Hydro's export around it, a folder's files can have any names.
-    if not problem.statements and not record:
-        problem.statements = guessed_statements(source.files("."), source)
     solutions = [Solution(path, "accepted") for path in source.files("std") if family_of(path)]
     solutions += named_solutions(sorted({*source.files("."), *source.files("solutions"), *files.values()}), source)
     problem.solutions = as_on_online_judge(solutions, source)
@@ -133,6 +131,7 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
     elif kind == "default":
         source.notes.append(LINES_IGNORED)
         if checker:
+            source.explained.update(path for name, path in files.items() if name == checker)
             source.notes.append(f"warning: As in Hydro, the checker {checker:.100} is not used, because checker_type is not set.")
     elif kind == "strict":
         compare_lines_exactly(problem, source)
@@ -143,6 +142,8 @@ def _add_checking(problem: Problem, config: Settings, files: dict[str, Path], so
     else:
         program = _file(checker, "checker", files)
         problem.checking = _checking(Checking(PROTOCOLS[kind], program), program, config, files, source)
+        if kind == "kattis" and mentions(program, rb"score\.txt"):
+            source.notes.append("warning: Unlike in Hydro, the points that the checker writes to score.txt do not count.")
         if any(group.needs for group in problem.groups) and (kind in {"lemon", "syzoj"} or mentions(program, GIVES_PARTS)):
             source.notes.append("warning: Unlike in Hydro, a subtask with a part of its points counts as passed for those that need it.")
     if not problem.checking and not all(test.answer for test in problem.tests):

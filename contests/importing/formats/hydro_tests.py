@@ -24,6 +24,8 @@ INPUT_ENDING = re.compile(r"\.(?:in|txt|in\.txt)$", re.IGNORECASE)
 NUMBERED_ENDING = re.compile(r"(\D*)\.in([0-9]+)", re.IGNORECASE)
 """As in `sum.in3`, whose answer is `sum.ou3` or `sum.out3`."""
 
+CASE_KEYS = frozenset({"input", "output", "time", "memory", "score"})
+SUBTASK_KEYS = frozenset({"id", "type", "if", "cases", "time", "memory", "score"})
 LAST_NUMBERS = re.compile(r"(?:(?<![0-9])(?P<subtask>[0-9]+)[-_])?(?<![0-9])[0-9]+$")
 FIRST_NUMBER = re.compile(r"[0-9]+[-_]")
 
@@ -37,6 +39,8 @@ def read_groups(config: Settings, files: dict[str, Path], source: Source) -> lis
     for subtask, points in zip(subtasks, _divided(TOTAL_POINTS, subtasks), strict=True):
         cases = [mapping(case, "A test in cases") for case in sequence(subtask.get("cases"))]
         source.count_tests(len(cases))
+        source.note_ignored("the subtasks", subtask.keys() - SUBTASK_KEYS)
+        source.note_ignored("the subtasks", (key for case in cases for key in case.keys() - CASE_KEYS))
         of_subtask = _limits_in(subtask, general)
         tests = []
         for case in cases:

@@ -1,27 +1,24 @@
 """Read a folder of inputs and answers, in which only the names say what the files are."""
 
-import os
 import re
-from collections.abc import Iterable
 from pathlib import Path
 
+from contests.importing.formats.pairs import by_test, pairs_among, say_the_same
 from contests.importing.formats.problem import Checking, Files, Group, Problem, Solution, Test
 from contests.importing.formats.programs import family_of, headers_beside, mentions
-from contests.importing.formats.source import Source, Unconvertible, is_visible, listed, natural
+from contests.importing.formats.source import Source, Unconvertible, beginning, files_below, is_visible, listed, natural
 from contests.importing.formats.statements import EDITORIAL, KINDS, STATEMENT_WORD, USUAL_NAMES, named_statements, statement
-
-ROLE = re.compile(r"(?<![a-z])(?:(?P<input>inputs?|in|inp)|outputs?|out|answers?|ans|expected)(?![a-z])|(?<=\.)(?:a|ok|sol)$")
-"""The word in a file's path that makes it an input or an answer."""
 
 TEST_FOLDER = re.compile(
     r"(?:tests?[-_ ]?)?(?:data|cases)?|in|out|ans|secret|(?:input|output|answer|sample|example)s?"
-    r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)",
+    r"|io|test[-_ ]?files|(?:sample|judge|secret|hidden)[-_ ]?(?:data|tests|cases)|test(?:es|y|en|f[aä]e?lle)|pruebas|casos|тесты",
     re.IGNORECASE,
 )
 MAVEN_FOLDERS = ("src/test", "src/main/resources")
 GROUP_FOLDER = re.compile(r"(?:sub[-_ ]?(?:task)?|st|group|batch)[-_ ]?[0-9]+|public|private|hidden|pretests", re.IGNORECASE)
 """A folder with some of a problem's tests."""
 
+SIZE_OF_TESTS = re.compile(r"(?:tiny|small|medium|large|big|huge|random|manual|edge|corner)[-_ ]?(?:tests?|cases?)?[0-9]*", re.IGNORECASE)
 CASE_FOLDER = re.compile(r"(?:test|case|test[-_ ]?case|tc|sample|example)[-_ ]?[0-9]+", re.IGNORECASE)
 """A folder with one test."""
 
@@ -30,6 +27,7 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
+SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
 JURY_PROGRAM = re.compile(r"check(?:er)?|chk|spj|interactor|grader|manager", re.IGNORECASE)
 
@@ -40,6 +38,9 @@ def is_problem(folder: Path) -> bool:
     if pairs_among(files, folder):
         return True
     has_statement = any(map(is_document, files))
+    with_tests = [below for below in folders if not below.is_symlink()]
+    if len(with_tests) > 1 and _are_parts_of_one(with_tests, files):
+        return True
     for below in folders:
         if TEST_FOLDER.fullmatch(below.name):
             files += files_below(below)
@@ -52,6 +53,21 @@ def is_problem(folder: Path) -> bool:
     for name in MAVEN_FOLDERS:
         files += files_below(folder / name)
     return bool(pairs_among(files, folder))
+
+
+def _are_parts_of_one(folders: list[Path], files: list[Path]) -> bool:
+    """Return True for folders with nothing but tests, if they are named like `small/` or lie beside a single problem's statement."""
+    is_described = any(is_document(path) and path.stem.lower() == "statement" for path in files)
+    parts = 0
+    for below in folders:
+        if not is_described and not SIZE_OF_TESTS.fullmatch(below.name):
+            continue
+        inside, deeper = entries_of(below)
+        if pairs_among(inside, below):
+            if deeper or any(family_of(path) or is_document(path) for path in inside):
+                return False
+            parts += 1
+    return parts > 1 and (is_described or parts == len(folders))
 
 
 def holds_one_test(folder: Path) -> bool:
@@ -82,21 +98,6 @@ def entries_of(folder: Path) -> tuple[list[Path], list[Path]]:
     return list(filter(Path.is_file, paths)), list(filter(Path.is_dir, paths))
 
 
-def files_below(folder: Path) -> list[Path]:
-    """Return the visible files at any depth. Links to folders are not followed."""
-    files = []
-    for above, folders, names in os.walk(folder):
-        folders[:] = sorted(name for name in folders if is_visible(Path(name)))
-        files += [Path(above, name) for name in sorted(names) if is_visible(Path(name))]
-    return [path for path in files if path.is_file()]
-
-
-def pairs_among(files: Iterable[Path], root: Path) -> list[tuple[Path, Path]]:
-    """Return the inputs that have an answer, each with that answer. Only the names are looked at."""
-    inputs, answers = _by_test(files, root)
-    return [(given[0], answers[key][0]) for key, given in inputs.items() if key in answers]
-
-
 def is_sample(test: Path, root: Path) -> bool:
     """Return True if a test's name or its folder below `root` calls it a sample."""
     return bool(SAMPLE.search(str(test.relative_to(root))))
@@ -117,6 +118,7 @@ def read(source: Source) -> Problem:
     everything = source.files(".", "**/*")
     files = current_files(everything, source.root)
     left_out = set(everything) - set(files) - set(attachments.values())
+    source.explained |= left_out & {path for pair in pairs_among(left_out, source.root) for path in pair}
     stale = {source.name(given.parent) for given, _ in pairs_among(left_out, source.root)}
     if stale:
         source.notes.append(f"warning: The tests in {listed(sorted(stale))} were left out, because the name suggests an old copy.")
@@ -136,7 +138,7 @@ def read(source: Source) -> Problem:
         samples=[tests[name] for name in samples],
         checking=_checking(files, source),
         text_tests=True,
-        statements=guessed_statements(files, source) or _text_statement(files, list(tests.values()), source),
+        statements=_statements(files, list(tests.values()), source),
         attachments=attachments,
         solutions=named_solutions(files, source),
     )
@@ -144,35 +146,16 @@ def read(source: Source) -> Problem:
 
 def find_pairs(files: list[Path], source: Source) -> list[tuple[Path, Path]]:
     """Return the inputs with their answers, in the order of their numbers. Note the files that have no partner."""
-    inputs, answers = _by_test(files, source.root)
+    inputs, answers = by_test(files, source.root)
     alone = [source.name(path) for key in inputs.keys() ^ answers.keys() for path in inputs.get(key) or answers[key]]
     if alone:
+        source.explained.update(source.root / name for name in alone if (source.root / name).is_file())
         source.notes.append(f"warning: Left out, because the matching input or answer is missing: {listed(sorted(alone, key=natural))}.")
     keys = sorted(inputs.keys() & answers.keys(), key=natural)
     for rivals in (side[key] for key in keys for side in (inputs, answers)):
-        if len(rivals) > 1:
+        if not all(say_the_same(rivals[0], other) for other in rivals[1:]):
             raise Unconvertible(f"{' and '.join(map(source.name, rivals))} have the same role in one test. Remove all but one.")
     return [(inputs[key][0], answers[key][0]) for key in keys]
-
-
-def _by_test(files: Iterable[Path], root: Path) -> tuple[dict[str, list[Path]], dict[str, list[Path]]]:
-    """Return the inputs and the answers, by what is left of their paths without the words for their role."""
-    inputs: dict[str, list[Path]] = {}
-    answers: dict[str, list[Path]] = {}
-    texts: dict[str, list[Path]] = {}
-    diffs: dict[str, list[Path]] = {}
-    for path in files:
-        name = str(path.relative_to(root)).lower().removesuffix(".txt")
-        roles = list(ROLE.finditer(name))
-        if name.endswith(".diff"):
-            diffs[ROLE.sub("", name.removesuffix(".diff"))] = [path]  # Rime's 1.diff is the answer if 1.in has no other
-        elif (roles or Path(name).name.isdigit()) and not family_of(path) and path.suffix.lower() not in {*KINDS, ".png", ".jpg", ".zip"}:
-            side = answers if roles and not roles[-1]["input"] else inputs
-            side.setdefault(ROLE.sub("", name).rstrip("."), []).append(path)
-        elif path.suffix.lower() == ".txt":
-            texts[name] = [path]  # case1.txt is the input if case1.out has no other
-    answers = {name: diffs[name] for name in diffs.keys() & inputs.keys()} | answers
-    return {name: texts[name] for name in texts.keys() & answers.keys()} | inputs, answers
 
 
 def _checking(files: list[Path], source: Source) -> Checking | None:
@@ -189,23 +172,38 @@ def _checking(files: list[Path], source: Source) -> Checking | None:
 
 
 def guessed_statements(files: list[Path], source: Source) -> Files:
-    """Return the files that are named as statements, or else the only PDF that is not named as a solution, or the folder's namesake."""
-    public = [path for path in files if not SECRET_TEXT.search(source.name(path))]
+    """Return the files that are named as statements, or else the only document that is not named as a solution."""
+    public = [path for path in files if path.suffix.lower() in KINDS and not SECRET_TEXT.search(source.name(path))]
     # Of two files with one name, the one in a subfolder is more likely a draft or an editorial.
     public.sort(key=lambda path: len(path.parts))
     if named := named_statements(public, source):
         return named
-    documents = [path for path in public if path.suffix.lower() == ".pdf"]
-    documents = documents or [path for path in public if source.name(path) == f"{source.root.name}.md"]
+    documents = _likeliest_documents(public, source)
     if len(documents) > 1:
-        source.notes.append("There are several PDF files, so none is shown. Call the statement statement.pdf.")
+        source.notes.append(f"There are several documents, so none is shown. Call the statement statement{documents[0].suffix}.")
     if len(documents) != 1:
         return {}
     note = f"{source.name(documents[0])} is taken as the statement."
     if not _is_named_for_teams(documents[0], source.root.name):
-        note = f"warning: {note} It is the only PDF, but its name does not say what it is. Check that teams may see it."
+        kind = "PDF" if documents[0].suffix.lower() == ".pdf" else "document"
+        note = f"warning: {note} It is the only {kind}, but its name does not say what it is. Check that teams may see it."
     source.notes.append(note)
     return statement(documents[0], None, source)
+
+
+def _likeliest_documents(documents: list[Path], source: Source) -> list[Path]:
+    """A PDF comes first, then the folder's namesake, then any other document at the top. A README comes last."""
+    at_top = [path for path in documents if path.parent == source.root or STATEMENT_WORD.search(path.parent.name)]
+    readmes = [path for path in at_top if path.stem.lower() == "readme"]
+    # A jury's README often explains the solution.
+    readable = [path for path in at_top if not SECRET_HEADING.search(beginning(path))]
+    choices = (
+        [path for path in documents if path.suffix.lower() == ".pdf"],
+        [path for path in documents if source.name(path) == f"{source.root.name}.md"],
+        [path for path in readable if path not in readmes],
+        readable,
+    )
+    return next(filter(None, choices), [])
 
 
 def _is_named_for_teams(document: Path, problem: str) -> bool:
@@ -217,14 +215,17 @@ def words_of(name: str) -> list[str]:
     return re.split(r"[-_. ]+", name.casefold())
 
 
-def _text_statement(files: list[Path], tests: list[Test], source: Source) -> Files:
-    """Return a plain text that is named as a statement. Without one, say which names work."""
+def _statements(files: list[Path], tests: list[Test], source: Source) -> Files:
+    """Here a plain text can be the statement too, if it is named as one. Without any, say which names work."""
     inputs = {test.input for test in tests}
     texts = [path for path in files if path.parent == source.root and path.suffix.lower() == ".txt" and path not in inputs]
-    for path in texts:
-        if path.stem.lower() in {*USUAL_NAMES, source.root.name.lower()}:
-            source.notes.append(f"{path.name} is taken as the statement.")
-            return statement(path, None, source)
+    named = [path for path in texts if path.stem.lower() in {*USUAL_NAMES, source.root.name.lower()}]
+    documents = [path for path in files if not named or path.stem.lower() != "readme"]
+    if found := guessed_statements(documents, source):
+        return found
+    if named:
+        source.notes.append(f"{named[0].name} is taken as the statement.")
+        return statement(named[0], None, source)
     source.notes.append("No statement was found. Call it statement.pdf, statement.md, statement.html, statement.tex or statement.txt.")
     return {}
 

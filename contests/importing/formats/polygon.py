@@ -8,10 +8,11 @@ from pathlib import Path
 from xml.etree.ElementTree import Element, ParseError, fromstring
 
 from contests.importing.formats.graders import Streams, include
-from contests.importing.formats.polygon_generating import LANGUAGES, PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner, placeholder
+from contests.importing.formats.polygon_generating import LANGUAGES, PYTHON_2, USE_FULL_PACKAGE, IncompleteTest, Planner
 from contests.importing.formats.polygon_statements import read_statements
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test, in_order_of_needs
 from contests.importing.formats.programs import HEADERS, headers_beside, mentions
+from contests.importing.formats.recipes import placeholder
 from contests.importing.formats.source import Source, Unconvertible, limit, number
 from contests.importing.formats.statements import language_code
 from contests.importing.formats.writer import MIB, SLOW_OR_ACCEPTED
@@ -28,6 +29,12 @@ EXPECTED = {
     "memory-limit-exceeded": "run_time_error",
     "rejected": "rejected",
 }
+KEYS = frozenset(
+    {"cpu-name", "cpu-speed", "input-file", "output-file", "run-count", "treat-points-from-checker-as-percent", "testset"}
+    | {"time-limit", "memory-limit", "test-count", "input-path-pattern", "answer-path-pattern", "tests", "groups"}
+    | {"checker", "interactor", "validator", "validators", "solutions"}
+)
+POLYGON_OWN = ("scripts/*.sh", "scripts/*.bat", "files/tests/**/*", "files/towin.exe")
 CALLS_QUITP = rb"(?m)^(?![ \t]*/?\*)(?:(?!//).){0,500}?\bquitp\s*\("
 """Except in a comment."""
 
@@ -35,6 +42,7 @@ CALLS_QUITP = rb"(?m)^(?![ \t]*/?\*)(?:(?!//).){0,500}?\bquitp\s*\("
 def read(source: Source) -> Problem:
     root = _parse(source)
     judging, testset = _testset(root, source)
+    _account_for_listed(root, judging, testset, source)
     checking = _checking(root, judging, source)
     tests, incomplete = _tests(testset, source)
     names = {code: one.get("value", "") for one in root.iterfind("names/name") if (code := language_code(one.get("language", "")))}
@@ -84,6 +92,16 @@ def _testset(root: Element, source: Source) -> tuple[Element, Element]:
     return judging, testset
 
 
+def _account_for_listed(root: Element, judging: Element, testset: Element, source: Source) -> None:
+    """All that `problem.xml` lists has a purpose that Polygon knows. The scripts and the tests of its programs are Polygon's own."""
+    paths = (source.find(element.get("path")) for element in root.iterfind(".//*[@path]"))
+    source.explained.update(filter(None, paths))
+    for pattern in POLYGON_OWN:
+        source.explained.update(source.files(".", pattern))
+    keys = {*judging.attrib, *(element.tag for parent in (judging, testset, *root.iterfind("assets")) for element in parent)}
+    source.note_ignored("problem.xml", keys - KEYS)
+
+
 def _files(elements: list[Element], source: Source) -> dict[str, Path]:
     return {path.name: path for path in (source.file(element.get("path")) for element in elements)}
 
@@ -105,8 +123,8 @@ def _tests(testset: Element, source: Source) -> tuple[dict[Element, Test], list[
         # A generator may give another input here than in Polygon, and the old answer would not fit that.
         answer = source.find(answer_name) if given else None
         test = Test(
-            input=given or placeholder(source, f"{at}.in", element),
-            answer=answer or placeholder(source, f"{at}.ans", element),
+            input=given or placeholder(source, f"{at}.in", element.get("cmd", "")),
+            answer=answer or placeholder(source, f"{at}.ans", element.get("cmd", "")),
             points=number(element.get("points", 0), f"points of test {at}"),
             name=str(at).zfill(len(str(count))),
             shown=next(examples, None) if element.get("sample") == "true" else None,

@@ -1,7 +1,6 @@
 """Plan how a runner makes the inputs and answers that Polygon's standard package lacks. Nothing is run here."""
 
 import codecs
-import hashlib
 import re
 import shlex
 from dataclasses import dataclass
@@ -11,6 +10,7 @@ from xml.etree.ElementTree import Element
 from contests.importing.formats.graders import Streams
 from contests.importing.formats.problem import Files, Test
 from contests.importing.formats.programs import family_of
+from contests.importing.formats.recipes import FALLBACKS, MAX_COMMAND_CHARACTERS, places_in
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_NAME, Plan, PlannedProgram, PlannedTest
@@ -20,10 +20,6 @@ LANGUAGES = {"pypy3": "pypy3", "++11": "cpp11", "++14": "cpp14", "++17": "cpp17"
 """By a part of a source's `type`."""
 
 PYTHON_2 = frozenset({"python.2", "python.pypy2"})
-FALLBACKS = {"cpp": ["cpp17", "cpp11"], "python": ["python3"]}
-"""By family. They are tried if a runner lacks the stated language, or if its compiler refuses the source."""
-
-MAX_COMMAND_CHARACTERS = 10_000
 STATEMENT_TEMPLATES = frozenset({".tex", ".sty", ".ftl"})
 TARGET = re.compile(r"\{[0-9,\s-]*\}|[0-9]+|\$")
 """The end of a line in Polygon's script: `> 3`, `> $`, or `> {4-10}` for a generator that writes files."""
@@ -46,17 +42,6 @@ class IncompleteTest:
     lacks_answer: bool
 
 
-def placeholder(source: Source, name: str, element: Element) -> Path:
-    """Return the file that stands for a test's input or answer until it is generated.
-
-    Subtasks are known by their inputs, so its text follows from the generator's command. Teams may see it, so it is a digest.
-    """
-    mark = hashlib.sha256(f"{name} {element.get('cmd', '')}".encode()).hexdigest()[:12]
-    path = source.scratch / f"placeholder-{name}"
-    path.write_text(f"(not generated yet: {mark})\n")
-    return path
-
-
 class Planner:
     """Collects the programs that the incomplete tests need. Raises Unconvertible if one is missing or cannot run here."""
 
@@ -71,10 +56,7 @@ class Planner:
 
     def files(self, package: Files) -> Files:
         """Return the files of `generators/`. `package` has the tests, under the names that the writer gave them."""
-        names: dict[Path | str, list[str]] = {}
-        for name, content in package.items():
-            if name.startswith("data/") and name.endswith((".in", ".ans")):
-                names.setdefault(content, []).append(name)
+        names = places_in(package)
         tests = [_planned(incomplete, names) for incomplete in self._incomplete]
         generators = sorted({test.command[0] for test in tests if test.command})
         needs_answers = any(test.answers for test in tests)

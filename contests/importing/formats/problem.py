@@ -112,6 +112,9 @@ class Checking:
     token: str = ""
     """The first line of every output, which only the jury's grader knows. The checker does not see it."""
 
+    rejects_by_failing: bool = False
+    """True if every bad end of the program rejects the output, although its protocol does not say so."""
+
     flags: tuple[str, ...] = ()
     """For the compiler."""
 
@@ -158,6 +161,17 @@ class Problem:
     @property
     def total(self) -> float:
         return sum(group.total for group in self.groups)
+
+    @property
+    def files(self) -> set[Path]:
+        """Return the originals that the package gets."""
+        files: list[Path | str | None] = [*self.statements.values(), *self.attachments.values()]
+        files += [solution.path for solution in self.solutions]
+        files += [content for included in self.included.values() for content in included.values()]
+        files += [path for test in (*self.tests, *self.samples) for path in (test.input, test.answer)]
+        if self.checking:
+            files += [self.checking.checker, self.checking.interactor, *self.checking.resources, *self.checking.extra_files.values()]
+        return {path for path in files if isinstance(path, Path)}
 
 
 def whole_shares(points: float, count: int) -> list[float]:

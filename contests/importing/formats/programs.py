@@ -7,6 +7,7 @@ import shlex
 from dataclasses import replace
 from pathlib import Path
 
+from contests.importing.formats.includes import with_headers
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Checking, Files, Solution
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
@@ -19,6 +20,7 @@ COMPILERS = {"c": ["gcc"], "cpp": ["g++ -std=gnu++17", "g++ -std=gnu++2b", "g++ 
 
 CLOSES_OUTPUT = rb"close\s*\(\s*(?:stdout|1|STDOUT_FILENO|fileno\s*\(\s*stdout|sys\.stdout\.fileno)\b"
 INCLUDES_TESTLIB = rb'#\s*include\s*["<]testlib\.h'
+INCLUDES_FROM_ELSEWHERE = rb'#\s*include\s*"(?!\./[^/]+")[^"\n]*/'
 UNBUFFERED = "assize_unbuffered.c"
 LINES_IGNORED = "Output is compared word by word. Unlike in the original system, a line break counts as a space."
 
@@ -72,6 +74,7 @@ def output_validator(checking: Checking, source: Source) -> Files:
         "passes_without_points": checking.passes_without_points,
         "rounding": checking.rounding,
         "token": checking.token,
+        "rejects_by_failing": checking.rejects_by_failing,
     }
     macros = ["-DCMS"] if checking.protocol == "cms" else []  # CMS's testlib prints shares only with this macro.
     flags = shlex.join(["-O2", "-I.", *macros, *checking.flags])
@@ -82,6 +85,8 @@ def output_validator(checking: Checking, source: Source) -> Files:
             raise Unconvertible(f"{source.name(path)} needs testlib.h. Put that file beside it.")
         files[path.name] = shipped(path.name) if path.parent == SHIPPED else path
         compilers = COMPILERS.get(family_of(path))
+        if compilers and mentions(path, INCLUDES_FROM_ELSEWHERE):
+            files[path.name] = with_headers(path, source, provided=set(files))
         if not compilers:
             settings[role] = _uncompiled_command(path, source, unbuffered=checking.unbuffered)
             continue

@@ -44,6 +44,7 @@ MARKERS = {
     "data/sample": Format.NATIVE,
     "problem.xml": Format.POLYGON,
     "task.yaml": Format.CMS,
+    "task.yaml.orig": Format.CMS,
     "init.yml": Format.DMOJ,
     "problem.json": Format.TPS,
     "description/problem.info": Format.BOCA,

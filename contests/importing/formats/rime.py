@@ -1,4 +1,4 @@
-"""Read a problem of Rime whose tests are built. Its settings are Python, which is parsed and never run."""
+"""Read a problem of Rime. Its settings are Python, which is parsed and never run."""
 
 import ast
 import re
@@ -10,8 +10,11 @@ from pathlib import Path
 from typing import Any
 
 from contests.importing.formats import plain
+from contests.importing.formats.includes import with_headers
+from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Checking, Group, Problem, Solution, Test
-from contests.importing.formats.programs import LINES_IGNORED, family_of, headers_beside
+from contests.importing.formats.programs import COMPILERS, LINES_IGNORED, family_of, headers_beside
+from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, beginning, number, sequence
 from contests.importing.formats.writer import safe_name
 
@@ -30,9 +33,14 @@ UNSUPPORTED = {
     "merged_test": "Its tests are merged into one input (merged_test). That cannot be converted.",
 }
 NOT_BUILT = (
-    f"Its tests are not built. Run `rime build`, and make the ZIP from your own folder with each problem's {BUILT}/. "
-    "A ZIP from GitHub usually lacks that folder."
+    f"Run `rime build`, and make the ZIP from your own folder with each problem's {BUILT}/. A ZIP from GitHub usually lacks that folder."
 )
+PROBLEM_KEYS = frozenset({"time_limit", "title", "reference_solution", "need_custom_judge"})
+KNOWN_CALL = re.compile(r"\w+_(?:generator|validator|judge|solution)|testlib_checker|problem|subtask_testset|expected_\w+|\w+_config")
+"""Those that end with `_config` are for exports to other sites."""
+
+ENDINGS = {"c": ".c", "cxx": ".cc"}
+"""The call says the language of such a source, whatever its own ending is."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -81,21 +89,29 @@ def read(source: Source) -> Problem:
     for call in calls:
         if reason := UNSUPPORTED.get(call.function) or UNSUPPORTED.get(call.function.rpartition("_")[2]):
             raise Unconvertible(reason)
-    tests = _tests(testset, source, is_generated=any(call.function.endswith("_generator") for call in calls))
+    source.note_ignored("PROBLEM", (key for key in described.arguments if isinstance(key, str) and key not in PROBLEM_KEYS))
+    # Rime copies the whole folder of tests there, and adds what it has built and run.
+    source.explained.update(source.files(BUILT, "**/*"))
+    recipe = Recipe(source, NOT_BUILT)
+    tests = _built_tests(testset, calls, source) or _planned_tests(testset, calls, recipe)
     samples = [test for test in tests if test.input and plain.SAMPLE.search(test.input.name)]
-    if len(samples) == len(tests):
+    if len(samples) == len(tests) and not recipe.writers:
         samples = []
     seconds = described.value("time_limit", 0)
-    return Problem(
+    solutions = _solutions(source)
+    problem = Problem(
         name=str(described.value("title", 2) or source.root.name),
-        groups=_groups(tests, calls, source),
+        groups=_groups(tests, calls, testset, recipe),
         samples=samples,
         seconds=None if seconds is None else number(seconds, "time_limit in PROBLEM"),
         checking=_checking(calls, testset, source),
         text_tests=True,
-        statements=plain.guessed_statements(source.files(".") + source.files("statement"), source),
-        solutions=_solutions(source),
+        solutions=list(solutions.values()),
     )
+    reference = str(described.value("reference_solution", 1))
+    correct = [solution.path for name, solution in solutions.items() if solution.expected == "accepted" and name != reference]
+    recipe.finish(problem, [solutions[reference].path, *correct] if reference in solutions else correct)
+    return problem
 
 
 def _calls(path: Path, source: Source) -> list[Call]:
@@ -117,21 +133,59 @@ def _calls(path: Path, source: Source) -> list[Call]:
             arguments: dict[str | int, ast.expr] = dict(enumerate(node.args))
             arguments.update({keyword.arg or "": keyword.value for keyword in node.keywords})
             calls.append(Call(node.func.id, arguments, variables))
+    statements = [node.value for node in tree.body if isinstance(node, ast.Expr)]
+    called = [ast.unparse(node.func) for node in statements if isinstance(node, ast.Call)]
+    source.note_ignored(name, (function for function in called if not KNOWN_CALL.fullmatch(function)))
     return calls
 
 
-def _tests(testset: Path, source: Source, *, is_generated: bool) -> list[Test]:
-    """Return the built tests. The tests that were written by hand do only if nothing is generated and each has its answer."""
+def _built_tests(testset: Path, calls: list[Call], source: Source) -> list[Test]:
+    """Return no tests unless all are there. Those written by hand do only if nothing is generated and each has its answer."""
     by_hand = source.files(testset, "*.in")
     files = source.files(Path(BUILT, testset.name), "**/*") or source.files(testset)
-    count = len(plain.pairs_among(files, source.root))
-    least = len(by_hand) + 1 if is_generated else len(by_hand)
+    count = len(pairs_among(files, source.root))
+    least = len(by_hand) + 1 if _generators(calls) else len(by_hand)
     if count < max(least, 1):
-        raise Unconvertible(NOT_BUILT)
+        return []
     return [Test(given, answer) for given, answer in plain.find_pairs(files, source)]
 
 
-def _groups(tests: list[Test], calls: list[Call], source: Source) -> list[Group]:
+def _generators(calls: list[Call]) -> list[Call]:
+    return [call for call in calls if call.function.endswith("_generator")]
+
+
+def _planned_tests(testset: Path, calls: list[Call], recipe: Recipe) -> list[Test]:
+    """Return the tests that were written by hand, and add the generators, which write any further ones."""
+    source = recipe.source
+    for call in _generators(calls):
+        name = call.value("src", 0)
+        if name is None:
+            raise recipe.refusal("TESTSET computes the name of a generator's file")
+        path = source.find(testset / str(name))
+        if path is None:
+            raise recipe.refusal(f"the generator {name!s:.100} is missing")
+        recipe.writers.append(recipe.generator(path, macros=_macros(call), ending=_ending(call)))
+    by_hand = source.files(testset, "*.in")
+    if not by_hand and not recipe.writers:
+        raise Unconvertible("It has no tests: TESTSET names no generator, and no file beside it ends with .in.")
+    return [recipe.given(path, name=path.stem, answer=source.find(path.with_suffix(".diff"))) for path in by_hand]
+
+
+def _ending(call: Call) -> str:
+    return ENDINGS.get(call.function.partition("_")[0], "")
+
+
+def _groups(tests: list[Test], calls: list[Call], testset: Path, recipe: Recipe) -> list[Group]:
+    source = recipe.source
+
+    def generated(patterns: list[str]) -> list[Test]:
+        if not recipe.writers:
+            return []
+        validators = [call for call in calls if call.function.endswith("_validator")]
+        paths = [(source.find(testset / str(call.value("src", 0))), call) for call in validators]
+        checks = [check for path, call in paths for check in recipe.check(path, macros=_macros(call))]
+        return [recipe.open_tests(patterns, checks=checks)]
+
     groups = []
     for call in calls:
         if call.function != "subtask_testset":
@@ -139,12 +193,12 @@ def _groups(tests: list[Test], calls: list[Call], source: Source) -> list[Group]
         if any(call.value(key) is None for key in call.arguments):
             raise Unconvertible("TESTSET computes a subtask's name, score or tests. Write them out.")
         patterns = [str(pattern) for pattern in sequence(call.value("input_patterns", 2))] or ["*"]
-        chosen = [test for test in tests if _matches(test, patterns)]
+        chosen = [test for test in tests if _matches(test, patterns)] + generated(patterns)
         source.count_tests(len(tests))
         score = call.value("score", 1)
         points = 100 if score is None else number(score, "A subtask's score in TESTSET")
         groups.append(Group(str(call.value("name", 0)), chosen, points))
-    return groups or [Group("", tests)]
+    return groups or [Group("", tests + generated(["*"]))]
 
 
 def _matches(test: Test, patterns: list[str]) -> bool:
@@ -166,25 +220,33 @@ def _checking(calls: list[Call], testset: Path, source: Source) -> Checking | No
     program = source.file(f"{source.name(testset)}/{name}")
     variant = judge.arguments.get("variant")
     is_testlib = judge.function == "testlib_checker" or (isinstance(variant, ast.Name) and variant.id == "testlib_judge_runner")
-    macros = [str(flag) for flag in sequence(judge.value("flags")) if MACRO.fullmatch(str(flag))]
-    return Checking("testlib" if is_testlib else "rime", program, resources=headers_beside(program, source), flags=tuple(macros))
+    flags = tuple(f"-D{macro}" for macro in _macros(judge))
+    return Checking("testlib" if is_testlib else "rime", program, resources=headers_beside(program, source), flags=flags)
 
 
-def _solutions(source: Source) -> list[Solution]:
+def _macros(call: Call) -> list[str]:
+    return [str(flag).removeprefix("-D") for flag in sequence(call.value("flags")) if MACRO.fullmatch(str(flag))]
+
+
+def _solutions(source: Source) -> dict[str, Solution]:
     """Return the solutions under their folders' names, since most are called `main.cc`."""
-    solutions = []
+    solutions: dict[str, Solution] = {}
     for settings in source.files(".", "*/SOLUTION"):
         calls = _calls(settings, source)
         declared = [call for call in calls if call.function.endswith("_solution")]
+        source.spare.update(source.files(settings.parent, "**/*"))
         programs = [path for path in source.files(settings.parent) if family_of(path)]
         if declared:
             programs = [path for path in programs if path.name == declared[0].value("src", 0)]
         if len(programs) != 1:
             continue  # Its files are named among those that were not used.
-        copy = source.scratch / f"{safe_name(settings.parent.name)}{programs[0].suffix}"
-        shutil.copyfile(programs[0], copy)
+        ending = (_ending(declared[0]) if declared else "") or programs[0].suffix
+        copy = source.scratch / f"{safe_name(settings.parent.name)}{ending}"
+        if copy.exists():
+            copy = copy.with_stem(f"{copy.stem}-{len(solutions)}")
+        shutil.copyfile(with_headers(programs[0], source) if family_of(copy) in COMPILERS else programs[0], copy)
         source.used.add(programs[0])
-        solutions.append(Solution(copy, _expected(calls)))
+        solutions[settings.parent.name] = Solution(copy, _expected(calls))
     return solutions
 
 

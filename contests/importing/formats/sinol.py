@@ -68,7 +68,7 @@ def read(source: Source) -> Problem:
         samples=[test for test in tests if _group_of(test) == SAMPLES],
         checking=checking,
         text_tests=True,
-        statements=_statements(task, source) or plain.guessed_statements(source.files("."), source),
+        statements=_statements(task, source),
         attachments=source.tree("dlazaw") | source.tree("attachments"),
     )
     if checking and checking.interactor:

@@ -5,11 +5,12 @@ import contextlib
 import json
 import os
 import re
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
+from contests.importing.formats.code_pages import likeliest_code_page
 from contests.importing.formats.mistakes import Mistake
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES
@@ -42,6 +43,25 @@ class Source:
 
     notes: list[str] = field(default_factory=list)
     used: set[Path] = field(default_factory=set)
+    explained: set[Path] = field(default_factory=set)
+    """Files that are not used, and whose purpose the format knows."""
+
+    spare: set[Path] = field(default_factory=set)
+    """Files that lie where the format keeps nothing that judges. Only the name of a checker or a grader still gets a warning."""
+
+    carried: set[Path] = field(default_factory=set)
+    """Files that are in the package only because a generator may read them."""
+
+    offered: set[Path] = field(default_factory=set)
+    """The attachments."""
+
+    ignored: dict[str, set[str]] = field(default_factory=dict)
+    """The keys that have no effect, by the name of their file."""
+
+    tests_taken: list[tuple[Path, Path]] = field(default_factory=list)
+    code_page: str = ""
+    """That of the format's home, for a text that is not Unicode. Without one it is guessed."""
+
     tests: int = 0
     mended: set[Mistake] = field(default_factory=set)
     """What the first revision of the conversion got wrong about this problem."""
@@ -79,11 +99,22 @@ class Source:
         """Return all visible files below a folder, by their names in it."""
         return {str(path.relative_to(self.root / folder)): path for path in self.files(folder, "**/*")}
 
+    def files_by_ending(self, is_wanted: Callable[[Path], object]) -> list[Path]:
+        """Return the wanted files at any depth. It is quick also beside thousands of tests, since only one of each ending is asked."""
+        wanted: dict[str, bool] = {}
+        names = []
+        for path in files_below(self.root):
+            if path.suffix not in wanted:
+                wanted[path.suffix] = bool(is_wanted(path))
+            if wanted[path.suffix] and not path.is_relative_to(self.scratch) and not path.is_symlink():
+                names.append(path)
+        return sorted(names, key=lambda path: natural(str(path)))
+
     def name(self, path: Path) -> str:
         """Return a file's name for messages. One that was made of the folder's files lies in `scratch`."""
         return str(path.relative_to(self.scratch if path.is_relative_to(self.scratch) else self.root))
 
-    def text(self, path: Path, fallback: str = "cp1252") -> str:
+    def text(self, path: Path, fallback: str = "") -> str:
         """Return a small file's text. `fallback` is its encoding if it is not Unicode."""
         if path.stat().st_size > MAX_TEXT_MB << 20:
             raise Unconvertible(f"{self.name(path)} is larger than {MAX_TEXT_MB} MB.")
@@ -92,8 +123,9 @@ class Source:
         try:
             text = raw.decode("utf-16" if raw.startswith(UTF_16) else "utf-8-sig")
         except UnicodeDecodeError:
-            self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {fallback}.")
-            text = raw.decode(fallback, errors="replace")
+            code_page = fallback or likeliest_code_page(raw, usual=self.code_page)
+            self.notes.append(f"{self.name(path)} is not UTF-8 and was read as {code_page}.")
+            text = raw.decode(code_page, errors="replace")
         # A file that was converted to Windows' line ends twice has CR CR LF.
         return re.sub(r"\r{1,3}\n|\r", "\n", text)
 
@@ -109,18 +141,8 @@ class Source:
             raise Unconvertible(f"{name} is not readable JSON: {error}") from error
 
     def note_ignored(self, name: str, keys: Iterable[str]) -> None:
-        if ignored := sorted(keys):
-            self.notes.append(f"These settings of {name} have no effect here: {listed(ignored)}.")
-
-    def note_unused(self) -> None:
-        """Name the files that were neither read nor copied. A folder with no used file is named once."""
-        touched = {parent for path in self.used for parent in path.parents}
-        unused = []
-        for folder in (one for one in touched if one.is_relative_to(self.root)):
-            left = (path for path in folder.iterdir() if path not in self.used and path not in touched and is_visible(Path(path.name)))
-            unused += [self.name(path) + ("/" if path.is_dir() else "") for path in left]
-        if unused:
-            self.notes.append(f"Not used: {listed(sorted(unused, key=natural), 50)}.")
+        """Hand the keys of a file that an importer has not read to the account, which decides whether they can matter."""
+        self.ignored.setdefault(name, set()).update(keys)
 
 
 def _yaml_settings(raw: bytes, name: str) -> dict[str, Any]:
@@ -145,6 +167,15 @@ def beginning(path: Path) -> str:
 def is_visible(name: Path) -> bool:
     """Return False for hidden files and for those that file browsers leave."""
     return not any(part.startswith(".") or part.lower() in CLUTTER for part in name.parts)
+
+
+def files_below(folder: Path) -> list[Path]:
+    """Return the visible files at any depth. Links to folders are not followed."""
+    files = []
+    for above, folders, names in os.walk(folder):
+        folders[:] = sorted(name for name in folders if is_visible(Path(name)))
+        files += [Path(above, name) for name in sorted(names) if is_visible(Path(name))]
+    return [path for path in files if path.is_file()]
 
 
 def natural(name: str) -> tuple[str, str]:

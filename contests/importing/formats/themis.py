@@ -9,6 +9,7 @@ from defusedxml.ElementTree import fromstring
 
 from contests.importing.formats import plain
 from contests.importing.formats.graders import Streams, include
+from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.programs import LINES_IGNORED, family_of
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible, limit, listed, number
@@ -17,6 +18,7 @@ SETTINGS = "Settings.cfg"
 INHERITED = -1
 """A test with this mark or limit has the problem's."""
 
+KEYS = frozenset({"name", "inputfile", "outputfile", "usestdin", "usestdout", "evaluatorname", "mark", "timelimit", "memorylimit"})
 DEFAULT_EVALUATOR = "C1LinesWordsIgnoreCase.dll"
 COMPARISONS = {
     "c1lineswordsignorecase.dll": (),
@@ -35,7 +37,7 @@ def is_problem(folder: Path) -> bool:
     """Return True if each subfolder is one test, and there are settings or the tests' files have the folder's name."""
     folders = plain.entries_of(folder)[1]
     if has_settings(folder):
-        return any(plain.pairs_among(plain.entries_of(below)[0], below) for below in folders)
+        return any(pairs_among(plain.entries_of(below)[0], below) for below in folders)
     name = folder.name.casefold()
     for below in folders:
         names = {path.name.casefold() for path in plain.entries_of(below)[0]}
@@ -56,6 +58,7 @@ def has_settings(folder: Path) -> bool:
 
 def read(source: Source) -> Problem:
     settings = _settings(source)
+    source.note_ignored(SETTINGS, (key for element in settings.iter() for key in element.attrib if key.lower() not in KEYS))
     files = source.files(".", "**/*")
     evaluator = settings.get("EvaluatorName", DEFAULT_EVALUATOR)
     if evaluator.lower() not in COMPARISONS:

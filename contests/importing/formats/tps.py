@@ -11,12 +11,21 @@ from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Group, Problem, Solution, Test
 from contests.importing.formats.programs import HEADERS, family_of, mentions
+from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, mapping, number, sequence
 from contests.importing.formats.statements import named_statements
+from contests.importing.formats.tps_generating import LISTER, SCRIPT, planned_tests
 from contests.importing.formats.writer import MIB, safe_name
 from runners.agent.packages.features import CMS_ANSWER_NAMES
 
-NOT_GENERATED = "The tests are not generated yet. Run `tps gen` and bring the task with its folder tests."
+NOT_GENERATED = "Run `tps gen`, and drop the task with its folder tests."
+KEYS = frozenset(
+    {"name", "code", "title", "type", "task_type", "task_type_params", "time_limit", "memory_limit", "score_mode", "score_precision"}
+    | {"has_grader", "has_checker", "has_manager", "ignore_checker", "grader_name", "num_processes", "user_io"}
+    | {"cpp_enabled", "java_enabled", "python_enabled", "python2_enabled", "pascal_enabled", "go_enabled"}
+)
+SUBTASK_KEYS = frozenset({"index", "score", "validators", "testcases"})
+LISTS_OF_SUBTASKS_FILE = frozenset({"subtasks", "global_validators", "subtask_sensitive_validators"})
 EXPECTED = {
     "model_solution": "accepted",
     "correct": "accepted",
@@ -45,9 +54,15 @@ def read(source: Source) -> Problem:
     communicates, output_only = kind.lower() == "communication", kind.lower() == "outputonly"
     if task.get("has_manager") and not communicates:
         raise Unconvertible(f"A manager (has_manager) is supported only in the task type Communication, not in {kind}.")
+    source.note_ignored("problem.json", (key for key in task.keys() - KEYS if (key, task[key]) != ("score_type", "GroupMin")))
+    # TPS keeps a copy of its own programs in each task.
+    source.explained.update(source.files("scripts", "**/*"))
+    settings = task | _export_parameters(task, kind.lower())
+    checker = _checker(settings, source, communicates=communicates)
+    recipe = Recipe(source, NOT_GENERATED, needs_answers=not communicates)
     problem = Problem(
         name=str(task.get("title") or task.get("name") or source.root.name),
-        groups=_groups(source, output_only=output_only),
+        groups=_groups(recipe, output_only=output_only),
         seconds=limit(task.get("time_limit"), "time_limit"),
         memory_mib=limit(task.get("memory_limit"), "memory_limit", MIB if is_export else 1),
         output_only=output_only,
@@ -55,7 +70,10 @@ def read(source: Source) -> Problem:
         attachments=_attachments(source),
         solutions=list(_solutions(source)),
     )
-    _add_programs(problem, task | _export_parameters(task, kind.lower()), source, communicates=communicates)
+    _add_programs(problem, settings, checker, source, communicates=communicates)
+    recipe.finish(problem, _correct_solutions(source))
+    if problem.generators and communicates and checker:
+        raise recipe.refusal("its checker needs answers that only a dialogue with the manager gives")
     problem.samples = _samples(problem, source)
     if output_only:
         _ask_for_answers(problem, source)
@@ -100,11 +118,23 @@ def _listed_parameters(values: list[Any], names: tuple[str, ...]) -> dict[str, A
     return parameters
 
 
-def _add_programs(problem: Problem, task: dict[str, Any], source: Source, *, communicates: bool) -> None:
+def _checker(task: dict[str, Any], source: Source, *, communicates: bool) -> Path | None:
     # An export has the folder only if the checker is used. A communication task's own folder can have a leftover.
     may_have_checker = "task_type" in task or not communicates
-    has_checker = task.get("has_checker", may_have_checker and bool(source.files("checker")))
-    checker = source.file("checker/checker.cpp") if has_checker else None
+    if task.get("has_checker", may_have_checker and bool(source.files("checker"))):
+        return source.find("checker/checker.cpp", "checker/checker.py") or source.file("checker/checker.cpp")
+    _switch_off("checker", source)
+    return None
+
+
+def _switch_off(folder: str, source: Source) -> None:
+    """TPS's template for a task has both a checker and a grader, and the settings say whether they count."""
+    if files := source.files(folder, "**/*"):
+        source.explained.update(files)
+        source.notes.append(f"As in TPS, {folder}/ is not used: problem.json does not ask for it.")
+
+
+def _add_programs(problem: Problem, task: dict[str, Any], checker: Path | None, source: Source, *, communicates: bool) -> None:
     if communicates:
         manager = source.find("graders/manager.cpp") or source.file("grader/manager.cpp")
         use_communication(problem, manager, source, processes=task.get("num_processes", 1), checker=checker)
@@ -113,6 +143,8 @@ def _add_programs(problem: Problem, task: dict[str, Any], source: Source, *, com
     if problem.output_only:
         return
     has_grader = task.get("has_grader", task.get("compilation") != "alone")
+    if not has_grader and not communicates:
+        _switch_off("grader", source)
     files = source.files("grader", "*/*") + source.files("graders") if has_grader else []
     names = {"grader", "stub", str(task.get("grader_name"))}
     graders = [path for path in files if path.stem in names and family_of(path)]
@@ -125,19 +157,44 @@ def _add_programs(problem: Problem, task: dict[str, Any], source: Source, *, com
     include(problem, source, {path.name: path for path in graders}, module=module, streams=streams)
 
 
-def _groups(source: Source, *, output_only: bool) -> list[Group]:
+def _groups(recipe: Recipe, *, output_only: bool) -> list[Group]:
+    source = recipe.source
     names = [path.stem for path in source.files("tests", "*.in")]
-    if not names:
-        raise Unconvertible(NOT_GENERATED)
+    described = source.settings("subtasks.json") if source.find("subtasks.json") else None
+    subtasks = _subtasks(described, source)
+    if described and _must_be_generated(names, source):
+        tests = planned_tests(described, subtasks, recipe, output_only=output_only)
+    elif not names:
+        raise Unconvertible(f"It has no tests, and no {SCRIPT} that lists them. {NOT_GENERATED}")
+    else:
+        members = _mapping(subtasks, source) if described else {name: sequence(one.get("testcases")) for name, one in subtasks.items()}
+        tests = {name: [_test(test, source) for test in dict.fromkeys(map(str, own))] for name, own in members.items()}
     groups = []
-    for name, subtask in _subtasks(source).items():
-        tests = [_test(test, source) for test in dict.fromkeys(map(str, sequence(subtask.get("testcases"))))]
+    for name, subtask in subtasks.items():
+        source.note_ignored("the subtasks", subtask.keys() - SUBTASK_KEYS)
         points = number(subtask.get("score"), f"The score of subtask {name:.50}")
-        if tests or points:
-            groups.append(Group(name, tests, points))
-    if sum(len(group.tests) for group in groups) > len(names):
+        if tests[name] or points:
+            groups.append(Group(name, tests[name], points))
+    members_of_all = [test for group in groups for test in group.tests]
+    if len(members_of_all) > len(set(members_of_all)):
         source.notes.append("A test that belongs to several subtasks is stored once for each.")
-    return groups or summed_tests([_test(name, source) for name in names], 100 / len(names), source, output_only=output_only)
+    return groups or summed_tests([_test(name, source) for name in names], 100 / max(len(names), 1), source, output_only=output_only)
+
+
+def _must_be_generated(names: list[str], source: Source) -> bool:
+    """Return True if there is a recipe, and tests are missing. Repositories often keep only the samples, or only the small tests."""
+    if not source.find(SCRIPT, LISTER):
+        return False
+    path = source.find("tests/mapping")
+    mapped = {name for line in source.text(path).splitlines() for name in line.split()[1:]} if path else set()
+    if mapped and mapped <= set(names) and all(source.find(f"tests/{name}.out") for name in mapped):
+        source.explained.update(source.files("tests", "gen_summary"))
+        return False
+    if names:
+        source.spare.update(source.files("tests"))
+        source.explained.update(source.files("tests", "*.in"))
+        source.notes.append("tests/ is incomplete, so all tests are generated anew.")
+    return True
 
 
 def _test(name: str, source: Source) -> Test:
@@ -146,18 +203,25 @@ def _test(name: str, source: Source) -> Test:
     return Test(given, source.file(f"tests/{name}.out", NOT_GENERATED), name=given.stem)
 
 
-def _subtasks(source: Source) -> dict[str, dict[str, Any]]:
-    """Return the subtasks in order, each with its `score` and `testcases`."""
-    if not source.find("subtasks.json"):
+def _subtasks(described: dict[str, Any] | None, source: Source) -> dict[str, dict[str, Any]]:
+    """Return the subtasks in order. A task's folder has them in `subtasks.json`, and an export in a file for each."""
+    if described is None:
         return {path.stem: source.settings(source.name(path)) for path in source.files("subtasks", "*.json")}
-    said = mapping(source.settings("subtasks.json").get("subtasks"), "subtasks in subtasks.json")
-    subtasks = {name: mapping(subtask, f"The subtask {name:.50}") | {"testcases": []} for name, subtask in said.items()}
+    source.note_ignored("subtasks.json", described.keys() - LISTS_OF_SUBTASKS_FILE)
+    said = mapping(described.get("subtasks"), "subtasks in subtasks.json")
+    subtasks = {name: mapping(subtask, f"The subtask {name:.50}") for name, subtask in said.items()}
+    return dict(sorted(subtasks.items(), key=lambda item: number(item[1].get("index", 0), f"The index of subtask {item[0]:.50}")))
+
+
+def _mapping(subtasks: dict[str, Any], source: Source) -> dict[str, list[Any]]:
+    """Return the names of each subtask's tests."""
+    members: dict[str, list[Any]] = {name: [] for name in subtasks}
     lines = source.text(source.file("tests/mapping", NOT_GENERATED)).splitlines()
     for name, *tests in filter(None, map(str.split, lines)):
         if name not in subtasks:
             raise Unconvertible(f"tests/mapping names the subtask {name:.50}, which subtasks.json lacks.")
-        subtasks[name]["testcases"] += tests
-    return dict(sorted(subtasks.items(), key=lambda item: number(item[1].get("index", 0), f"The index of subtask {item[0]:.50}")))
+        members[name] += tests
+    return members
 
 
 def _samples(problem: Problem, source: Source) -> list[Test]:
@@ -173,10 +237,19 @@ def _samples(problem: Problem, source: Source) -> list[Test]:
 
 def _attachments(source: Source) -> dict[str, Path]:
     files = source.tree("public") | source.tree("attachments")
-    files.pop("files", None)
+    if listing := files.pop("files", None):
+        source.explained.add(listing)
     for name in [name for name, path in files.items() if mentions(path, rb"BEGIN SECRET")]:
+        source.explained.add(files[name])
         source.notes.append(f"{source.name(files.pop(name))} is not offered to teams: it has a secret part. Run `tps make-public`.")
     return files
+
+
+def _correct_solutions(source: Source) -> list[Path]:
+    """Return the model solution, and then the other correct ones."""
+    said = source.settings("solutions.json") if source.find("solutions.json") else {}
+    names = [name for verdict in ("model_solution", "correct") for name, entry in said.items() if entry.get("verdict") == verdict]
+    return [path for name in names if not said[name].get("except") and (path := source.find(f"solution/{name}"))]
 
 
 def _solutions(source: Source) -> Iterator[Solution]:

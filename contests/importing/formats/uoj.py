@@ -7,7 +7,7 @@ from pathlib import Path
 
 from contests.importing.formats.graders import include
 from contests.importing.formats.limits import by_family, note_default_time, use_largest
-from contests.importing.formats.plain import guessed_statements, named_solutions
+from contests.importing.formats.plain import named_solutions
 from contests.importing.formats.problem import Checking, Group, Limits, Problem, Test
 from contests.importing.formats.programs import HEADERS, as_on_online_judge, family_of, headers_beside
 from contests.importing.formats.source import Source, Unconvertible, number
@@ -54,7 +54,6 @@ def read(source: Source) -> Problem:
         groups=[],
         output_only=conf.is_on("submit_answer"),
         text_tests=not conf.is_on("dont_use_formatter"),
-        statements=guessed_statements(source.files("."), source),
         attachments=source.tree("download"),
         solutions=as_on_online_judge(named_solutions(source.files("."), source), source),
     )
@@ -138,6 +137,7 @@ def _add_groups(problem: Problem, tests: list[Test], conf: Conf, source: Source)
         source.count_tests(len(problem.groups[-1].tests) - (end - start))
         start = end
     if subtasks and start < len(tests):
+        source.explained.update(path for test in tests[start:] for path in (test.input, test.answer) if path)
         source.notes.append(f"warning: As in UOJ, the tests after number {start} are left out: they are in no subtask.")
     use_largest(problem, source)
     if not problem.output_only:

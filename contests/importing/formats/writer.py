@@ -1,23 +1,22 @@
 """Write a problem as an ICPC package of the version 2025-09."""
 
-import codecs
 import math
 import re
 import shutil
 import unicodedata
 import uuid
 from collections.abc import Mapping
-from functools import partial
 from pathlib import Path
 from typing import Any
 
 import yaml
 
+from contests.importing.formats.cleaning import clean, needs_cleaning
 from contests.importing.formats.limits import limit_factors
 from contests.importing.formats.mistakes import Mistake
 from contests.importing.formats.problem import Files, Group, Problem, Test
 from contests.importing.formats.programs import output_validator
-from contests.importing.formats.source import UTF_16, Source, Unconvertible
+from contests.importing.formats.source import Source, Unconvertible
 from runners.agent.judging.language_table import language_of
 
 MIB = 1 << 20
@@ -34,8 +33,6 @@ def write(problem: Problem, source: Source, target: Path) -> None:
     placed: dict[str, Test] = {}
     files |= _below("data", _data(problem, folders, placed))
     files |= _own_settings(problem, folders, placed, source)
-    if problem.generators:
-        files |= _below("generators", problem.generators(files))
     files |= _below("statement", problem.statements) | _below("attachments", problem.attachments)
     files |= _below("submissions", _solutions(problem, folders, source))
     if problem.checking:
@@ -44,14 +41,20 @@ def write(problem: Problem, source: Source, target: Path) -> None:
         files |= _below("submissions/other/answers", _own_answers(files))
     for family, included in problem.included.items():
         files |= _below(f"include/{family}", included)
+    if problem.generators:
+        files |= _below("generators", problem.generators(files))
+    source.carried -= problem.files
+    source.offered.update(problem.attachments.values())
+    source.tests_taken += dict.fromkeys((test.input, test.answer) for test in placed.values() if test.input and test.answer)
     for name, content in files.items():
         (target / name).parent.mkdir(parents=True, exist_ok=True)
         if isinstance(content, str):
             (target / name).write_bytes(content.encode(errors="replace"))
             continue
         source.used.add(content)
-        if problem.text_tests and name.startswith("data/") and _needs_cleaning(content, final_newline=problem.final_newline):
-            _clean(content, target / name, final_newline=problem.final_newline)
+        if problem.text_tests and name.startswith("data/") and _needs_cleaning(content, problem):
+            with content.open("rb") as original, (target / name).open("xb") as cleaned:
+                clean(original, cleaned, final_newline=problem.final_newline)
             source.notes.append("Tests were changed to have Unix line ends and no byte order mark.")
         else:
             _link(content, target / name)
@@ -192,14 +195,19 @@ def _tests(folder: str, tests: list[Test], placed: dict[str, Test]) -> Files:
 def _solutions(problem: Problem, folders: Mapping[str, str], source: Source) -> Files:
     files: Files = {}
     described: dict[str, Any] = {}
-    for solution in problem.solutions:
+    for solution in dict.fromkeys(problem.solutions):
         language = language_of(solution.path.name)
         if problem.output_only or not language or (problem.included and language.family not in problem.included):
             source.notes.append(f"The solution {source.name(solution.path)} was left out: the problem does not take its language here.")
             source.used.add(solution.path)
             continue
         name = f"{solution.expected}/{solution.path.name}"
-        files[name] = solution.path
+        if name in files:
+            # A submission can be a folder, so two can have the same file name.
+            name = f"{solution.expected}/{solution.path.stem}-{len(files) + 1}"
+            files[f"{name}/{solution.path.name}"] = solution.path
+        else:
+            files[name] = solution.path
         said: dict[str, Any] = {folders[one.name]: {"score": one.total} for one in problem.groups if one.name in solution.solves}
         if solution.language or language.family == "python":  # The ICPC format would mean PyPy.
             said["language"] = solution.language or language.id
@@ -241,25 +249,6 @@ def _link(original: Path, path: Path) -> None:
         shutil.copyfile(original, path)
 
 
-def _needs_cleaning(path: Path, *, final_newline: bool) -> bool:
-    """Return True for a text with a byte order mark or with other line ends than Unix's. A file with a NUL is binary."""
-    has_return, piece = False, b"\n"
+def _needs_cleaning(path: Path, problem: Problem) -> bool:
     with path.open("rb") as file:
-        if file.peek().startswith((codecs.BOM_UTF8, *UTF_16)):
-            return True
-        for piece in iter(partial(file.read, MIB), b""):
-            if b"\0" in piece:
-                return False
-            has_return = has_return or b"\r" in piece
-    return has_return or (final_newline and not piece.endswith(b"\n"))
-
-
-def _clean(original: Path, path: Path, *, final_newline: bool) -> None:
-    with original.open("rb") as file:
-        encoding, errors = ("utf-16", "replace") if file.read(2) in UTF_16 else ("utf-8-sig", "surrogateescape")
-    piece = "\n"
-    with original.open(encoding=encoding, errors=errors) as text, path.open("xb") as cleaned:
-        for piece in iter(partial(text.read, MIB), ""):
-            cleaned.write(piece.encode(errors=errors))
-        if final_newline and not piece.endswith("\n"):
-            cleaned.write(b"\n")
+        return needs_cleaning(file, final_newline=problem.final_newline)

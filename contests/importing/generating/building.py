@@ -57,7 +57,7 @@ def build_version(*, version: str, job: str) -> None:
         _add_version(run, package)
     queue.carry_over()
     for assignment in Assignment.objects.filter(problem=run.version.problem_id):
-        trials.try_model_solution(assignment, by=SYSTEM)
+        trials.prove(assignment, by=SYSTEM)
 
 
 def _building(version: str, job: str) -> GeneratorRun | None:

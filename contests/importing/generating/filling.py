@@ -1,50 +1,109 @@
 """Replace a package's placeholders with the files of a runner's ZIP. The ZIP can supply nothing but those."""
 
+import json
 import math
 import shutil
-from pathlib import Path
+from dataclasses import replace
+from pathlib import Path, PurePosixPath
+from typing import Any
 
 import yaml
 
 from contests.importing.formats.source import listed
-from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB
+from contests.importing.formats.writer import MAX_OUTPUT_MIB, MIB, safe_name
 from runners.agent.errors import Invalid
 from runners.agent.packages.archive import MAX_ENTRIES, refusing
-from runners.agent.packages.features import TESTS_TO_GENERATE
-from runners.agent.packages.icpc.generating_plan import FOLDER, Plan, PlannedTest, read_plan
+from runners.agent.packages.features import RECIPES, TESTS_TO_GENERATE
+from runners.agent.packages.icpc.generating_plan import FOLDER, MAX_PLAN_BYTES, REPORT_NAME, Plan, PlannedTest, read_plan
 from runners.agent.packages.icpc.own_file import OWN_FILE
 from runners.agent.packages.icpc.package import NEW_FOLDER
 from runners.agent.packages.sizes import size_fault
 from runners.agent.packages.yaml_documents import parse_yaml
-from runners.agent.packages.zip_reader import open_archive
+from runners.agent.packages.zip_reader import Archive, open_archive
+from runners.agent.text import printable
 
 EMPTY_ANSWER = "warning: The solution printed nothing for"
+MAX_WARNINGS = 20
+WARNING_CHARACTERS = 600
 
 
 def fill_in_tests(root: Path, result: Path) -> list[str]:
     """Make the package at `root` what the full package would have been converted to. Return notes. Raises Invalid."""
     plan = read_plan(root)
-    _write_tests(root, result, plan.places)
+    with refusing(), open_archive(result, max_entries=MAX_ENTRIES) as archive:
+        found, warnings = _read_report(archive, plan)
+        plan = replace(plan, tests=[*plan.tests, *found])
+        _open_folders(root, plan, found)
+        _write_tests(root, archive, plan.places)
     _allow_largest_answer(root, plan)
     _remove_plan(root)
-    return [*_notes_on_empty_answers(root, plan), *_notes_on_samples(root, plan)]
+    return [*warnings, *_notes_on_empty_answers(root, plan), *_notes_on_samples(root, plan)]
 
 
-def _write_tests(root: Path, result: Path, places: dict[str, list[str]]) -> None:
-    with refusing(), open_archive(result, max_entries=MAX_ENTRIES) as archive:
-        entries = {entry.orig_filename: entry for entry in archive.entries}
-        if missing := sorted(places.keys() - entries.keys()):
-            raise Invalid("tests", [f"The runner's ZIP lacks {missing[0]}"])
-        if len(archive.entries) > len(places):
-            raise Invalid("tests", ["The runner's ZIP has other files than the tests"])
-        sizes = [(path, entries[name].file_size) for name, paths in places.items() for path in paths]
-        if fault := size_fault(sizes):
-            raise Invalid("tests", [fault])
-        for name, (first, *copies) in places.items():
-            with (root / first).open("wb") as file:
-                file.writelines(archive.pieces(entries[name]))
-            for copy in copies:
-                shutil.copyfile(root / first, root / copy)
+def _read_report(archive: Archive, plan: Plan) -> tuple[list[PlannedTest], list[str]]:
+    """Return the tests that the runner has found, and its warnings."""
+    entry = next((entry for entry in archive.entries if entry.orig_filename == REPORT_NAME), None)
+    if entry is None:
+        if plan.open_folders:
+            raise Invalid("tests", [f"The runner's ZIP lacks {REPORT_NAME}"])
+        return [], []
+    try:
+        report = json.loads(archive.read(entry, limit=MAX_PLAN_BYTES))
+        found = [_found_test(document, plan) for document in report["found"]]
+        said = [" ".join(str(warning).split()) for warning in report["warnings"][:MAX_WARNINGS]]
+    except (ValueError, TypeError, LookupError, RecursionError) as error:
+        raise Invalid("tests", [f"The runner's {REPORT_NAME} cannot be read: {error!s:.200}"]) from error
+    return found, [f"warning: {printable(warning, WARNING_CHARACTERS)}" for warning in said]
+
+
+def _found_test(document: Any, plan: Plan) -> PlannedTest:
+    """A runner can only choose among the plan's open folders, and give a plain name."""
+    folders = [PurePosixPath(folder.placeholder).parent for folder in plan.open_folders if folder.placeholder in document["folders"]]
+    name = safe_name(str(document["name"]))
+    if not folders or not name:
+        raise ValueError("a test has no folder or no name")
+    inputs = [f"{folder}/{name}.in" for folder in folders]
+    answers = [f"{folder}/{name}.ans" for folder in folders] if plan.solution else []
+    return PlannedTest(int(str(document["number"])), "", inputs, answers, command=[name], from_file="")
+
+
+def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> None:
+    """Replace each open folder's one placeholder by those of the tests that were found."""
+    if sum(len(test.inputs) for test in found) > MAX_ENTRIES // 2:
+        raise Invalid("tests", [f"There are more than the limit of {MAX_ENTRIES // 2:,} tests"])
+    if len({test.number for test in plan.tests}) < len(plan.tests):
+        raise Invalid("tests", ["Two tests have the same number"])
+    placeholders = [root / folder.placeholder for folder in plan.open_folders]
+    for path in placeholders:
+        path.unlink(missing_ok=True)
+        path.with_suffix(".ans").unlink(missing_ok=True)
+    for path in (root / name for test in found for name in test.inputs):
+        if path.exists():
+            raise Invalid("tests", [f"Two tests are called {path.stem}"])
+        path.touch()
+        path.with_suffix(".ans").touch()
+    for folder in (path.parent for path in placeholders):
+        if folder.name != "sample" and not any(folder.glob("*.in")):
+            raise Invalid("tests", [f"No test was generated for {folder.relative_to(root)}"])
+
+
+def _write_tests(root: Path, archive: Archive, places: dict[str, list[str]]) -> None:
+    entries = {entry.orig_filename: entry for entry in archive.entries}
+    if missing := sorted(places.keys() - entries.keys()):
+        raise Invalid("tests", [f"The runner's ZIP lacks {missing[0]}"])
+    if len(archive.entries) > len(places) + (REPORT_NAME in entries):
+        raise Invalid("tests", ["The runner's ZIP has other files than the tests"])
+    sizes = [(path, entries[name].file_size) for name, paths in places.items() for path in paths]
+    if fault := size_fault(sizes):
+        raise Invalid("tests", [fault])
+    for name, (first, *copies) in places.items():
+        # The placeholders of one test can be links to one file.
+        for path in (first, *copies):
+            (root / path).unlink(missing_ok=True)
+        with (root / first).open("wb") as file:
+            file.writelines(archive.pieces(entries[name]))
+        for copy in copies:
+            shutil.copyfile(root / first, root / copy)
 
 
 def _allow_largest_answer(root: Path, plan: Plan) -> None:
@@ -64,7 +123,7 @@ def _remove_plan(root: Path) -> None:
     shutil.rmtree(root / FOLDER)
     path = root / OWN_FILE
     document = parse_yaml(path.read_bytes(), OWN_FILE)
-    document["features"] = [feature for feature in document["features"] if feature != TESTS_TO_GENERATE]
+    document["features"] = [feature for feature in document["features"] if feature not in {TESTS_TO_GENERATE, RECIPES}]
     left = {key: value for key, value in document.items() if value}
     if left:
         path.write_text(yaml.safe_dump(left, allow_unicode=True, sort_keys=False), encoding="utf-8")

@@ -125,7 +125,7 @@ def _have_built(run: GeneratorRun) -> bool:
     arguments = {"version": str(run.version_id), "job": str(run.job)}
     if build_version.is_pending(**arguments):
         return False
-    build_version.defer(**arguments)
+    build_version.defer_first(**arguments)
     return True
 
 

@@ -7,7 +7,8 @@ import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
 
-from contests.importing.formats import Format, plain
+from contests.importing.formats import Format
+from contests.importing.formats.pairs import pairs_among
 from contests.importing.formats.source import is_visible
 from contests.importing.problems.places import Place
 from contests.importing.problems.unpacking import is_ignored
@@ -82,7 +83,7 @@ def _is_problem(folder: Path) -> bool:
         elif has_statement and len(folders) == 1:
             entries += below.iterdir()
     files = [path for path in entries if path.is_file() and is_visible(path.relative_to(folder))]
-    return bool(plain.pairs_among(files, folder))
+    return bool(pairs_among(files, folder))
 
 
 def _has_settings(folder: Path) -> bool:

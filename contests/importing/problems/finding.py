@@ -4,7 +4,7 @@ A problem is certain if a list names it, if its own settings describe it, or if 
 and has a doubt for the director. Whatever has tests and is not a candidate is named in `Search.skipped`. The rules, in their order:
 
 1. `walking` finds the folders. It asks `splitting` whether one holds several problems, and offers a working folder's finished ZIPs.
-2. `joining` adds the built tests and the statements that lie elsewhere.
+2. `joining` adds the built tests, statements and solutions that lie elsewhere.
 3. `copies` unticks the copies.
 4. `naming` gives names and titles.
 5. `earlier_reading` marks the guesses that a program need not confirm.
@@ -24,20 +24,22 @@ from contests.importing.formats.fps_files import is_fps, split
 from contests.importing.problems.copies import mark_copies
 from contests.importing.problems.earlier_reading import read_alike
 from contests.importing.problems.found import Found, Readings
-from contests.importing.problems.joining import Documents, join_built_tests, join_statements
+from contests.importing.problems.joining import Documents, join_built_tests, join_contest_pdf, join_solutions, join_statements
 from contests.importing.problems.naming import give_titles, make_unique, name_by_parents
 from contests.importing.problems.places import Place, Workspace
-from contests.importing.problems.unpacking import Source, Usage, unpacked
+from contests.importing.problems.unpacking import Source, Usage, repacked, unpacked
 from contests.importing.problems.walking import MAX_PROBLEMS, Walk, is_history, natural_order
 from contests.problems import packages
 from runners.agent.errors import Invalid
+from runners.agent.packages.tar_reader import is_tar_name, without_ending
 
 __all__ = ["MAX_PROBLEMS", "NOTHING", "Found", "Search", "is_history", "natural_order"]
 
 MAX_NESTED_ZIPS = 4
 FPS_SUFFIXES = frozenset({".xml", ".fps"})
+NO_PROBLEM = "No problem was found in it."
 NOTHING = (
-    "No problem was found in it. A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS, DMOJ, Hydro, Sinol, BOCA, UOJ, FPS, "
+    f"{NO_PROBLEM} A problem is a package of ICPC, DOMjudge, Polygon, CMS, TPS, DMOJ, Hydro, Sinol, BOCA, UOJ, FPS, "
     "Rime or Themis, or a folder of inputs and answers such as 1.in and 1.out."
 )
 TOO_MANY = f"It has more than the limit of {MAX_PROBLEMS} problems. Divide them among several ZIP files, and drop those."
@@ -52,6 +54,7 @@ class Search:
     usage: Usage = field(default_factory=Usage)
     count: int = 0
     _documents: Documents = field(default_factory=list, init=False)
+    _programs: Documents = field(default_factory=list, init=False)
     _top: Path = field(default_factory=Path, init=False)
     _inner_zips: dict[Path, Path] = field(default_factory=dict, init=False)
     """The folder into which each ZIP inside the drop was unpacked."""
@@ -80,7 +83,9 @@ class Search:
             yield Readings(_candidates(places, self.usage))
 
     def _read(self, source: Source, name: str, workspace: Workspace) -> list[Place]:
-        self._documents = []
+        self._documents, self._programs = [], []
+        if is_tar_name(name) and not (isinstance(source, Path) and source.is_dir()):
+            source, name = repacked(source, workspace.new_folder()), f"{without_ending(name)}.zip"
         places = self._open(source, name, PurePosixPath(), workspace, depth=0)
         for place in places:
             # Each reading of a folder comes after that folder.
@@ -93,8 +98,14 @@ class Search:
         self.skipped[:] = sorted(set(self.skipped), key=natural_order)
         make_unique(places)
         places = [place for place in places if place not in exports]
+        join_solutions(places, self._programs)
+        join_contest_pdf(places, self._documents)
         is_folder = isinstance(source, Path) and source.is_dir()
         give_titles(places, top=name if is_folder else PurePosixPath(name).stem.strip(". ")[:60] or "problem")
+        for place in places:
+            if place.is_other_reading and place.rival_of:
+                first = place.rival_of
+                place.name, place.title, place.entry = first.name, first.title, first.entry
         if guesses := [place for place in places if place.doubt]:
             for place in read_alike(guesses, self._top, self._inner_zips):
                 place.is_read_as_ever = True
@@ -119,8 +130,9 @@ class Search:
         only_problem = walk.only_problem() if archive else None
         places = walk.places()
         self._documents += walk.documents
+        self._programs += walk.programs
         if not places:
-            raise PackageRefused(NOTHING)
+            raise PackageRefused(_why_nothing(walk))
         if only_problem and places[0].path == path / only_problem.relative_to(root):
             _stand_for_zip(places[0], PurePosixPath(name).stem, path, archive if places[0].root == root else None)
         name_by_parents(places)
@@ -135,17 +147,28 @@ class Search:
                 opened += [place, *self._with_contents(place.rivals, workspace, depth=depth)]
                 continue
             self._count(-1)
-            name = place.name + place.folder.suffix.lower()
-            try:
-                inside = self._open(place.folder, name, place.path, workspace, depth=depth)
-            except PackageRefused as refusal:
-                if refusal.detail == TOO_MANY:
-                    raise
-                inside = [Place(name, place.path, fault=refusal.detail)]
+            inside = self._inside(place, workspace, depth=depth)
             for inner in inside:
                 _inherit(inner, place)
             opened += inside
-        return opened
+        # Beside problems, an archive without any holds something else, such as the solutions.
+        empty = [place for place in opened if place.fault.startswith(NO_PROBLEM) and not place.entry.file and not place.rival_of]
+        if len(empty) == len(opened):
+            return opened
+        self.skipped += [place.key for place in empty]
+        return [place for place in opened if place not in empty]
+
+    def _inside(self, file: Place, workspace: Workspace, *, depth: int) -> list[Place]:
+        """Return the places in an archive or an FPS file, or one place with the reason why it cannot be read."""
+        is_tar = is_tar_name(file.folder.name)
+        name = file.name + (".zip" if is_tar else file.folder.suffix.lower())
+        try:
+            source = repacked(file.folder, workspace.new_folder()) if is_tar else file.folder
+            return self._open(source, name, file.path, workspace, depth=depth)
+        except PackageRefused as refusal:
+            if refusal.detail == TOO_MANY:
+                raise
+            return [Place(file.folder.name if is_tar else name, file.path, fault=refusal.detail)]
 
     def _open_fps(self, source: Source, name: str, path: PurePosixPath, workspace: Workspace) -> list[Place]:
         scratch = workspace.new_folder()
@@ -169,6 +192,16 @@ class Search:
         self.count += more
         if self.count > MAX_PROBLEMS:
             raise PackageRefused(TOO_MANY)
+
+
+def _why_nothing(walk: Walk) -> str:
+    generators = [str(path) for path, _ in walk.programs if any(part.lower().startswith("gen") for part in path.parts[-2:])]
+    if not generators:
+        return NOTHING
+    return (
+        f"{NO_PROBLEM} It has generators such as {generators[0]:.200}, but no tests. Assize follows only the recipes of Polygon, "
+        "CMS, TPS and Rime. Generate the tests with your own tool, and drop the folder with them."
+    )
 
 
 def _stand_for_zip(place: Place, name: str, path: PurePosixPath, archive: Source | None) -> None:
@@ -223,6 +256,8 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             excludes=frozenset(excluded[place]),
             passed_over=tuple(place.passed_over),
             title=place.title,
+            beside=place.beside,
+            notes=tuple(place.notes),
         )
         for place in places
     ]

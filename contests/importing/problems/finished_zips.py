@@ -4,6 +4,8 @@ from contextlib import suppress
 from pathlib import Path
 
 from contests.importing.formats import plain
+from contests.importing.formats.pairs import pairs_among
+from contests.importing.formats.source import files_below
 from contests.importing.problems.places import Place
 from contests.importing.problems.unpacking import is_ignored, target_within
 from runners.agent.packages.zip_reader import BadArchive, open_archive
@@ -30,7 +32,7 @@ def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
         if not (target_within(path, root) and path.is_file()):
             continue
         names = _names_in(path)
-        count = len(plain.pairs_among(names, Path()))
+        count = len(pairs_among(names, Path()))
         is_package = any(name.name in PACKAGE_SETTINGS and len(name.parts) <= 2 for name in names)
         if count and (is_package or (not place.is_package and count > len(place.tests))):
             finished[path] = count
@@ -38,14 +40,14 @@ def finished_zips(place: Place, folder: Path, root: Path) -> dict[Path, int]:
 
 
 def unreadable_archives(folder: Path) -> list[Path]:
-    """Return the archives such as `tests.7z`, which cannot be opened here and seem to hold tests."""
+    """Return the archives such as `tests.7z`, which are not opened in a problem's folder, and seem to hold tests."""
     named = [path for path in plain.entries_of(folder)[0] if plain.TEST_FOLDER.fullmatch(path.name.partition(".")[0])]
     return [path for path in named + _in_test_folders(folder) if path.suffix.lower() in OTHER_ARCHIVES]
 
 
 def _in_test_folders(folder: Path) -> list[Path]:
     folders = [path for path in plain.entries_of(folder)[1] if plain.TEST_FOLDER.fullmatch(path.name) and not path.is_symlink()]
-    return [path for below in sorted(folders) for path in plain.files_below(below)]
+    return [path for below in sorted(folders) for path in files_below(below)]
 
 
 def _names_in(archive: Path) -> list[Path]:

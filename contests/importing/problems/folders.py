@@ -30,7 +30,7 @@ def copy_without_links(folder: Path, target: Path, *, root: Path, usage: Usage) 
     lost = {name: f"{name} is a link that leads to nothing among the dropped files." for name, path in entries.items() if path is None}
     for name, note in lost.items():
         if NEEDED.fullmatch(name) or NEEDED.fullmatch(f"{name}/") or (name.partition("/")[0] == "data" and "." not in name):
-            raise PackageRefused(note)
+            raise PackageRefused(f"{note} A ZIP from GitHub lacks the repository's submodules.")
     target.mkdir(parents=True)
     for name, path in files.items():
         _copy(path, target / name)

@@ -1,6 +1,6 @@
 """The result of searching a drop: the candidates for problems, and the best reading of them."""
 
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from pathlib import Path
 
@@ -45,6 +45,11 @@ class Found:
 
     title: str = ""
     """Set only where the folder's own name would be the title and says nothing, as with `src`."""
+
+    beside: Mapping[str, Path] = field(default_factory=dict, compare=False)
+    """Files from elsewhere in the drop, by the names that they get in its folder."""
+
+    notes: tuple[str, ...] = ()
 
     @property
     def stops_a_program(self) -> bool:

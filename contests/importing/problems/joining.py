@@ -1,10 +1,11 @@
-"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, and statements."""
+"""Join a problem with what its repository keeps elsewhere under its name: Rime's built tests, statements and solutions."""
 
 from collections import Counter, defaultdict
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain, rime
-from contests.importing.formats.source import beginning
+from contests.importing.formats.account import is_for_preparing, is_like_jury_program
+from contests.importing.formats.source import beginning, listed
 from contests.importing.formats.statements import PICTURES, REFERENCE
 from contests.importing.problems.copies import is_public
 from contests.importing.problems.places import Place, Workspace, by_name
@@ -12,6 +13,10 @@ from contests.importing.problems.unpacking import target_within
 
 Documents = list[tuple[PurePosixPath, Path]]
 """Files that could be statements, with their paths in the drop."""
+
+SHARED_PDF = "lies beside the problems, so each shows it whole as its statement. Check that teams may see it."
+MAX_SOLUTIONS = 10
+"""For one problem. A folder can hold the programs of a whole class."""
 
 MAX_COMPARED = 20
 """Of the folders with a problem's name. A repository with many contests has one for each."""
@@ -79,8 +84,49 @@ def join_statements(places: list[Place], documents: Documents, workspace: Worksp
 
 
 def _lacks_statement(place: Place) -> bool:
-    """Return False also for a problem without tests, which is refused anyway and needs no question."""
-    return place.format in (Format.RIME, Format.THEMIS) and bool(place.tests) and not any(map(plain.is_document, place.files))
+    return place.format in (Format.RIME, Format.THEMIS) and not any(map(plain.is_document, place.files))
+
+
+def join_solutions(places: list[Place], programs: Documents) -> None:
+    """Give a folder of tests the sources that lie outside all problems and have its name, such as `Code/AC/SUM.cpp`."""
+    folders = [place for place in places if place.format in (Format.PLAIN, Format.THEMIS) and place.ticked]
+    claims = Counter(place.folder.name.casefold() for place in folders)
+    named: defaultdict[str, Documents] = defaultdict(list)
+    for path, file in programs:
+        if not is_like_jury_program(Path(*path.parts[-2:])) and not is_for_preparing(Path(*path.parts[-2:])):
+            named[path.stem.casefold()].append((path, file))
+    for place in folders:
+        name = place.folder.name.casefold()
+        found = named[name][:MAX_SOLUTIONS] if claims[name] == 1 else []
+        for at, (path, file) in enumerate(found, start=1):
+            place.beside[f"solutions/{at}-{path.parent.name}-{file.name}"] = file
+        if found:
+            place.notes.append(f"Tried as solutions, because of their names: {listed([str(path) for path, _ in found])}.")
+
+
+def join_contest_pdf(places: list[Place], documents: Documents) -> None:
+    """Give the problems of one folder the only PDF beside them, or one level higher, if none of them has a document of its own."""
+    pdfs: defaultdict[PurePosixPath, Documents] = defaultdict(list)
+    for path, file in documents:
+        if path.suffix.lower() == ".pdf" and not plain.SECRET_TEXT.search(path.name):
+            pdfs[path.parent].append((path, file))
+    contests: defaultdict[PurePosixPath, list[Place]] = defaultdict(list)
+    for place in places:
+        if pdfs and place.format and place.ticked:
+            above = next((above for above in place.path.parents[:2] if above in pdfs), None)
+            if above is not None and len(pdfs[above]) == 1:
+                contests[above].append(place)
+    for folder, problems in contests.items():
+        if len(problems) < 2 or any(map(_has_document, problems)):
+            continue
+        path, file = pdfs[folder][0]
+        for place in problems:
+            place.beside["statement.pdf"] = file
+            place.notes.append(f"warning: {path} {SHARED_PDF}")
+
+
+def _has_document(place: Place) -> bool:
+    return place.format is Format.FPS or any(map(plain.is_document, place.files))
 
 
 def _pictures(statement: Path) -> dict[str, Path]:

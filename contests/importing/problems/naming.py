@@ -26,6 +26,8 @@ def make_unique(places: list[Place]) -> None:
     counts: Counter[str] = Counter()
     of_rivals = Counter(identity(place.name) for place in places if place.rival_of)
     for place in sorted(places, key=lambda place: place.rival_of is not None):
+        if place.is_other_reading:
+            continue
         if place.rival_of and (identity(place.name) in taken or of_rivals[identity(place.name)] > 1):
             place.name = f"{place.rival_of.name}-{place.name}"
         name = place.name

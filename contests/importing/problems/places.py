@@ -8,13 +8,12 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, plain
+from contests.importing.formats.pairs import Pair, pairs_among
 from contests.importing.formats.recognition import MARKERS
+from contests.importing.formats.source import files_below
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.unpacking import Source, Usage, target_within
 from contests.problems.packages import scratch
-
-Pair = tuple[Path, Path]
-"""An input and its answer."""
 
 
 @dataclass(eq=False)
@@ -41,7 +40,17 @@ class Place:
     """The other reading of its folder: the problems in it, or its finished ZIPs."""
 
     rival_of: "Place | None" = None
+    is_other_reading: bool = False
+    """True for a rival that takes other files of the same folder for inputs or answers. It is the same problem, and has its name."""
+
+    has_unknown_names: bool = False
+    """True if only the pairs of its files suggest that it is a problem."""
+
     passed_over: list[str] = field(default_factory=list)
+    beside: dict[str, Path] = field(default_factory=dict)
+    """Files from elsewhere in the drop, by the names that they get in its folder."""
+
+    notes: list[str] = field(default_factory=list)
 
     @property
     def key(self) -> str:
@@ -49,13 +58,13 @@ class Place:
 
     @cached_property
     def files(self) -> list[Path]:
-        files = plain.files_below(self.folder) if self.format else []
+        files = files_below(self.folder) if self.format else []
         return [path for path in files if not path.is_symlink() or target_within(path, self.root)]
 
     @cached_property
     def tests(self) -> list[Pair]:
         """The files that are named like tests. A package can have others, which only its importer finds."""
-        return plain.pairs_among(plain.current_files(self.files, self.folder), self.folder)
+        return pairs_among(plain.current_files(self.files, self.folder), self.folder)
 
     @property
     def is_package(self) -> bool:

@@ -1,6 +1,7 @@
 """Make a stored package of a problem that was found: convert it if runners cannot read it, and keep the original."""
 
 import re
+import shutil
 from contextlib import AbstractContextManager, closing, nullcontext, suppress
 from dataclasses import replace
 from pathlib import Path
@@ -8,11 +9,13 @@ from typing import IO
 
 from contests.errors import PackageRefused
 from contests.importing.formats import Format, convert, format_of
+from contests.importing.formats.own_packages import account_for_package
 from contests.importing.problems.finding import Found, Search
 from contests.importing.problems.folders import copy_without_links, digest_of_files, digests, pack
 from contests.importing.problems.listing import Entry
 from contests.importing.problems.shared_files import add_shared_files
-from contests.importing.problems.unpacking import Source
+from contests.importing.problems.shared_headers import add_shared_headers
+from contests.importing.problems.unpacking import Source, Usage
 from contests.problems import packages
 from contests.problems.packages import Package
 from judging.models import StoredFile
@@ -40,11 +43,15 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
         raise PackageRefused(found.fault)
     name = f"{found.name}.zip"
     with packages.scratch() as scratch:
-        # An importer takes the folder's name as the title if the problem has none.
-        given = scratch / "given" / (found.title or found.folder.name)
-        notes = copy_without_links(found.folder, given, root=found.root, usage=found.usage)
+        given, notes, is_completed = copy_of(found, scratch, usage=found.usage)
+        if is_completed:
+            found = replace(found, archive=None)
         _check_settings(given)
-        folder = given if format_of(given) is Format.NATIVE else _converted(given, scratch / "converted", notes)
+        if format_of(given) is Format.NATIVE:
+            folder = given
+            notes += account_for_package(given)
+        else:
+            folder = _converted(given, scratch / "converted", notes)
         notes += _add_time_limit(folder, found.entry)
         on_shared_files = add_shared_files(folder, folder=found.folder, root=found.root)
         notes += on_shared_files
@@ -58,6 +65,20 @@ def prepare(found: Found) -> tuple[Package, StoredFile]:
     digest = digest_of_files(files)
     letter = found.entry.letter or (found.name[0].upper() if LETTERED.fullmatch(found.name) else "")
     return replace(package, digest=digest, notes=tuple(notes), original=original, letter=letter, color=found.entry.color), kept
+
+
+def copy_of(found: Found, scratch: Path, *, usage: Usage) -> tuple[Path, list[str], bool]:
+    """Return a copy of a problem's folder, notes, and whether the copy got files from elsewhere. Raises PackageRefused."""
+    # An importer takes the folder's name as the title if the problem has none.
+    given = scratch / "given" / (found.title or found.folder.name)
+    notes = [*found.notes, *copy_without_links(found.folder, given, root=found.root, usage=usage)]
+    usage.add([path.stat().st_size for path in found.beside.values()])
+    for name, path in found.beside.items():
+        if not (given / name).exists() and not (given / name).parent.is_file():
+            (given / name).parent.mkdir(exist_ok=True)
+            shutil.copyfile(path, given / name)
+    on_headers = [] if format_of(given) is Format.NATIVE else add_shared_headers(given, folder=found.folder, root=found.root)
+    return given, notes + on_headers, bool(found.beside or on_headers)
 
 
 def _needs_no_repacking(found: Found, files: dict[str, str]) -> bool:

@@ -7,11 +7,12 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from contests.importing.formats import Format, plain
+from contests.importing.formats.pairs import ROLE, Pair, pairs_among
 from contests.importing.formats.programs import family_of
 from contests.importing.formats.recognition import MARKERS
-from contests.importing.formats.source import beginning
+from contests.importing.formats.source import beginning, files_below
 from contests.importing.formats.statements import USUAL_NAMES
-from contests.importing.problems.places import Pair, Place
+from contests.importing.problems.places import Place
 
 KIND_OF_TEST = re.compile(
     r"(?:small|large|big|tiny|huge|random|rand|rnd|manual|hand|handmade|generated|gen|edge|corner|special|stress|extra|hack|main"
@@ -83,7 +84,7 @@ def foreign_folders(package: Place) -> list[Path]:
         return []
     if package.format is Format.THEMIS:
         # Each of its tests has a folder of any name.
-        return [path for path in folders if len(plain.pairs_among(plain.files_below(path), path)) > 1]
+        return [path for path in folders if len(pairs_among(files_below(path), path)) > 1]
     if package.format is Format.RIME:
         return [path for path in folders if not (path / "SOLUTION").exists() and not (path / "TESTSET").exists()]
     settings = "\n".join(beginning(package.folder / name) for name in (*MARKERS, "config.yaml"))
@@ -109,7 +110,7 @@ def _by_folder(place: Place) -> Split:
             has_own_tests = True
             continue
         # The key lacks the words for a role, so that input/A and output/A are one part.
-        key = plain.ROLE.sub("", str(owner.relative_to(place.folder)).lower())
+        key = ROLE.sub("", str(owner.relative_to(place.folder)).lower())
         part = parts.setdefault(key, Part(owner.name, owner, is_folder=True))
         part.is_folder = part.is_folder and owner == answers_owner == part.path
         part.files += pair
@@ -147,7 +148,7 @@ def _is_folder_of_one_test(folder: Path) -> bool:
     if folders or len(files) > 2:
         return False
     is_numbered = folder.name.isdecimal() or plain.CASE_FOLDER.fullmatch(folder.name)
-    return bool(is_numbered) or all(plain.ROLE.fullmatch(path.name.lower().removesuffix(".txt")) for path in files)
+    return bool(is_numbered) or all(ROLE.fullmatch(path.name.lower().removesuffix(".txt")) for path in files)
 
 
 def _has_more_than_tests(part: Part) -> bool:
@@ -175,7 +176,7 @@ def _first_letters(name: str) -> str:
 
 def _start(pattern: re.Pattern[str], name: str) -> str:
     """Return the start of a test's name, after a word for its role as in `input_A_1.txt`."""
-    role = plain.ROLE.match(name.lower())
+    role = ROLE.match(name.lower())
     found = pattern.match(name[role.end() :].lstrip("-_. ") if role else name)
     return found[0] if found else ""
 

@@ -4,10 +4,10 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from contests.errors import PackageRefused
-from contests.importing.formats import IMPORTERS, Format, format_of
+from contests.importing.formats import IMPORTERS, Format, format_of, read_problem
 from contests.importing.formats.source import Source
-from contests.importing.problems.folders import copy_without_links
 from contests.importing.problems.found import Found
+from contests.importing.problems.preparing import copy_of
 from contests.importing.problems.unpacking import Usage
 from contests.problems import packages
 from contests.problems.titles import title_in
@@ -40,8 +40,7 @@ def summary_of(found: Found) -> Summary:
     kind = format_of(found.folder)
     try:
         with packages.scratch() as scratch:
-            folder = scratch / "given" / (found.title or found.folder.name)
-            copy_without_links(found.folder, folder, root=found.root, usage=Usage())
+            folder, _, _ = copy_of(found, scratch, usage=Usage())
             check_settings(folder)
             if kind in IMPORTERS:
                 return _of_foreign(folder, kind, scratch)
@@ -54,7 +53,7 @@ def summary_of(found: Found) -> Summary:
 
 def _of_foreign(folder: Path, kind: Format, scratch: Path) -> Summary:
     (scratch / "work").mkdir()
-    problem = IMPORTERS[kind](Source(folder.resolve(), (scratch / "work").resolve()))
+    problem = read_problem(kind, Source(folder.resolve(), (scratch / "work").resolve()))
     titles = {"en": problem.name} if isinstance(problem.name, str) else problem.name
     title = titles.get("en") or next(iter(titles.values()), folder.name)
     tests = {(test.input, test.answer) for group in problem.groups for test in group.tests}

@@ -4,7 +4,7 @@ import os
 import stat
 import zipfile
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
 from typing import IO
@@ -13,6 +13,7 @@ from contests.errors import PackageRefused
 from contests.problems.packages import check_size, scratch
 from runners.agent.packages.archive import WANTED, name_fault, read_link
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, max_test_bytes, megabytes
+from runners.agent.packages.tar_reader import repack_as_zip
 from runners.agent.packages.zip_reader import OF_THE_MACHINE, Archive, BadArchive, TooLarge, is_archive, open_archive
 
 Source = Path | IO[bytes]
@@ -48,6 +49,17 @@ def target_within(path: Path, root: Path) -> Path | None:
         if (target := path.resolve(strict=True)).is_relative_to(root):
             return target
     return None
+
+
+def repacked(source: Source, folder: Path) -> Path:
+    """Return a ZIP in `folder` with the files of a `.tar.gz`. Raises PackageRefused."""
+    target = folder / "repacked.zip"
+    try:
+        with source.open("rb") if isinstance(source, Path) else nullcontext(source) as content:
+            repack_as_zip(content, target, max_bytes=max_package_bytes())
+    except BadArchive as error:
+        raise PackageRefused(f"The tar file cannot be read: {error}.") from error
+    return target
 
 
 @contextmanager

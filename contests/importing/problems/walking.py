@@ -8,14 +8,17 @@ from pathlib import Path, PurePosixPath
 
 from contests.importing.formats import Format, format_of, plain, themis
 from contests.importing.formats.fps_files import is_fps
+from contests.importing.formats.pairs import unknown_pairs
 from contests.importing.formats.programs import family_of
-from contests.importing.formats.source import listed
+from contests.importing.formats.source import beginning, files_below, listed
 from contests.importing.problems.finished_zips import OTHER_ARCHIVES, finished_zips, unreadable_archives, zip_beside
 from contests.importing.problems.listing import Entry, entries_in
+from contests.importing.problems.other_readings import ask_for_answers, readings_of_pairs
 from contests.importing.problems.places import Place, Workspace, by_name
 from contests.importing.problems.splitting import Part, foreign_folders, split
 from contests.importing.problems.unpacking import is_ignored, target_within
 from contests.problems.packages import identity
+from runners.agent.packages.tar_reader import is_tar_name, without_ending
 
 MAX_PROBLEMS = 500
 """Of one drop. An online judge's export has hundreds, and a page can still list so many."""
@@ -24,6 +27,7 @@ CONTEST_FILES = re.compile(r"(?:contest|teams2?|accounts)\.(?:ya?ml|json|[tc]sv|
 SUPPORT_FOLDER = re.compile(
     r"docs?|documentation|tests?|test[-_]?suites?|templates?|tools|(?:sample|example)(?:s|[-_]?files)", re.IGNORECASE
 )
+TEMPLATE = re.compile(r"_*(?:problem[-_])?(?:template|skeleton)_*", re.IGNORECASE)
 TOOLS = re.compile(r"testdata[-_]tools", re.IGNORECASE)
 """Many olympiads keep these scripts beside their problems. They come with example packages."""
 
@@ -41,6 +45,9 @@ class Walk:
     contest_files: set[str]
     documents: list[tuple[PurePosixPath, Path]] = field(default_factory=list)
     """The possible statements outside all problems, with their paths in the drop."""
+
+    programs: list[tuple[PurePosixPath, Path]] = field(default_factory=list)
+    """The sources outside all problems."""
 
     _formats: dict[Path, Format | None] = field(default_factory=dict)
     _lists: dict[Path, list[Entry]] = field(default_factory=dict)
@@ -61,13 +68,17 @@ class Walk:
         strays = self._strays(places)
         self.skipped += [place.key for place in places if place in strays]
         kept = [place for place in places if place not in strays]
+        if not all(place.has_unknown_names for place in kept):
+            # Beside real problems, pairs of files are as likely to be something else.
+            for place in kept:
+                place.ticked = place.ticked and (not place.has_unknown_names or bool(place.entry.file))
         return sorted(kept, key=lambda place: not place.entry.file)
 
     def _strays(self, places: list[Place]) -> set[Place]:
         """Return the unlisted folders of tests beside a list of problems, and those in the documentation beside packages."""
         unlisted = {place for place in places if place.format is Format.PLAIN and not place.entry.file}
         if any(place.entry.file and not place.fault for place in places):
-            return unlisted
+            return unlisted | {place for place in places if not place.entry.file and TEMPLATE.fullmatch(place.name)}
         # Rime and Themis have no place for statements or built tests, so a folder like tests/ is no documentation there.
         packages = [place for place in places if place not in unlisted and place.format not in (Format.RIME, Format.THEMIS)]
         with_packages = {above for place in packages for above in (place.path, *place.path.parents)}
@@ -90,6 +101,7 @@ class Walk:
                 others += [] if below else [path]
             else:
                 places += self._file(path)
+        places = places or self._with_unknown_names(folder)
         if len(places) == 1 and places[0].folder.is_file() and self._is_listed(folder):
             places[0].name = folder.name
             return places
@@ -99,6 +111,18 @@ class Walk:
             self._skip(*filter(_has_inputs, others))
         return self._as_listed(places, folder)
 
+    def _with_unknown_names(self, folder: Path) -> list[Place]:
+        """Return the readings of a folder without a problem, if files in it or in its subfolders come in pairs."""
+        if plain.TEST_FOLDER.fullmatch(folder.name) and folder != self.root:
+            return []  # The folder above is the problem.
+        own, folders = plain.entries_of(folder)
+        inner = [path for below in folders if not below.is_symlink() for path in plain.entries_of(below)[0]]
+        unknown = unknown_pairs([path for path in own + inner if target_within(path, self.root)], folder)
+        if unknown is None or any("\0" in beginning(path) for path in unknown.pairs[0]):
+            return []
+        files = [path for path in files_below(folder) if target_within(path, self.root)]
+        return [readings_of_pairs(folder, self._path(folder), files, unknown, self.workspace)]
+
     def _file(self, path: Path) -> list[Place]:
         """Return the place of a ZIP or an FPS file. Remember any other file that matters."""
         suffix = path.suffix.lower()
@@ -107,12 +131,16 @@ class Walk:
             self.contest_files.add(path.name)
         elif path.suffix == ".zip" and self._format(path.with_suffix("")):
             pass  # It is looked at with the folder that it was made of.
-        elif is_readable and (suffix == ".zip" or is_fps(path)):
+        elif is_tar_name(path.name) and self._format(path.parent / without_ending(path.name)):
+            self._skip(path)
+        elif is_readable and (suffix == ".zip" or is_tar_name(path.name) or is_fps(path)):
             return [self._place(path)]
         elif suffix in ARCHIVES:
             self._skip(path)
         elif is_readable and plain.is_document(path):
             self.documents.append((self._path(path), path))
+        elif is_readable and family_of(path):
+            self.programs.append((self._path(path), path))
         return []
 
     def _problem(self, folder: Path) -> list[Place]:
@@ -124,6 +152,8 @@ class Walk:
             self._package_or_collection(place)
         if not place.rivals:
             self._folder_or_zips(place)
+        if not place.rivals and place.format is Format.PLAIN:
+            ask_for_answers(place, self.workspace)
         for rival in place.rivals:
             rival.rival_of = place
         return [place]
@@ -270,8 +300,7 @@ class Walk:
             namesakes = next(filter(None, (named.get(identity(name)) for name in entry.names)), None)
             if namesakes:
                 place = namesakes.popleft()
-                self.skipped += [rival.key for rival in place.rivals if not rival.format or rival.is_package]
-                place.rivals, place.doubt, place.ticked = [], "", True
+                self._settle(place)
             else:
                 name = entry.names[0][:200]
                 fault = f"{entry.file} lists it, but no folder or ZIP of this name has a problem."
@@ -279,6 +308,12 @@ class Walk:
             place.entry = entry
             first.append(place)
         return first + [place for place in places if not place.entry.file]
+
+    def _settle(self, place: Place) -> None:
+        """A list says that a folder is one problem. It does not say which of its files are the answers."""
+        if not any(rival.is_other_reading for rival in place.rivals):
+            self.skipped += [rival.key for rival in place.rivals if not rival.format or rival.is_package]
+            place.rivals, place.doubt, place.ticked = [], "", True
 
     def _is_listed(self, folder: Path) -> bool:
         """Return True for problems/ID of a contest package. The ZIP in it can have any name."""
@@ -297,7 +332,8 @@ class Walk:
     def _place(self, path: Path) -> Place:
         if path.is_dir():
             return Place(path.name, self._path(path), path, self.root, self._format(path))
-        return Place(path.stem, self._path(path), path, self.root)
+        name = without_ending(path.name) if is_tar_name(path.name) else path.stem
+        return Place(name, self._path(path), path, self.root)
 
     def _format(self, folder: Path) -> Format | None:
         if folder not in self._formats:
@@ -363,7 +399,7 @@ def _statements_of(part: Part, top: Path) -> dict[str, Path]:
 
 
 def _has_inputs(folder: Path) -> bool:
-    return not is_history(folder) and any(path.suffix.lower() in {".in", ".inp", ".ans"} for path in plain.files_below(folder))
+    return not is_history(folder) and any(path.suffix.lower() in {".in", ".inp", ".ans"} for path in files_below(folder))
 
 
 def is_history(folder: Path) -> bool:

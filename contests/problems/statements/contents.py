@@ -204,7 +204,7 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
         interactor, checker = metadata.interactive, package.validators or package.static_validator
         included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
-        grader = package.grader or included
+        grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]
         statement = replace(statement, has_token=_has_token(package.root))
     else:
         interactor, checker, grader = package.config.interactor, package.config.checker, package.config.compiled_along
@@ -212,6 +212,12 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
     name = "interactor" if interactor else "checker" if checker else "grader" if grader else ""
     statement = replace(statement, included=tuple(dict.fromkeys(included)))
     return replace(statement, own_program=name, accepts_by_default=bool(checker) and not metadata)
+
+
+def _gives_only_streams(name: str, root: Path) -> bool:
+    """Return True for an included file that the conversion wrote so that programs can use files. It needs no trial."""
+    is_launcher = name in {"__main__.py", "assize.json"} and (root / "include/python/assize.json").is_file()
+    return is_launcher or name.startswith("assize_streams")
 
 
 def _has_token(root: Path) -> bool:

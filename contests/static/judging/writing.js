@@ -179,13 +179,15 @@
 
   // Uploads
 
-  // `use` takes the server's answer, and may return notes to show.
-  async function upload(name, files, status, use) {
+  // `use` takes the server's answer, and may return notes or an element to show.
+  async function upload(name, files, status, use, more = {}) {
     status.textContent = "Uploading…";
-    const done = post(form.dataset.uploadAddress, fieldsWith(name, files)).then(use);
+    const fields = fieldsWith(name, files);
+    for (const [key, value] of Object.entries(more)) fields.set(key, value);
+    const done = post(form.dataset.uploadAddress, fields).then(use);
     uploads.add(done);
     try {
-      status.textContent = (await done) ?? "";
+      status.replaceChildren((await done) ?? "");
       noteChange();
     } catch (error) {
       status.textContent = `Nothing was added. ${reasonOf(error)}`;
@@ -258,21 +260,36 @@
     noteChange();
   }
 
-  function addTests(files) {
+  function askForInput(files, choices) {
+    const question = document.createElement("span");
+    question.append("These files come in pairs, under names that Assize does not know. Which is the input?");
+    for (const name of choices) {
+      const button = Object.assign(document.createElement("button"), { type: "button", className: "az-button", textContent: name });
+      button.addEventListener("click", () => addTests(files, name));
+      question.append(" ", button);
+    }
+    return question;
+  }
+
+  function addTests(chosen, firstInput = "") {
+    // The browser empties the field's own list when the field is reset.
+    const files = [...chosen];
     const most = Number(form.dataset.maxFiles);
     if (files.length > most) {
       const advice = "Make a ZIP of them, or add them in parts.";
       part("tests-status").textContent = `Nothing was added. These are ${files.length} files, and ${most} can be sent at once. ${advice}`;
       return;
     }
-    upload("tests", files, part("tests-status"), (added) => {
+    const addRows = (added) => {
+      if (added.choices.length) return askForInput(files, added.choices);
       const empty = [...rows.children].filter(isEmpty);
       checkRoom(rows.children.length - empty.length + added.rows.length);
       for (const row of empty) row.remove();
       rows.insertAdjacentHTML("beforeend", added.rows.join(""));
       numberRows();
       return added.notes.join("\n");
-    });
+    };
+    upload("tests", files, part("tests-status"), addRows, { first_input: firstInput });
   }
 
   // An input or output is a typed text or a file. The other field is disabled, so that it is not sent.

@@ -45,21 +45,33 @@ class Programs:
         self._stack = stack
         self._resources = self._opened(plan.resources)
         self._compiled: dict[str, Program] = {}
+        self._faults: dict[str, Unjudgeable] = {}
+        self._folders: dict[str, dict[str, Blob]] = {}
         self._cpu_ms = 0
+
+    def files_of(self, planned: PlannedProgram) -> Mapping[str, Blob]:
+        """Return the files that lie in a program's working directory, by their names there."""
+        if not planned.folder:
+            return self._resources
+        if planned.folder not in self._folders:
+            top = self._root / planned.folder
+            paths = [path for path in sorted(top.rglob("*")) if path.is_file()]
+            self._folders[planned.folder] = {str(path.relative_to(top)): self._open(path) for path in paths}
+        return self._folders[planned.folder]
 
     def command(self, planned: PlannedProgram, *arguments: str) -> Command:
         """Return the command that runs a program, with the resources in its working directory."""
-        return self._started(self._program(planned), arguments)
+        return self._started(planned, self._program(planned), arguments)
 
     def command_in(self, folder: str, planned: PlannedProgram, *arguments: str) -> Command:
         """Return the command that runs a program in a folder of its own, which is kept. The sandbox cannot keep its top folder."""
         program = self._program(planned)
-        command = self._started(replace(program, entry=f"../{program.entry}"), arguments)
+        command = self._started(planned, replace(program, entry=f"../{program.entry}"), arguments)
         return replace(
             command,
             argv=("/bin/sh", "-c", f'cd {folder} && exec "$@"', "sh", *command.argv),
             folders=(folder,),
-            copies={f"{folder}/{name}": blob for name, blob in self._resources.items()},
+            copies={f"{folder}/{name}": blob for name, blob in self.files_of(planned).items()},
             keep=folder,
             keep_bytes=2 * LIMITS.output_bytes,
         )
@@ -103,14 +115,20 @@ class Programs:
         if self._cpu_ms > MAX_TOTAL_MINUTES * 60_000:
             raise Unjudgeable(f"Generating needs more than the limit of {MAX_TOTAL_MINUTES} minutes of processor time.")
 
-    def _started(self, program: Program, arguments: tuple[str, ...]) -> Command:
+    def _started(self, planned: PlannedProgram, program: Program, arguments: tuple[str, ...]) -> Command:
         command = program.started(self._trial.toolchains, LIMITS, *arguments)
-        return replace(command, files={**self._resources, **command.files})
+        return replace(command, files={**self.files_of(planned), **command.files})
 
     def _program(self, planned: PlannedProgram) -> Program:
+        if planned.source in self._faults:
+            raise self._faults[planned.source]
         if planned.source not in self._compiled:
             self._pause()
-            program = self._compile(planned)
+            try:
+                program = self._compile(planned)
+            except Unjudgeable as fault:
+                self._faults[planned.source] = fault
+                raise
             self._stack.callback(program.close)
             self._compiled[planned.source] = program
         return self._compiled[planned.source]
@@ -141,9 +159,7 @@ class Programs:
         return self._resources
 
     def _opened(self, paths: list[str]) -> dict[str, Blob]:
-        blobs = {}
-        for path in paths:
-            blob = Blob.of_file(self._root / path)
-            self._stack.callback(blob.close)
-            blobs[PurePosixPath(path).name] = blob
-        return blobs
+        return {PurePosixPath(path).name: self._open(self._root / path) for path in paths}
+
+    def _open(self, path: Path) -> Blob:
+        return self._stack.enter_context(contextlib.closing(Blob.of_file(path)))

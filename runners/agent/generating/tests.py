@@ -1,15 +1,20 @@
 """Follow a plan: make each missing input and answer, and hand it on at once."""
 
 import contextlib
+import json
 from collections.abc import Callable, Generator, Mapping
-from dataclasses import replace
+from dataclasses import dataclass, field, replace
+from fnmatch import fnmatchcase
 from pathlib import Path, PurePosixPath
+from typing import Any
 
 from runners.agent.errors import Unjudgeable
 from runners.agent.generating.programs import Programs
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import ACCEPT, PART
-from runners.agent.packages.icpc.generating_plan import Plan, PlannedProgram, PlannedTest, read_plan
+from runners.agent.packages.archive import MAX_ENTRIES
+from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT, REPORT_NAME, Plan, PlannedProgram, PlannedTest, read_plan
+from runners.agent.packages.icpc.generating_script import ListedTest, read_script
 from runners.agent.sandbox.memfd import Blob, holding
 
 Store = Callable[[str, Blob], None]
@@ -19,6 +24,46 @@ WRITTEN = "assize-written"
 """The working directory of a generator that writes files."""
 
 INTERACTOR_INPUT, INTERACTOR_OUTPUT = "assize-input", "assize-output"
+CHECKED_INPUT = "assize-input"
+MAX_SCRIPT_BYTES = 4 << 20
+
+
+@dataclass(frozen=True, slots=True)
+class Input:
+    """A test's input, which the receiver closes. `answer` is set if the generator wrote that too."""
+
+    test: PlannedTest
+    content: Blob
+    is_new: bool = True
+    answer: Blob | None = None
+
+
+@dataclass(slots=True)
+class Report:
+    """What the server must know beside the files."""
+
+    plan: Plan
+    found: list[dict[str, Any]] = field(default_factory=list)
+    warnings: dict[str, str] = field(default_factory=dict)
+    """The first failure of each check, by its program."""
+
+    def add_test(self, name: str, labels: list[str], command: list[str]) -> PlannedTest | None:
+        """Give a test that was found the next number. Return None if no folder takes it."""
+        folders = [folder for folder in self.plan.open_folders if _matches(labels, folder.patterns)]
+        if not folders:
+            return None
+        if len(self.found) >= MAX_ENTRIES // 2:
+            raise Unjudgeable(f"There are more than the limit of {MAX_ENTRIES // 2:,} tests.")
+        number = max((test.number for test in self.plan.tests), default=0) + len(self.found) + 1
+        places = [folder.placeholder for folder in folders]
+        self.found.append({"number": number, "name": name, "folders": places})
+        checks = dict.fromkeys(tuple(check) for folder in folders for check in folder.checks)
+        answers = places if self.plan.solution else []
+        return PlannedTest(number, "", places, answers, command, "", [list(check) for check in checks])
+
+
+def _matches(labels: list[str], patterns: list[str]) -> bool:
+    return any(fnmatchcase(label, pattern) for label in labels for pattern in patterns)
 
 
 def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], None] = lambda: None) -> None:
@@ -27,36 +72,94 @@ def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], N
     Raises Unjudgeable for a fault of the package, InfrastructureFailure, Interrupted.
     """
     plan = read_plan(root)
-    trial.progress(0, len(plan.tests))
+    report = Report(plan)
+    trial.progress(0, max(len(plan.tests), 1))
     with contextlib.ExitStack() as stack:
         programs = Programs(root, plan, trial, stack, pause)
-        inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs)))
-        for done, (test, given) in enumerate(inputs, start=1):
-            with holding(given):
-                if test.command:
-                    _validate(test, given, plan, programs)
-                    store(test.input_name, given)
-                if test.answers:
-                    with contextlib.closing(_answer(test, given, plan, programs)) as answer:
-                        store(test.answer_name, answer)
-            trial.progress(done, len(plan.tests))
+        inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs, report)))
+        for done, one in enumerate(inputs, start=1):
+            with holding(one.content):
+                _complete(one, plan, programs, report, store)
+            trial.progress(done, len(plan.tests) + len(report.found))
+    if plan.open_folders or report.warnings:
+        told = Blob.of(json.dumps({"found": report.found, "warnings": list(report.warnings.values())}).encode())
+        with holding(told):
+            store(REPORT_NAME, told)
 
 
-def _inputs(root: Path, plan: Plan, programs: Programs) -> Generator[tuple[PlannedTest, Blob], None, None]:
-    """Yield each test with its input, which the caller closes. A generator that writes several tests runs once."""
+def _complete(one: Input, plan: Plan, programs: Programs, report: Report, store: Store) -> None:
+    test = one.test
+    if one.is_new:
+        _validate(test, one.content, plan, programs)
+        _check(test, one.content, plan, programs, report)
+        store(test.input_name, one.content)
+    if one.answer:
+        store(test.answer_name, one.answer)
+    elif test.answers:
+        with contextlib.closing(_answer(test, one.content, plan, programs)) as answer:
+            store(test.answer_name, answer)
+
+
+def _inputs(root: Path, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
+    """Yield each test with its input. A generator that writes several tests runs once."""
     from_files: dict[tuple[str, ...], list[PlannedTest]] = {}
     for test in plan.tests:
         if not test.command:
-            yield test, Blob.of_file(root / test.inputs[0])
+            yield Input(test, Blob.of_file(root / test.inputs[0]), is_new=False)
         elif test.from_file:
             from_files.setdefault(tuple(test.command), []).append(test)
         else:
-            yield test, _printed(test, plan, programs)
+            yield Input(test, _printed(test, plan, programs))
     for (generator, *arguments), tests in from_files.items():
         command = programs.command_in(WRITTEN, plan.generators[generator], *arguments)
         with contextlib.closing(programs.run(command, name=_generator_name(tests[0]))) as outcome:
             for test in tests:
-                yield test, _cleaned(_written(test, outcome.kept), plan)
+                yield Input(test, _cleaned(_written(test, outcome.kept), plan))
+    for writer in plan.writers:
+        yield from _inputs_of_writer(writer, plan, programs, report)
+    if plan.lister:
+        yield from _listed_inputs(root, plan, programs, report)
+
+
+def _inputs_of_writer(writer: str, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
+    command = programs.command_in(WRITTEN, plan.generators[writer])
+    with contextlib.closing(programs.run(command, name=f"The generator {writer}")) as outcome:
+        files = {name.removeprefix(f"{WRITTEN}/"): blob for name, blob in outcome.kept.items()}
+        names = [name for name in files if name.endswith(".in") and "/" not in name]
+        if not names:
+            report.warnings[writer] = f"The generator {writer} wrote no file that ends with .in."
+        tests = {name: report.add_test(name.removesuffix(".in"), [name], [writer]) for name in names}
+        for name, test in tests.items():
+            if test:
+                yield Input(test, _cleaned(files[name], plan), answer=files.get(f"{name.removesuffix('.in')}.diff"))
+
+
+def _listed_inputs(root: Path, plan: Plan, programs: Programs, report: Report) -> Generator[Input, None, None]:
+    lister = plan.generators[plan.lister]
+    with contextlib.closing(programs.run(programs.command(lister), name=plan.lister)) as outcome:
+        if outcome.stdout.size > MAX_SCRIPT_BYTES:
+            raise Unjudgeable(f"{plan.lister} printed more than {MAX_SCRIPT_BYTES >> 20} MB.")
+        script = outcome.stdout.read().decode(errors="replace")
+    try:
+        listed = read_script(script)
+    except ValueError as error:
+        raise Unjudgeable(f"{plan.lister} did not print a list of tests. {error}") from error
+    tests = [(one, report.add_test(one.name, one.subtasks, one.command)) for one in listed]
+    for one, test in tests:
+        if test and one.copied_file:
+            yield Input(test, _copied(one, root / lister.folder, plan))
+        elif test and test.command[0] in plan.generators:
+            yield Input(test, _printed(test, plan, programs))
+        elif test:
+            raise Unjudgeable(f"{_generator_name(test)} is missing, or is in a language that runners lack.")
+
+
+def _copied(test: ListedTest, folder: Path, plan: Plan) -> Blob:
+    path = folder / test.copied_file
+    if "\0" in test.copied_file or not (path.resolve().is_relative_to(folder.resolve()) and path.is_file()):
+        raise Unjudgeable(f"Test {test.name:.100}: the file {test.copied_file:.200} is missing.")
+    with contextlib.closing(Blob.of_file(path)) as content:
+        return _cleaned(content, plan)
 
 
 def _printed(test: PlannedTest, plan: Plan, programs: Programs) -> Blob:
@@ -86,11 +189,11 @@ def _name(test: PlannedTest, role: str, program: PlannedProgram) -> str:
 
 
 def _cleaned(given: Blob, plan: Plan) -> Blob:
-    """Return a generated input as Polygon would store it."""
+    """Return a generated input as its own system would store it."""
     text = _with_unix_line_ends(given.read())
     if plan.tidies_inputs:
         text = _tidied(text)
-    return Blob.of(text)
+    return Blob.of(plan.header.encode() + text + plan.footer.encode())
 
 
 def _with_unix_line_ends(content: bytes) -> bytes:
@@ -117,6 +220,20 @@ def _validate(test: PlannedTest, given: Blob, plan: Plan, programs: Programs) ->
     for validator in plan.validators:
         command = replace(programs.command(validator, *arguments), stdin=given)
         programs.run(command, name=_name(test, "validator", validator)).close()
+
+
+def _check(test: PlannedTest, given: Blob, plan: Plan, programs: Programs, report: Report) -> None:
+    """Juries often leave a validator behind their tests, and their tools go on after its complaint. So it only gives a warning."""
+    for name, *words in test.checks:
+        if name in report.warnings:
+            continue
+        arguments = [CHECKED_INPUT if word == INPUT_ARGUMENT else word for word in words]
+        try:
+            command = programs.command(plan.generators[name], *arguments)
+            command = replace(command, stdin=given, data={CHECKED_INPUT: given})
+            programs.run(command, name=f"{_generator_name(test)} made an input on which {name}").close()
+        except Unjudgeable as fault:
+            report.warnings[name] = str(fault)
 
 
 def _answer(test: PlannedTest, given: Blob, plan: Plan, programs: Programs) -> Blob:

@@ -24,6 +24,9 @@ CLASSES = {
 }
 """The format knows four verdicts of a test."""
 
+CHECKER_TRIAL = "checkerTrial"
+"""In a job's promise, it asks to try the package's checker in place of the source. In the report's props, it has the findings."""
+
 ROUNDING = 1e-6
 """How far two scores may be apart that are the same."""
 

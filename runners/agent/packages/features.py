@@ -20,7 +20,10 @@ YAML_AS_WRITTEN = "yaml-as-written"
 LIMIT_FACTORS = "limit-factors"
 """`assize.yaml` can give tests and languages their own limits."""
 
-FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, LIMIT_FACTORS, YAML_AS_WRITTEN})
+RECIPES = "recipes"
+"""A plan for generating can have checks, programs with their own folders, and tests that only a run can name."""
+
+FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN})
 """The features of this runner."""
 
 TESTS_TO_GENERATE = "tests-to-generate"

@@ -5,6 +5,7 @@ from dataclasses import fields
 from typing import Any, Protocol
 
 from runners.agent.judging.base import Trial
+from runners.agent.judging.checker_trial import Findings
 from runners.agent.judging.judgement import Judgement, Submission
 from runners.agent.packages import icpc, output_only, standard_io
 from runners.agent.packages.icpc.judge import Judge as IcpcJudge
@@ -20,6 +21,9 @@ class Judging(Protocol):
 
     def prepare(self, package: Any) -> None:
         """Build the jury's programs, which are kept for all submissions. Raises as `judge` does."""
+
+    def try_checker(self, package: Any, over: Mapping[str, Any], /) -> Findings:
+        """Give the package's checker the answers themselves, and garbled ones. Raises as `judge` does if it cannot be built."""
 
 
 JUDGES: Mapping[str, Callable[..., Judging]] = {standard_io.TYPE: StandardJudge, output_only.TYPE: AnswersJudge, icpc.TYPE: IcpcJudge}

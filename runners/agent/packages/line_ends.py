@@ -1,4 +1,4 @@
-"""Warnings about tests that were saved on Windows. Programs get the tests' bytes unchanged, and may fail on these."""
+"""Warnings about tests that were saved on Windows or copied from a web page. Programs get their bytes unchanged, and may fail on them."""
 
 import re
 from collections.abc import Iterator
@@ -7,24 +7,51 @@ from pathlib import Path
 from runners.agent.packages.validation import first_names
 
 TESTS = ("tests/*", "data/sample/**/*", "data/secret/**/*")
-SIGNS = {"Windows line ends (CR LF)": re.compile(rb"\r\n"), "a byte order mark": re.compile(rb"\A(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)")}
 END_BYTES = 1 << 16
+MARKS = (b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff")
+UNMARKED_UTF_16 = re.compile(rb"(?:[\t-~]\0){2,8}(?:\Z|[\t-~]\0)|(?:\0[\t-~]){2,8}(?:\Z|\0[\t-~])")
+LOOKALIKES = {
+    "a no-break space or another special space": re.compile("[\u00a0\u2000-\u200a\u202f\u3000]"),
+    "an invisible character": re.compile("[\u00ad\u200b-\u200f\u2028-\u202e\u2060\ufeff]"),
+    "a minus sign that is not the keyboard's": re.compile(r"\u2212|(?<!\w)[\u2010-\u2013][0-9]"),
+    "letters that are not in UTF-8": re.compile("[\udc80-\udcff]"),
+}
+CUT_BYTES = 3
+"""So many can be a part of a character, where only a part of a file is read."""
 
 
 def saved_on_windows(root: Path) -> Iterator[str]:
     """Yield a note for each sign that tests of the package at `root` show, with their names."""
     found: dict[str, list[str]] = {}
     for path in sorted(path for pattern in TESTS for path in root.glob(pattern)):
-        text = _both_ends(path) if path.suffix in {".in", ".ans", ".out"} and path.is_file() else b""
-        for sign, pattern in SIGNS.items():
-            if pattern.search(text):
+        if path.suffix in {".in", ".ans", ".out"} and path.is_file():
+            for sign in _signs_in(*_both_ends(path)):
                 found.setdefault(sign, []).append(str(path.relative_to(root)))
     for sign, names in found.items():
         yield f"warning: right programs may fail on tests with {sign}: {first_names(names)}"
 
 
-def _both_ends(path: Path) -> bytes:
+def _signs_in(head: bytes, tail: bytes) -> Iterator[str]:
+    if b"\r\n" in head or b"\r\n" in tail:
+        yield "Windows line ends (CR LF)"
+    if head.startswith(MARKS):
+        yield "a byte order mark"
+    elif UNMARKED_UTF_16.match(head):
+        yield "two bytes for each character (UTF-16)"
+    if b"\0" in head:
+        return  # It is binary.
+    if (head + tail)[-CUT_BYTES:].rstrip().endswith(b"\x1a"):
+        yield "a Ctrl-Z at the end"
+    if head.isascii() and tail.isascii():
+        return
+    text = head.decode("utf-8-sig", "surrogateescape")
+    if tail:
+        text = f"{text[:-CUT_BYTES]}\n{tail.decode('utf-8', 'surrogateescape')[CUT_BYTES:]}"
+    yield from (sign for sign, pattern in LOOKALIKES.items() if pattern.search(text))
+
+
+def _both_ends(path: Path) -> tuple[bytes, bytes]:
     with path.open("rb") as file:
         head = file.read(END_BYTES)
         file.seek(max(path.stat().st_size - END_BYTES, len(head)))
-        return head + file.read()
+        return head, file.read()

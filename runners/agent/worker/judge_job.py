@@ -22,11 +22,12 @@ from runners.agent.judging.details import compilation, details, log
 from runners.agent.judging.judgement import NO_FILE, Judged, Judgement, Progress, Submission
 from runners.agent.judging.languages import Toolchains
 from runners.agent.judging.places import Places
+from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages import icpc
 from runners.agent.packages.archive import OverLimit
 from runners.agent.packages.cache import Cache
 from runners.agent.packages.examples import thoroughly
-from runners.agent.packages.expected import Demand
+from runners.agent.packages.expected import CHECKER_TRIAL, Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
 from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
 from runners.agent.packages.judges import judge_for
@@ -87,7 +88,10 @@ class Workshop:
         trial = Trial(self.box, self.toolchains, self.bench, cancelled, before_test, places=self.places, on_test=on_test)
 
         def judge() -> Finished:
-            notes, judgement = self._judge(claim, fetch, trial)
+            promise = self._promise(claim, fetch)
+            if promise.get(CHECKER_TRIAL):
+                return self._try_checker(claim, fetch, trial)
+            notes, judgement = self._judge(claim, fetch, trial, promise)
             finished = judged(claim, judgement, notes, isolated=self.box.isolated)
             return replace(finished, attachments={**finished.attachments, **trial.evidence.attachments()})
 
@@ -171,19 +175,30 @@ class Workshop:
             others = {file.file_name: stack.enter_context(self._source(file, fetch)) for file in claim.beside}
             yield package, Submission(blob, source.file_name, language, others)
 
-    def _judge(self, claim: Claim, fetch: Fetch, trial: Trial) -> tuple[tuple[str, ...], Judgement]:
+    def _judge(self, claim: Claim, fetch: Fetch, trial: Trial, promise: Mapping[str, Any]) -> tuple[tuple[str, ...], Judgement]:
         with self._opened(claim.problem_type, claim, fetch) as (package, submission):
             config = claim.opaque("config")
             judgement = judge_for(claim.problem_type, trial).judge(package, config, submission)
-            if claim.promise and self._is_open(claim.promise, fetch, judgement):
+            # Tests that were not run can decide whether the jury's promise is kept.
+            if any(Demand.read(document).is_open(judgement) for document in promise.get("demands", ())):
                 trial.evidence.forget()
                 judgement = judge_for(claim.problem_type, trial).judge(package, thoroughly(claim.problem_type, config), submission)
             return package.notes, judgement
 
-    def _is_open(self, promise: File, fetch: Fetch, judgement: Judgement) -> bool:
-        """Return True if tests that were not run decide whether the jury's promise is kept."""
-        with self._source(promise, fetch) as said:
-            return any(Demand.read(document).is_open(judgement) for document in json.loads(said.read())["demands"])
+    def _promise(self, claim: Claim, fetch: Fetch) -> dict[str, Any]:
+        """Return what the jury expects of the job. It is empty for a participant's submission."""
+        if claim.promise is None:
+            return {}
+        with self._source(claim.promise, fetch) as said:
+            return dict(json.loads(said.read()))
+
+    def _try_checker(self, claim: Claim, fetch: Fetch, trial: Trial) -> Finished:
+        """The verdict is that of the jury's own answers."""
+        with self._opened(claim.problem_type, claim, fetch) as (package, _):
+            findings = judge_for(claim.problem_type, trial).try_checker(package, claim.opaque("config"))
+        verdict = Verdict.ACCEPTED if findings.tests and findings.accepts_answers else Verdict.WRONG_ANSWER
+        said = {"type": claim.problem_type, CHECKER_TRIAL: findings.document()}
+        return Finished(claim.job_id, claim.lease_token, {"verdict": str(verdict), "runnerVersion": VERSION, "props": said}, {})
 
     @contextlib.contextmanager
     def _package(self, kind: Kind, file: File, fetch: Fetch) -> Iterator[Readable]:

@@ -18,6 +18,7 @@ syzoj      none: files in its folder                    a percentage on stdout
 kattis     input answer feedback/, < output             exit code 42 or 43
 rime       --infile --difffile --outfile                exit code 0
 
+A program that crashes or says FAIL gives no verdict, unless its own system takes that for a rejection.
 If there are both, the checker judges the interactor's output: its file, or for cms its stdout.
 """
 
@@ -169,12 +170,27 @@ class Validation:
         if self.protocol == "cms" and done.stderr.startswith(b"Judge Failure"):
             raise ValueError(f"the {role} failed")
         crashed = done.args[0] == "python3" and b"Traceback (most recent call last):\n  File" in done.stderr
-        if done.returncode < 0 or (done.returncode and (crashed or self.protocol == "cms")):
-            raise ValueError(f"the {role} crashed with {done.returncode}")
-        share = self.result(done)
+        try:
+            if done.returncode < 0 or (done.returncode and (crashed or self.protocol == "cms")):
+                raise ValueError(f"the {role} crashed with {done.returncode}")
+            share = self.result(done)
+        except ValueError as failure:
+            if not self.rejects_at_home(done):
+                raise
+            self.tell(str(failure).encode())
+            return 0
         if not 0 <= share <= 1 + 1e-6:
             raise ValueError(f"the {role} gave {share:g} times the test's points")
         return min(share, 1)
+
+    def rejects_at_home(self, done: subprocess.CompletedProcess[bytes]) -> bool:
+        """Return True if the original system takes this failure for a rejection, so that a jury can reject by `assert`."""
+        if self.settings["rejects_by_failing"] or self.protocol in {"hustoj", "qduoj", "uoj"}:
+            return True
+        if self.protocol == "hydro":
+            return bool(done.stderr.strip())
+        # A Python program that fails ends with 1, and these two look only at the exit code.
+        return self.protocol in {"rime", "sinol"} and done.returncode == 1
 
     def result(self, done: subprocess.CompletedProcess[bytes]) -> float:
         code = done.returncode

@@ -5,7 +5,7 @@ Such a package declares the feature `TESTS_TO_GENERATE` and has placeholders in 
 
 import json
 import re
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import Any
 
@@ -22,8 +22,17 @@ PART_PREFIX = "tests-"
 """The job's result is one ZIP, cut into the attachments `tests-1`, `tests-2` and so on."""
 
 FOLDER = "generators"
+TEST_PLACES = ("data/", "attachments/", "submissions/")
+"""An output-only problem also offers its inputs to teams, and has its answers as a submission."""
+
 PLAN_NAME = "assize-plan.json"
 PLAN_FILE = f"{FOLDER}/{PLAN_NAME}"
+REPORT_NAME = "report.json"
+"""In the runner's ZIP, if there is something to tell: its `warnings`, and the `found` tests with their `number`, `name` and `folders`."""
+
+INPUT_ARGUMENT = "{input}"
+"""In a check's command, it stands for the name of the input's file."""
+
 MAX_PLAN_BYTES = 16 << 20
 PLAIN_NAME = re.compile(r"(?:\w[\w.-]{0,99})?", re.ASCII)
 """Of a file that a program reads or writes. It is empty if there is none."""
@@ -36,6 +45,8 @@ class PlannedProgram:
     source: str
     languages: list[str]
     graders: list[str]
+    folder: str = ""
+    """The files below this folder lie in its working directory."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,6 +65,9 @@ class PlannedTest:
     from_file: str
     """The file that the generator writes. Empty if it prints the input."""
 
+    checks: list[list[str]] = field(default_factory=list)
+    """Commands that read the generated input. One that fails gives a warning."""
+
     @property
     def input_name(self) -> str:
         """Return the input's name in the runner's ZIP."""
@@ -66,11 +80,24 @@ class PlannedTest:
 
 
 @dataclass(frozen=True, slots=True)
+class OpenFolder:
+    """A folder for tests that only a run can name. It gets those whose file or subtask matches one of its `patterns`."""
+
+    placeholder: str
+    """The input that the folder has until then."""
+
+    patterns: list[str]
+    checks: list[list[str]]
+
+
+@dataclass(frozen=True, slots=True)
 class Plan:
-    """The programs, and the tests that they must complete."""
+    """The programs, and the tests that they must complete. Checks, open folders and all after them need the feature `RECIPES`."""
 
     tests: list[PlannedTest]
     generators: dict[str, PlannedProgram]
+    """All programs that a command can name."""
+
     validators: list[PlannedProgram]
     solution: PlannedProgram | None
     interactor: PlannedProgram | None
@@ -83,6 +110,17 @@ class Plan:
 
     tidies_inputs: bool = False
     """True if needless white space is removed from generated inputs."""
+
+    open_folders: list[OpenFolder] = field(default_factory=list)
+    writers: list[str] = field(default_factory=list)
+    """Generators that write any number of files `NAME.in`, and perhaps answers `NAME.diff`."""
+
+    lister: str = ""
+    """A program that prints a list of tests. See `generating_script.py`."""
+
+    header: str = ""
+    footer: str = ""
+    """The texts before and after each generated input."""
 
     @property
     def places(self) -> dict[str, list[str]]:
@@ -120,11 +158,22 @@ def _plan(document: Any) -> Plan:
         input_file=_plain_name(document["input_file"]),
         output_file=_plain_name(document["output_file"]),
         tidies_inputs=bool(document["tidies_inputs"]),
+        open_folders=[_open_folder(folder) for folder in document.get("open_folders", [])],
+        writers=_texts(document.get("writers", [])),
+        lister=str(document.get("lister", "")),
+        header=str(document.get("header", "")),
+        footer=str(document.get("footer", "")),
     )
 
 
+def _open_folder(document: Any) -> OpenFolder:
+    checks = [_texts(check) for check in document["checks"]]
+    return OpenFolder(str(document["placeholder"]), _texts(document["patterns"]), checks)
+
+
 def _program(document: Any) -> PlannedProgram:
-    return PlannedProgram(str(document["source"]), _texts(document["languages"]), _texts(document["graders"]))
+    folder = str(document.get("folder", ""))
+    return PlannedProgram(str(document["source"]), _texts(document["languages"]), _texts(document["graders"]), folder)
 
 
 def _test(document: Any) -> PlannedTest:
@@ -135,6 +184,7 @@ def _test(document: Any) -> PlannedTest:
         answers=_texts(document["answers"]),
         command=_texts(document["command"]),
         from_file=_plain_name(document["from_file"]),
+        checks=[_texts(check) for check in document.get("checks", [])],
     )
 
 
@@ -149,7 +199,7 @@ def _plain_name(name: str) -> str:
 
 
 def _check(plan: Plan, root: Path) -> None:
-    """A director can drop a package with any plan. The server writes to its tests' paths, so each must be a file in `data/`."""
+    """A director can drop a package with any plan. The server writes to its tests' paths, so each must be a file where tests lie."""
     if len({test.number for test in plan.tests}) < len(plan.tests):
         raise ValueError("two tests have the same number")
     for test in plan.tests:
@@ -159,13 +209,25 @@ def _check(plan: Plan, root: Path) -> None:
             raise ValueError(f"test {test.number} has no generator")
         if test.answers and plan.solution is None:
             raise ValueError("there is no solution to compute the answers")
-        _check_files([*test.inputs, *test.answers], root, below="data")
+        _check_files([*test.inputs, *test.answers], root, below=TEST_PLACES)
+    _check_files([folder.placeholder for folder in plan.open_folders], root, below=("data/",))
+    _check_programs(plan, root)
+
+
+def _check_programs(plan: Plan, root: Path) -> None:
+    checks = [check for test in plan.tests for check in test.checks]
+    checks += [check for folder in plan.open_folders for check in folder.checks]
+    for name in filter(None, [plan.lister, *plan.writers, *(check[0] for check in checks)]):
+        if name not in plan.generators:
+            raise ValueError(f"there is no program {name!r}")
     for program in filter(None, [*plan.generators.values(), *plan.validators, plan.solution, plan.interactor]):
-        _check_files([program.source, *program.graders], root, below=FOLDER)
-    _check_files(plan.resources, root, below=FOLDER)
+        _check_files([program.source, *program.graders], root, below=(f"{FOLDER}/",))
+        if program.folder and (name_fault(program.folder) or not program.folder.startswith(f"{FOLDER}/")):
+            raise ValueError(f"{program.folder!r} is not a folder in {FOLDER}/")
+    _check_files(plan.resources, root, below=(f"{FOLDER}/",))
 
 
-def _check_files(names: list[str], root: Path, *, below: str) -> None:
+def _check_files(names: list[str], root: Path, *, below: tuple[str, ...]) -> None:
     for name in names:
-        if name_fault(name) or not name.startswith(f"{below}/") or not (root / name).is_file():
-            raise ValueError(f"{name!r} is not a file in {below}/")
+        if name_fault(name) or not name.startswith(below) or not (root / name).is_file():
+            raise ValueError(f"{name!r} is not a file in {below[0]}")

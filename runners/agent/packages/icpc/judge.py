@@ -11,6 +11,7 @@ from typing import Any
 
 from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
+from runners.agent.judging.checker_trial import Findings, try_checker
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.file_names import demanded_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
@@ -73,6 +74,13 @@ class Judge(Trial):
         with contextlib.ExitStack() as stack:
             for one in (*package.validators, package.static_validator, package.grader):
                 self._made(one, stack)
+
+    def try_checker(self, package: Package, over: Mapping[str, Any]) -> Findings:
+        """Raises InfrastructureFailure if the validators cannot be built."""
+        with contextlib.ExitStack() as stack:
+            bout = self._bout(package, package.configured(over).limits, stack)
+            is_usable = package.validators and not package.metadata.interactive and not package.metadata.multi_pass
+            return try_checker(package.cases if is_usable else (), bout.gives_all)
 
     def _answers_judged(self, package: Package, over: Mapping[str, Any], submission: Submission) -> Judgement:
         """Judge answers that were sent instead of a program."""

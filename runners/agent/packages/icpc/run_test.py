@@ -78,6 +78,16 @@ class Bout:
             return self._looked_over(case)
         return self._answered(case, self.answers) if self.answers else self._played(case)
 
+    def gives_all(self, case: Case, output: Blob) -> bool:
+        """Return True if the validators give an output all points of a test. Raises InfrastructureFailure if they fail."""
+        turn, answer = Pass(open_input(case), {}), open_answer(case)
+        with contextlib.closing(turn), holding(answer):
+            for blob in self._output_judged(case, turn, output, answer).values():
+                blob.close()
+        # Points that a validator writes have no upper bound here, so only a share can show that some are missing.
+        word = turn.word
+        return turn.bad is None and not (word and (word.points == 0 or (word.part is not None and word.part < 1)))
+
     def _looked_over(self, case: Case) -> Judged:
         """Let the static validator read the sources, which lie in its working directory."""
         if not (self.static and self.program and self.source):

@@ -3,10 +3,12 @@
 import contextlib
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from typing import Any
 
 from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial
+from runners.agent.judging.checker_trial import Findings, gives_all, try_checker
 from runners.agent.judging.compare import compare_tokens
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
@@ -44,6 +46,14 @@ class Judge(Trial):
         """Build the checker, if there is one."""
         if checker := jury_program(self, package, package.config.checker):
             checker.close()
+
+    def try_checker(self, package: Package, _over: Mapping[str, Any]) -> Findings:
+        """Raises InfrastructureFailure if the checker cannot be built."""
+        checker = jury_program(self, package, package.config.checker)
+        if checker is None:
+            return Findings()
+        with contextlib.closing(checker):
+            return try_checker(package.tests, partial(gives_all, self, checker))
 
     def _tests(self, package: Package, config: Config, answers: Answers) -> tuple[Judged, ...]:
         """All of them: nothing is saved by skipping, and a participant may want to know of each."""

@@ -5,12 +5,14 @@ from __future__ import annotations
 import contextlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import InfrastructureFailure, Interrupted
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.blame import LEFT, Bad, interactor_first, misbehaved
+from runners.agent.judging.checker_trial import Findings, gives_all, try_checker
 from runners.agent.judging.checkers import SPOKEN_CHARACTERS, Word, files_left_by, was_wronged, word_of
 from runners.agent.judging.compare import compare_tokens
 from runners.agent.judging.compilation import Built, Program
@@ -85,6 +87,14 @@ class Judge(Trial):
         with contextlib.ExitStack() as stack:
             for jury in (package.config.checker, package.config.interactor):
                 self._made(package, jury, stack)
+
+    def try_checker(self, package: Package, _over: Mapping[str, Any]) -> Findings:
+        """Raises InfrastructureFailure if the checker cannot be built."""
+        with contextlib.ExitStack() as stack:
+            checker = self._made(package, package.config.checker, stack)
+            if checker is None or package.config.interactor:
+                return Findings()
+            return try_checker(package.tests, partial(gives_all, self, checker))
 
     def _made(self, package: Package, jury: Jury | None, stack: contextlib.ExitStack) -> Program | None:
         program = jury_program(self, package, jury)

@@ -1,0 +1,183 @@
+"""The one account of what a problem's folder has and its package lacks. It knows no format.
+
+Each file and each key of the settings is used, is known to be harmless, or gets a warning. So a format that is read
+incompletely, or a folder that only looks like its format, cannot change verdicts in silence.
+"""
+
+import hashlib
+import re
+from collections import defaultdict
+from enum import Enum
+from pathlib import Path
+
+from contests.importing.formats import pairs
+from contests.importing.formats.programs import HEADERS, family_of
+from contests.importing.formats.source import Source, files_below, listed, natural
+from runners.agent.packages.harmless_keys import HARMLESS_KEY
+
+JURY_WORD = re.compile(
+    r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"
+    r"|(?<![a-z])(?:judger?|manager|stub|implementer|evaluator)s?(?![a-z])",
+    re.IGNORECASE,
+)
+"""In the name of a program that could take part in judging, or of its folder."""
+
+PREPARING_WORD = re.compile(
+    r"(?<![a-z])(?:(?:in|out|test|data|case)?gen(?:er[a-z]*|s)?|(?:input[-_]?)?val(?:id[a-z]*)?|verif[a-z]*|vis(?:uali[sz]er)?s?"
+    r"|make[a-z]*|mk[a-z]*|build|doall|wipe|stress|plot|testlib|templates?|skeleton|starter|constraints|limiti?)(?![a-z])|inwer|ingen",
+    re.IGNORECASE,
+)
+"""In the name of a file that makes, validates or shows tests, or of its folder. The tests themselves say all that it could."""
+
+TEXT_FOLDER = re.compile(
+    r"(?:problem_)?statements?(?:-sections)?|testo|description|docs?|editorials?|tutorials?|images?|img|pictures?|figures?|assets",
+    re.IGNORECASE,
+)
+"""Its programs draw pictures, and its tests are printed in the statement."""
+
+OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
+BINARIES = frozenset({".exe", ".dll", ".jar", ".so"})
+HARMLESS_ENDINGS = """
+    pdf md tex html htm doc docx odt rtf rst typ ppt pptx css sty cls bib ftl
+    png jpg jpeg gif svg webp bmp eps asy ipe mp dot drawio ttf otf woff woff2
+    log aux toc bak swp tmp orig o pyc class iml cbp sln vcxproj desc hint
+"""
+"""Of documents, pictures, and what editors and compilers leave."""
+
+HARMLESS_NAME = re.compile(
+    r"(?:read[-_]?me|licen[sc]e|copying|authors|todo|notes?|changelog|tags|makefile|cmakelists|requirements|editorial|analysis|statement)"
+    rf"(?:[-_.].*)?|pom\.xml|.*~|.*\.(?:{'|'.join(HARMLESS_ENDINGS.split())})",
+    re.IGNORECASE,
+)
+
+
+class Kind(Enum):
+    """What an unused file could be. The value begins its warning."""
+
+    JURY_PROGRAM = "These look like checkers or graders, but the format does not use them"
+    RIVAL_ANSWER = "These could be the right answers, and differ from those that are used"
+    TEST = "These look like tests, but the format does not use them"
+    PROGRAM = "These programs are not used. Check that judging does not need them"
+    UNKNOWN = "These files are not used, and their names do not say what they are for"
+    HARMLESS = ""
+
+
+def is_program(path: Path) -> bool:
+    return bool(family_of(path)) or path.suffix.lower() in OTHER_SOURCES
+
+
+def is_like_jury_program(name: Path) -> bool:
+    """Return True if a file's name, or that of its folder, is one for a checker or a grader. `name` is below the problem."""
+    if name.suffix and not is_program(name) and name.suffix.lower() not in BINARIES:
+        return False
+    if name.name == "testlib.h" or HARMLESS_NAME.fullmatch(name.name):
+        return False
+    if JURY_WORD.search(name.stem):
+        return True
+    return any(map(JURY_WORD.search, name.parts[:-1])) and not PREPARING_WORD.search(name.stem)
+
+
+def is_for_preparing(name: Path) -> bool:
+    """Return True for a file that only helps to make the tests or the statement. `name` is below the problem."""
+    return bool(PREPARING_WORD.search(str(name.with_suffix("")))) or any(map(TEXT_FOLDER.fullmatch, name.parts[:-1]))
+
+
+def account_for_rest(source: Source) -> None:
+    """Add the warnings and the notes. Call this after the package is written, when `source.used` is complete."""
+    _account_for_keys(source)
+    files = files_below(source.root)
+    unused = [path for path in files if (path not in source.used or path in source.carried) and not path.is_symlink()]
+    if source.root != source.scratch:
+        unused = [path for path in unused if not path.is_relative_to(source.scratch)]
+    if not unused:
+        return
+    by_kind = _by_kind(unused, source)
+    for kind in Kind:
+        if by_kind[kind] and kind is not Kind.HARMLESS:
+            source.notes.append(f"warning: {kind.value}: {listed([source.name(path) for path in by_kind[kind]])}.")
+    if names := _folded([path for path in by_kind[Kind.HARMLESS] if path not in source.used], files, source):
+        source.notes.append(f"Not used: {listed(names, 50)}.")
+
+
+def _account_for_keys(source: Source) -> None:
+    for name, keys in source.ignored.items():
+        harmless = sorted(filter(HARMLESS_KEY.fullmatch, keys))
+        if others := sorted(keys.difference(harmless)):
+            source.notes.append(f"warning: These settings of {name} could matter for judging, but have no effect here: {listed(others)}.")
+        if harmless:
+            source.notes.append(f"These settings of {name} have no effect here: {listed(harmless)}.")
+
+
+def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]]:
+    rivals = {rival: answer for answer, rival in pairs.rival_answers(source.tests_taken, unused, source.root)}
+    found = pairs.pairs_among([path for path in unused if path not in rivals], source.root)
+    inputs, answers = {given for given, _ in found}, {answer for _, answer in found}
+    sources = {path.with_suffix("") for path in (*source.used, *unused) if is_program(path)}
+    warnings = [note for note in source.notes if note.startswith("warning: ")]
+    warned = {word.rstrip(",.") for note in warnings for word in note.split()}
+    originals = _Originals(source)
+    by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)
+    for path in sorted(unused, key=lambda path: natural(str(path))):
+        name = path.relative_to(source.root)
+        is_built = not is_program(path) and (not path.suffix or path.suffix.lower() in BINARIES) and path.with_suffix("") in sources
+        if str(name) in warned or path in answers:
+            continue
+        if path in rivals:
+            by_kind[Kind.HARMLESS if pairs.say_the_same(path, rivals[path]) else Kind.RIVAL_ANSWER].append(path)
+            continue
+        if is_built or path in source.explained:
+            kind = Kind.HARMLESS
+        elif is_like_jury_program(name):
+            kind = Kind.JURY_PROGRAM
+        elif path in source.carried or path in source.spare or HARMLESS_NAME.fullmatch(path.name):
+            kind = Kind.HARMLESS
+        else:
+            kind = _kind_by_name(name, is_input=path in inputs)
+        by_kind[Kind.HARMLESS if kind is Kind.HARMLESS or originals.has_copy(path) else kind].append(path)
+    return by_kind
+
+
+def _kind_by_name(name: Path, *, is_input: bool) -> Kind:
+    if is_input:
+        # Tests are often named after their generator, so only their folder counts.
+        is_helper = any(TEXT_FOLDER.fullmatch(part) for part in name.parts[:-1]) or name.parts[0] in {"gen", "generators"}
+        return Kind.HARMLESS if is_helper else Kind.TEST
+    if is_for_preparing(name):
+        return Kind.HARMLESS
+    return Kind.PROGRAM if is_program(name) else Kind.UNKNOWN
+
+
+class _Originals:
+    """The used files. Rime, for example, copies its handwritten tests to the built ones. A file is read only if its size fits."""
+
+    def __init__(self, source: Source) -> None:
+        self._unread: defaultdict[int, list[Path]] = defaultdict(list)
+        self._digests: set[bytes] = set()
+        # A grader that teams can download is not yet compiled with their programs.
+        for path in source.used - source.carried - {path for path in source.offered if is_program(path)}:
+            if path.is_file():
+                self._unread[path.stat().st_size].append(path)
+
+    def has_copy(self, path: Path) -> bool:
+        size = path.stat().st_size
+        if size not in self._unread:
+            return False
+        self._digests.update(map(_digest, self._unread[size]))
+        self._unread[size].clear()
+        return _digest(path) in self._digests
+
+
+def _digest(path: Path) -> bytes:
+    with path.open("rb") as file:
+        return hashlib.file_digest(file, "sha256").digest()
+
+
+def _folded(harmless: list[Path], files: list[Path], source: Source) -> list[str]:
+    """Return the names of files. A folder that has no used file is named once."""
+    with_used = {parent for path in files if path in source.used for parent in path.parents}
+    names = set()
+    for path in harmless:
+        inside = [above for above in reversed(path.parents) if above.is_relative_to(source.root) and above != source.root]
+        folder = next((above for above in inside if above not in with_used), None)
+        names.add(f"{source.name(folder)}/" if folder else source.name(path))
+    return sorted(names, key=natural)

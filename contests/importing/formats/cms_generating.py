@@ -1,0 +1,159 @@
+"""Read how a task of CMS lists its tests: in cmsMake's `gen/GEN`, or in task-maker's `gen/cases.gen`."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from contests.importing.formats.problem import Test
+from contests.importing.formats.programs import HEADERS, family_of
+from contests.importing.formats.recipes import Recipe
+from contests.importing.formats.source import Source, Unconvertible
+from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT
+from runners.agent.packages.icpc.generating_script import words_of_command
+
+GEN, CASES = "gen/GEN", "gen/cases.gen"
+DEFAULT = "default"
+
+
+@dataclass(slots=True)
+class Subtask:
+    points: str
+    name: str = ""
+    needs: list[str] = field(default_factory=list)
+    """The names of the subtasks whose tests it has too."""
+
+    tests: list[int] = field(default_factory=list)
+
+
+@dataclass(frozen=True, slots=True)
+class Line:
+    """One test: a file to copy, or a generator's arguments. The programs are named by their paths; None means the usual one."""
+
+    subtask: int
+    copied: str = ""
+    arguments: tuple[str, ...] = ()
+    generator: str | None = None
+    validator: str | None = None
+
+
+@dataclass(slots=True)
+class Listing:
+    subtasks: list[Subtask] = field(default_factory=list)
+    lines: list[Line] = field(default_factory=list)
+
+    def add(self, *, copied: str = "", arguments: Iterable[str] = (), generator: str | None = None, validator: str | None = None) -> None:
+        if self.subtasks:
+            self.subtasks[-1].tests.append(len(self.lines))
+        self.lines.append(Line(len(self.subtasks), copied, tuple(arguments), generator, validator))
+
+    def tests_of(self, subtask: Subtask) -> list[int]:
+        """Return the positions of a subtask's tests, with those of all subtasks that it depends on."""
+        by_name = {one.name: one for one in self.subtasks}
+        tests, seen, waiting = set(subtask.tests), set(), list(subtask.needs)
+        while waiting:
+            name = waiting.pop()
+            if name not in by_name:
+                raise Unconvertible(f"A subtask depends on {name:.50}, which is not the name of a subtask.")
+            if name not in seen:
+                seen.add(name)
+                tests.update(by_name[name].tests)
+                waiting += by_name[name].needs
+        return sorted(tests)
+
+
+def read_listing(source: Source, *, has_tests: bool) -> Listing:
+    """task-maker writes a GEN with the subtasks, but without the generators, when it builds the tests of a `cases.gen`."""
+    gen, cases = source.find(GEN), source.find(CASES)
+    if cases and not (gen and has_tests):
+        return _read_cases(source.text(cases))
+    return _read_gen(source.text(gen)) if gen else Listing()
+
+
+def _read_gen(text: str) -> Listing:
+    listing = Listing()
+    for line in text.splitlines():
+        arguments, _, comment = (part.strip() for part in line.partition("#"))
+        command, _, value = (part.strip() for part in comment.partition(":"))
+        if comment.startswith("ST:"):
+            listing.subtasks.append(Subtask(value))
+        elif arguments:
+            listing.add(arguments=arguments.split())
+        elif comment.startswith("COPY:"):
+            listing.add(copied=value)
+        elif command == "STNAME" and listing.subtasks:
+            listing.subtasks[-1].name = value
+        elif command == "STDEP" and listing.subtasks:
+            listing.subtasks[-1].needs += value.split()
+    return listing
+
+
+@dataclass(slots=True)
+class _Cases:
+    """The state while `cases.gen` is read: the programs that it has defined, and those that apply now. Both are by GEN and VAL."""
+
+    listing: Listing = field(default_factory=Listing)
+    defined: dict[tuple[str, str], str] = field(default_factory=dict)
+    chosen: dict[str, str] = field(default_factory=dict)
+
+    def add(self, generator: str, arguments: list[str]) -> None:
+        if generator != DEFAULT and ("GEN", generator) not in self.defined:
+            raise Unconvertible(f"{CASES} uses the generator {generator:.50}, which it does not define.")
+        validator = self.defined.get(("VAL", self.chosen.get("VAL", DEFAULT)))
+        self.listing.add(arguments=arguments, generator=self.defined.get(("GEN", generator)), validator=validator)
+
+    def follow(self, command: list[str]) -> None:
+        match command:
+            case ["GEN" | "VAL" as kind, name]:
+                self.chosen[kind] = name
+            case ["GEN" | "VAL" as kind, name, path, *_]:
+                self.defined[kind, name] = path
+            case ["SUBTASK", points, *words]:
+                self.listing.subtasks.append(Subtask(points, "".join(words)))
+                self.chosen.clear()
+            case ["STDEP", *names] if self.listing.subtasks:
+                self.listing.subtasks[-1].needs += names
+            case ["COPY", path]:
+                self.listing.add(copied=path)
+            case ["RUN", generator, *arguments]:
+                self.add(generator, arguments)
+            case ["CONSTRAINT", *_]:
+                pass  # They check the arguments, which the jury's own run has done.
+            case _:
+                raise Unconvertible(f"{CASES} has a command that Assize does not know: {' '.join(command):.100}")
+
+
+def _read_cases(text: str) -> Listing:
+    cases = _Cases()
+    for commented in text.splitlines():
+        line = commented.partition("#")[0].strip()
+        if line.startswith(":"):
+            cases.follow(words_of_command(line[1:]))
+        elif line:
+            cases.add(cases.chosen.get("GEN", DEFAULT), words_of_command(line))
+    return cases.listing
+
+
+def planned_tests(listing: Listing, recipe: Recipe) -> list[Test]:
+    """Return a test for each line."""
+    source = recipe.source
+    usual_generator, usual_validator = _named(source, "generator", "generatore"), _named(source, "validator", "valida")
+    tests = []
+    for line in listing.lines:
+        if line.copied:
+            tests.append(recipe.given(source.file(line.copied, recipe.advice)))
+            continue
+        generator = source.find(line.generator) if line.generator else usual_generator
+        if generator is None:
+            raise recipe.refusal(f"{line.generator or 'gen/generator'} is missing, or is a link that leads out of the dropped files")
+        validator = source.find(line.validator) if line.validator else usual_validator
+        # Both tools give the validator the input's file, and the subtask's number if there are subtasks.
+        subtask = [str(line.subtask)] if line.subtask else []
+        checks = recipe.check(validator, INPUT_ARGUMENT, *subtask)
+        tests.append(recipe.generated([recipe.generator(generator, name=source.name(generator)), *line.arguments], checks=checks))
+    return tests
+
+
+def _named(source: Source, *names: str) -> Path | None:
+    """Prefer a source in a known language to any other file of that name."""
+    paths = [path for name in names for path in source.files("gen", f"{name}.*") if path.suffix not in HEADERS and path.stem == name]
+    return min(paths, key=lambda path: not family_of(path), default=None)

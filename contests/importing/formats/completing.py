@@ -1,0 +1,97 @@
+"""Give a problem what its format has no place for, but its folder has: solutions to try, a statement and a title."""
+
+import re
+from dataclasses import replace
+from pathlib import Path
+
+from contests.importing.formats import plain
+from contests.importing.formats.account import JURY_WORD, is_for_preparing, is_like_jury_program
+from contests.importing.formats.includes import with_headers
+from contests.importing.formats.problem import Problem, Solution
+from contests.importing.formats.programs import COMPILERS, family_of
+from contests.importing.formats.recipes import is_python_2
+from contests.importing.formats.source import Source, listed
+from contests.importing.formats.statements import STATEMENT_WORD
+
+SOLUTION_WORD = re.compile(
+    r"sol|(?<![a-z])(?:main|std|model|ac|wa|tle|mle|accepted|correct|wrong|brute|bf|naive|slow|answers?|submissions?|code)(?![a-z])",
+    re.IGNORECASE,
+)
+MAX_GUESSED_SOLUTIONS = 20
+HEADING = re.compile(r"\s*# +([^\n#]{1,100}?)[ #]*(?:\n|\Z)")
+STATEMENT_FOLDERS = ("statement", "statements", "testo")
+GRADER_NAMES = frozenset({"grader", "stub"})
+
+
+def complete(problem: Problem, source: Source) -> None:
+    """Call this after the importer, and before the package is written."""
+    _add_solutions(problem, source)
+    if not problem.statements:
+        problem.statements = plain.guessed_statements(_documents(problem, source), source)
+    _take_title(problem, source)
+    offered = [name for name, path in problem.attachments.items() if path.stem in GRADER_NAMES and family_of(path)]
+    if offered and not problem.included:
+        source.notes.append(f"warning: Teams can download {listed(offered)}, but no grader is compiled with their programs.")
+
+
+def _add_solutions(problem: Problem, source: Source) -> None:
+    """Try every source whose name suggests a solution, and expect nothing of it."""
+    # A checker among the solutions must get its warning, and not a trial that proves nothing.
+    kept = [one for one in problem.solutions if one.expected != "other" or not _is_like_checker(one.path, source)]
+    taken = problem.files | source.used | source.explained | source.carried
+    names = {source.root.name.casefold()}
+    if isinstance(problem.name, str):
+        names.add(problem.name.casefold())
+    programs = [path for path in source.files_by_ending(family_of) if path not in taken]
+    guessed = [path for path in programs if _is_like_solution(path.relative_to(source.root), names)]
+    kept += [Solution(path, "other") for path in guessed[:MAX_GUESSED_SOLUTIONS]]
+    if guessed[MAX_GUESSED_SOLUTIONS:]:
+        source.spare.update(guessed[MAX_GUESSED_SOLUTIONS:])
+        source.notes.append(f"Only {MAX_GUESSED_SOLUTIONS} of the {len(guessed)} sources that look like solutions are tried.")
+    problem.solutions = [_runnable(solution, problem, source) for solution in kept if not _is_left_out(solution, source)]
+
+
+def _is_like_checker(path: Path, source: Source) -> bool:
+    is_original = not path.is_relative_to(source.scratch)
+    return is_original and bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
+
+
+def _is_like_solution(name: Path, problem_names: set[str]) -> bool:
+    if is_like_jury_program(name) or is_for_preparing(name):
+        return False
+    stem = name.stem.casefold()
+    return bool(SOLUTION_WORD.search(str(name.with_suffix("")))) or not problem_names.isdisjoint([stem, *plain.words_of(stem)])
+
+
+def _is_left_out(solution: Solution, source: Source) -> bool:
+    if solution.language or not is_python_2(solution.path):
+        return False
+    source.used.add(solution.path)
+    source.notes.append(f"The solution {solution.path.name} was left out: it is in Python 2.")
+    return True
+
+
+def _runnable(solution: Solution, problem: Problem, source: Source) -> Solution:
+    """A solution is judged as one file."""
+    family = family_of(solution.path)
+    if family not in COMPILERS or not solution.path.is_relative_to(source.root) or solution.path.is_relative_to(source.scratch):
+        return solution
+    return replace(solution, path=with_headers(solution.path, source, provided=problem.included.get(family, {})))
+
+
+def _documents(problem: Problem, source: Source) -> list[Path]:
+    """Return the unused files where a statement can lie. Deeper folders hold editorials under any name."""
+    files = [path for folder in (".", *STATEMENT_FOLDERS) for path in source.files(folder)]
+    taken = problem.files | source.used
+    return [path for path in files if path not in taken]
+
+
+def _take_title(problem: Problem, source: Source) -> None:
+    """A statement's first heading is a better title than the folder's name, unless it only says that this is a statement."""
+    texts = [text for name, text in problem.statements.items() if name.endswith(".md") and isinstance(text, str)]
+    heading = HEADING.match(texts[0]) if texts else None
+    if problem.name != source.root.name or heading is None:
+        return
+    title = heading[1]
+    if len(title.split()) > 2 or not STATEMENT_WORD.search(title) or re.search("[:.]", title):
+        problem.name = title

@@ -1,0 +1,36 @@
+"""The trial of a package's checker. It travels as one more submission of a verification, but is not one of the jury's solutions."""
+
+import json
+from typing import Any
+
+from judging.json_documents import read_object
+from judging.models import PromiseState
+from runners.agent.packages.expected import CHECKER_TRIAL
+
+NAME = "the checker itself"
+"""Of the item. The name of a solution has a slash."""
+
+EXPECTED = "rejects garbled answers"
+PROMISE = json.dumps({"unclear": "", "demands": [], CHECKER_TRIAL: True})
+LANGUAGE, SOURCE_NAME = "python3", "checker_trial.py"
+SOURCE = b"# This job asks a runner to try the package's checker. A runner that cannot do that judges this program.\nraise SystemExit(1)\n"
+
+ACCEPTS_GARBLED = "The checker accepts garbled answers. It may accept everything, or read its files in another order"
+
+
+def without_verdict(note: str) -> str:
+    return f"The checker could not be tried, and may not compile ({note})"
+
+
+def outcome(verdict: str, props: str) -> tuple[PromiseState, str, str]:
+    """Return the item's state, the verdict of the jury's own answers, and what is wrong."""
+    findings: Any = read_object(props).get(CHECKER_TRIAL)
+    if not isinstance(findings, dict):
+        return PromiseState.ENDED, "", "its runner cannot try a checker"
+    if not findings.get("tests"):
+        return PromiseState.ENDED, "", "no test has an answer that is small enough"
+    if findings.get("failure"):
+        return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {findings['failure']}"
+    if not findings.get("rejects_garbled"):
+        return PromiseState.BROKEN, verdict, ACCEPTS_GARBLED
+    return PromiseState.KEPT, verdict, ""

@@ -1,0 +1,163 @@
+"""A dropped problem is tried by itself, and is not ready while a warning is open. Contests take turns in the background."""
+
+import json
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from contests.importing.drops import turns
+from contests.importing.generating.building import build_version
+from contests.models import Assignment
+from contests.tasks import Queue, attempts
+from contests.tasks.library import app, result_of
+from judging import queue
+from judging.models import Job, Verification
+from judging.queue import Report
+from runners.agent import PRODUCT
+from runners.agent.packages.features import FEATURES, RECIPES
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.models import Runner
+from tests import factories
+from tests.support.dropping import archive, drop_from_page, problem, under
+from tests.support.foreign_problems import ADD, cms, polygon
+from tests.support.other_systems import hydro, sinol
+from tests.support.queue import report
+from tests.support.reading import attributes, texts, words
+from tests.support.tasks import run_tasks
+
+pytestmark = pytest.mark.django_db(transaction=True)
+PAGE = "/admin/contest/cup/problems/"
+TASK = cms() | {"statement/statement.pdf": None, "statement/statement.md": "Add."}
+
+
+@pytest.fixture
+def client():
+    return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+
+
+@pytest.fixture
+def contest():
+    return factories.ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+
+
+def dropped(client, contest, files):
+    drop_from_page(client, contest, {"sum.zip": archive({name: text for name, text in files.items() if text is not None})})
+    run_tasks()
+    queue.sweep()
+    return client.get(PAGE)
+
+
+def state(page):
+    [badge] = texts(page, "#problem-list tbody .az-badge")
+    return badge
+
+
+def warnings_on(page):
+    return " ".join(texts(page, ".az-urgent"))
+
+
+def judged(client, verdict, **props):
+    report(factories.claimed(factories.box(problem_types=("icpc@1",))), Report(verdict=verdict, props=json.dumps(props)))
+    queue.sweep()
+    return client.get(PAGE)
+
+
+def mark_as_checked(client, page):
+    form = "form[action$='/checked'] input"
+    fields = dict(zip(attributes(page, form, "name"), attributes(page, form, "value"), strict=True))
+    return client.post(f"{PAGE}checked", fields, follow=True)
+
+
+def test_a_problem_is_ready_only_after_its_warnings_were_checked(client, contest):
+    page = dropped(client, contest, TASK | {"lib/judge.py": ""})
+    assert state(page) == "1 warning"
+    assert "look like checkers or graders, but the format does not use them: lib/judge.py" in words(page)
+    assert "Problem A has 1 warning" in words(client.get("/admin/contest/cup/"))
+
+    assert state(mark_as_checked(client, page)) == "ready"
+
+    assert state(dropped(client, contest, TASK | {"lib/judge.py": "", "helper.py": "1", "att/a.txt": "new"})) == "1 warning"
+    stale = mark_as_checked(client, page)
+    assert state(client.get(PAGE)) == "1 warning"
+    assert "have changed meanwhile" in words(stale)
+
+
+def test_programs_that_use_files_need_no_trial_of_a_grader(client, contest):
+    assert state(dropped(client, contest, TASK | {"task.yaml": cms("")["task.yaml"]})) == "ready"
+
+
+@pytest.mark.parametrize(
+    ("files", "warning"),
+    [
+        (hydro("time: 1\n"), "time limit of 1 ms"),
+        (sinol() | {"config.yml": "title: Sum\ntime_limit: 2000\nmemory_limit: 256"}, "memory limit of 1 MB"),
+        (problem("Sum", "limits: {time_limit: 1}\ngrader: g.cpp"), "unknown key 'grader', which could matter for judging"),
+        (problem("Sum") | {"grader.cpp": "int main() {}"}, "the format does not use them: grader.cpp"),
+    ],
+)
+def test_limits_keys_and_files_of_any_format_get_their_warnings(client, contest, files, warning):
+    assert warning in warnings_on(dropped(client, contest, files))
+
+
+@pytest.mark.parametrize(("verdict", "after"), [("Accepted", "ready"), ("Wrong answer", "1 warning")])
+def test_a_solution_without_a_promise_is_tried_and_one_must_be_accepted(client, contest, verdict, after):
+    assert state(dropped(client, contest, TASK | {"total_sol.py": ADD})) == "being tried"
+
+    page = judged(client, verdict)
+
+    assert state(page) == after
+    assert ("None of its solutions was accepted" in words(page)) is (after != "ready")
+
+
+@pytest.mark.parametrize(
+    ("verdict", "findings", "warning"),
+    [
+        ("Accepted", {"tests": 3, "rejects_garbled": True}, ""),
+        ("Accepted", {"tests": 3, "rejects_garbled": False}, "The checker accepts garbled answers"),
+        ("Wrong answer", {"tests": 3, "rejects_garbled": True}, "The checker does not accept the jury's own answers"),
+        ("Accepted", {"tests": 3, "failure": "a garbled answer to 1"}, "The checker gives no verdict for a garbled answer to 1"),
+        ("Runtime error", None, "Its checker has accepted nothing yet"),
+    ],
+    ids=["right", "lenient", "strict", "crashes", "an older runner"],
+)
+def test_a_checker_is_tried_also_without_solutions(client, contest, verdict, findings, warning):
+    dropped(client, contest, polygon() | {"statement.md": "Add."})
+
+    page = judged(client, verdict, checkerTrial=findings)
+
+    assert warning in warnings_on(page)
+    assert (state(page) == "ready") is (not warning)
+    assert words(client.get(f"/admin/judging/verification/{Verification.objects.get().id}/change/")).count("the checker itself") == 1
+
+
+def test_only_a_runner_that_knows_recipes_generates_by_one(client, contest):
+    files = {name: text for name, text in TASK.items() if not name.startswith(("input/", "output/"))}
+    dropped(client, contest, files | {"gen/GEN": "1\n2\n3\n", "gen/generator.py": "print(1, 2)", "sol/solution.py": ADD})
+
+    box = factories.box(problem_types=(GENERATING_TYPE,))
+    assert not isinstance(queue.claim(box.id), queue.ClaimedJob)
+    Runner.objects.update(product=PRODUCT, generation=3, features=sorted(FEATURES - {RECIPES}))
+    assert not isinstance(queue.claim(box.id), queue.ClaimedJob)
+    assert "needs a newer runner (missing: recipes)" in words(client.get(PAGE))
+
+    Runner.objects.update(features=sorted(FEATURES))
+    assert factories.claimed(box).row.id == Job.objects.get().id
+
+
+def test_contests_take_turns_and_short_steps_go_first(client, contest, monkeypatch):
+    monkeypatch.setattr(turns, "TURN_SECONDS", 0)
+    other = factories.ActivityFactory(slug="other", opens_at=contest.opens_at)
+    for name in ("ab", "cd"):
+        files = under(name[0], problem(name[0])) | under(name[1], problem(name[1]))
+        drop_from_page(client, contest, {f"{name}.zip": archive(files)})
+    drop_from_page(client, other, {"x.zip": archive(problem("x"))})
+    build_version.defer_first(version=str(contest.id), job=str(contest.id))
+
+    first = attempts.take([Queue.IMPORTS], worker=result_of(app().job_manager.register_worker()))
+    assert first.task_name == build_version.name
+    attempts.end(first, None)
+    run_tasks()
+
+    assert [one.problem.title for one in Assignment.objects.order_by("id")] == list("axbcd")
+    assert [one.slug for one in Assignment.objects.filter(round__activity=contest)] == list("ABCD")
