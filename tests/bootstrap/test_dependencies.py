@@ -11,6 +11,7 @@ from packaging.requirements import Requirement
 from packaging.specifiers import SpecifierSet
 from packaging.utils import canonicalize_name
 
+from config import bootstrap
 from config.launch import PROJECT
 
 SERVER = ("config", "contests", "db_backend", "judging", "runners")
@@ -50,6 +51,13 @@ def imported(path):
 def test_a_package_installs_what_its_lock_has(folder, lock):
     assert pins(declared(folder)).items() - locked(lock).items() == set()
     assert set(with_needs(declared(folder))) == set(locked(lock))
+
+
+def test_a_checkout_pins_all_that_the_manuals_generator_needs():
+    pinned = pins(map(Requirement, bootstrap.Workshop(PROJECT, testing=False).pins))
+    generator = map(Requirement, ("furo", "myst-parser", "sphinx"))
+
+    assert set(with_needs(generator)) - set(pinned) == set()
 
 
 @pytest.mark.slow
