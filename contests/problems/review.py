@@ -12,7 +12,7 @@ from judging.models import ProblemVersion, PromiseState, VerificationItem
 from judging.verification import checker_trial
 from judging.verification.expected import has_demands
 from runners.agent.judging.verdicts import Verdict
-from runners.agent.packages.harmless_keys import HARMLESS_KEY
+from runners.agent.packages.harmless_settings import HARMLESS_KEY, MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.packages.sizes import MB
 
 WARNING = "warning: "
@@ -24,8 +24,6 @@ NO_LOSS = re.compile(
 """Notes of the reader that are only for a package's author, or that the list of problems has in its own words."""
 
 UNKNOWN_KEY = re.compile(r"(?!warning: ).*: unknown key '(?P<key>.*)'")
-MIN_TIME_MS, MIN_MEMORY_MB = 50, 4
-"""Below these, whoever typed a limit has probably meant another unit."""
 
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."

@@ -6,6 +6,8 @@ from collections.abc import Iterable
 from contextlib import suppress
 from dataclasses import dataclass
 
+from django.db.models import QuerySet
+
 from contests.models import Assignment, options_of
 from contests.problems.packages import MAX_SECONDS, with_time_limit
 from contests.problems.statements import Statement, statement_of
@@ -59,7 +61,7 @@ WITHOUT_SOLUTIONS = Proposal(
 
 def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     """Have the solutions judged as the teams' programs will be. Raises as `verification.begin` does."""
-    _stop_measuring(task, version, by=by)
+    _stop(task, version.verifications.filter(reason=MEASURING), by=by)
     verification.begin(version.id, by=by, wanted=_wanted(task, version, f"Before {task.round.activity.title}", task.lane.config))
 
 
@@ -84,12 +86,13 @@ def _has_checker(statement: Statement) -> bool:
 
 
 def prove(assignment: Assignment, *, by: str) -> None:
-    """Have a new version tried once it has all its tests, or measured if it needs a time limit. It does nothing twice."""
+    """Have a new version tried once it has all its tests, or measured if it needs a time limit. It ends the trials of older ones."""
     version = present_version(assignment)
-    if version is None or lacks_tests(version):
+    if version is None:
         return
+    _stop(assignment, Verification.objects.filter(version__problem=assignment.problem_id).exclude(version=version), by=by)
     statement = statement_of(version, assignment.lane.config)
-    if not can_be_tried(statement):
+    if lacks_tests(version) or not can_be_tried(statement):
         return
     trial, measurement = latest(assignment, version.verifications.select_related("lane"))
     # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
@@ -100,11 +103,11 @@ def prove(assignment: Assignment, *, by: str) -> None:
             begin(assignment, version, by=by)
 
 
-def _stop_measuring(task: Assignment, version: ProblemVersion, *, by: str) -> None:
-    """A problem that has its limit need not wait for the rest of a measurement, unless another contest may need that."""
+def _stop(task: Assignment, outdated: QuerySet[Verification], *, by: str) -> None:
+    """Runners need not finish the measurement of a problem that has its limit, or a replaced version. Another contest may need them."""
     if Assignment.objects.filter(problem=task.problem_id).exclude(id=task.id).exists():
         return
-    for batch in version.verifications.filter(reason=MEASURING, state=VerificationState.WORKING):
+    for batch in outdated.filter(state=VerificationState.WORKING):
         with suppress(verification.NotToBeCancelled):
             verification.cancel(batch.id, by=by)
         queue.end_cancelled(batch.id)

@@ -21,7 +21,7 @@ from runners.models import Runner
 from tests import factories
 from tests.support.dropping import archive, drop_from_page, problem, under
 from tests.support.foreign_problems import ADD, cms, polygon
-from tests.support.other_systems import hydro, sinol
+from tests.support.other_systems import hydro, hydro_subtasks, sinol
 from tests.support.queue import report
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
@@ -91,6 +91,7 @@ def test_programs_that_use_files_need_no_trial_of_a_grader(client, contest):
     ("files", "warning"),
     [
         (hydro("time: 1\n"), "time limit of 1 ms"),
+        (hydro_subtasks(first="time: 1,"), "Some tests allow less than 50 ms"),
         (sinol() | {"config.yml": "title: Sum\ntime_limit: 2000\nmemory_limit: 256"}, "memory limit of 1 MB"),
         (problem("Sum", "limits: {time_limit: 1}\ngrader: g.cpp"), "unknown key 'grader', which could matter for judging"),
         (problem("Sum") | {"grader.cpp": "int main() {}"}, "the format does not use them: grader.cpp"),
@@ -129,6 +130,13 @@ def test_a_checker_is_tried_also_without_solutions(client, contest, verdict, fin
     assert warning in warnings_on(page)
     assert (state(page) == "ready") is (not warning)
     assert words(client.get(f"/admin/judging/verification/{Verification.objects.get().id}/change/")).count("the checker itself") == 1
+
+
+def test_the_trial_of_a_replaced_version_ends(client, contest):
+    dropped(client, contest, TASK | {"total_sol.py": ADD})
+    dropped(client, contest, TASK | {"total_sol.py": f"{ADD}# better"})
+
+    assert list(Verification.objects.order_by("version__number").values_list("state", flat=True)) == ["cancelled", "working"]
 
 
 def test_only_a_runner_that_knows_recipes_generates_by_one(client, contest):

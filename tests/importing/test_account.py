@@ -202,3 +202,10 @@ def test_a_title_is_read_in_the_code_page_of_its_formats_home(tmp_path, files, t
     package, _ = converted(tmp_path, files)
 
     assert f"name: {title}\n" in (package.root / "problem.yaml").read_text()
+
+
+@pytest.mark.parametrize("memory", [512, 512 << 20])
+def test_the_keys_of_a_tps_export_do_not_change_the_unit_of_a_tasks_own_memory_limit(tmp_path, memory):
+    package, _ = converted(tmp_path, tps(task_type="Batch", memory_limit=memory))
+
+    assert package.limits.memory_bytes == 512 << 20

@@ -15,6 +15,7 @@ from runners.agent.packages.zip_reader import BadArchive
 from tests.support.dropping import archive, problem, tar, under
 from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, write_files
 from tests.support.other_systems import sinol
+from tests.support.recipes import RIME
 
 SUM = pairs("{}.in", "{}.out")
 OTHER = {"1.in": "7\n", "1.out": "8\n"}
@@ -142,6 +143,14 @@ def test_solutions_and_headers_come_from_elsewhere_in_the_repository(tmp_path):
     assert [path.read_text() for path in plain[1].glob("submissions/other/*")] == [ADD]
     assert "int share;" in (task[1] / "output_validator/checker.cpp").read_text()
     assert "warning" not in task[2] + plain[2]
+
+
+def test_a_problem_with_a_statement_from_elsewhere_keeps_the_repositorys_headers(tmp_path):
+    generator = {"tests/TESTSET": "cxx_generator(src='gen.cc')", "tests/gen.cc": '#include "testlib.h"'}
+    [(found, package, _)], _ = read(tmp_path, under("A", RIME | generator) | {"html/A.html": "Add.", "common/testlib.h": "int rnd;"})
+
+    assert "html/A.html is taken as its statement" in found.doubt
+    assert "int rnd;" in next(package.glob("generators/**/gen.cc")).read_text()
 
 
 def test_a_template_and_archives_of_solutions_are_named_and_are_not_faults(tmp_path):

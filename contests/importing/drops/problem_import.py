@@ -304,7 +304,8 @@ def _prove(candidate: DropCandidate, *, for_program: bool) -> None:
     if problem is None or version is None:
         return
     statement = statement_of(version, problem.lane.config)
-    if not trials.can_be_tried(statement) or (for_program and not (statement.needs_limit and statement.solutions)):
+    is_needed = trials.can_be_tried(statement) or candidate.state == CandidateState.REPLACED
+    if not is_needed or (for_program and not (statement.needs_limit and statement.solutions)):
         return
     user = User.objects.filter(id__in=Drop.objects.filter(id=candidate.drop_id).values("user")).first()
     if user and user.has_perm("judging.verify_problemversion"):

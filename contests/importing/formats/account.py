@@ -13,7 +13,7 @@ from pathlib import Path
 from contests.importing.formats import pairs
 from contests.importing.formats.programs import HEADERS, family_of
 from contests.importing.formats.source import Source, files_below, listed, natural
-from runners.agent.packages.harmless_keys import HARMLESS_KEY
+from runners.agent.packages.harmless_settings import HARMLESS_KEY
 
 JURY_WORD = re.compile(
     r"check(?!ers|list)|chk(?![a-z])|spj|interact|grader|correttore|compar(?:e|ator)|scorer|(?:out|ans)\w*[-_]?valid"

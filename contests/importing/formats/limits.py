@@ -7,6 +7,7 @@ from typing import Any
 from contests.importing.formats.problem import Limits, Problem, Test, TestLimits
 from contests.importing.formats.source import Source, Unconvertible, listed
 from runners.agent.judging.language_table import find_language, language_of
+from runners.agent.packages.harmless_settings import MIN_MEMORY_MB, MIN_TIME_MS
 from runners.agent.packages.icpc.limit_factors import EVERY
 
 ENDINGS = {"py3": "py", "py2": "py", "python": "py", "cc": "cpp"}
@@ -43,6 +44,10 @@ def use_largest(problem: Problem, source: Source) -> None:
     problem.memory_mib = max((limits.memory_mib for limits in general), default=None)
     if len(general) > 1:
         source.notes.append("Its tests keep their different limits. Teams are shown the largest, so name the others in the statement.")
+    # The list of problems warns of the problem's own limits, which a contest can change.
+    lower = {limits for test in tests for _, limits in test.limits if limits != Limits(problem.seconds or 0, problem.memory_mib or 0)}
+    if any(limits.seconds * 1000 < MIN_TIME_MS or limits.memory_mib < MIN_MEMORY_MB for limits in lower):
+        source.notes.append(f"warning: Some tests allow less than {MIN_TIME_MS} ms or {MIN_MEMORY_MB} MB. Check the units of their limits.")
     families = _families_with_own_limits(tests)
     if families:
         source.notes.append(f"These languages keep their own limits, which only the statement can tell teams: {listed(families)}.")

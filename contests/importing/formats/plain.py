@@ -57,7 +57,9 @@ def is_problem(folder: Path) -> bool:
 
 def _are_parts_of_one(folders: list[Path], files: list[Path]) -> bool:
     """Return True for folders with nothing but tests, if they are named like `small/` or lie beside a single problem's statement."""
-    is_described = any(is_document(path) and path.stem.lower() == "statement" for path in files)
+    # Beside A/ and B/, a statement is that of the whole contest.
+    are_letters = all(len(below.name) == 1 and below.name.isalpha() for below in folders)
+    is_described = not are_letters and any(is_document(path) and path.stem.lower() == "statement" for path in files)
     parts = 0
     for below in folders:
         if not is_described and not SIZE_OF_TESTS.fullmatch(below.name):

@@ -24,6 +24,9 @@ KEYS = frozenset(
     | {"has_grader", "has_checker", "has_manager", "ignore_checker", "grader_name", "num_processes", "user_io"}
     | {"cpp_enabled", "java_enabled", "python_enabled", "python2_enabled", "pascal_enabled", "go_enabled"}
 )
+OF_THE_TOOL = ("scripts/**/*", "logs/**/*", "sandbox/**/*", "solutions-check.txt")
+"""TPS keeps a copy of its own programs in each task, and leaves what they have built and found."""
+
 SUBTASK_KEYS = frozenset({"index", "score", "validators", "testcases"})
 LISTS_OF_SUBTASKS_FILE = frozenset({"subtasks", "global_validators", "subtask_sensitive_validators"})
 EXPECTED = {
@@ -47,7 +50,6 @@ LISTED_PARAMETERS = {
 
 def read(source: Source) -> Problem:
     task = source.settings("problem.json")
-    is_export = "task_type" in task
     kind = str(task.get("task_type") or task.get("type") or "Batch")
     if kind.lower() not in LISTED_PARAMETERS:
         raise Unconvertible(f"The task type {kind:.50} is not supported. Batch, Communication and OutputOnly are.")
@@ -55,8 +57,7 @@ def read(source: Source) -> Problem:
     if task.get("has_manager") and not communicates:
         raise Unconvertible(f"A manager (has_manager) is supported only in the task type Communication, not in {kind}.")
     source.note_ignored("problem.json", (key for key in task.keys() - KEYS if (key, task[key]) != ("score_type", "GroupMin")))
-    # TPS keeps a copy of its own programs in each task.
-    source.explained.update(source.files("scripts", "**/*"))
+    source.explained.update(path for pattern in OF_THE_TOOL for path in source.files(".", pattern))
     settings = task | _export_parameters(task, kind.lower())
     checker = _checker(settings, source, communicates=communicates)
     recipe = Recipe(source, NOT_GENERATED, needs_answers=not communicates)
@@ -64,7 +65,7 @@ def read(source: Source) -> Problem:
         name=str(task.get("title") or task.get("name") or source.root.name),
         groups=_groups(recipe, output_only=output_only),
         seconds=limit(task.get("time_limit"), "time_limit"),
-        memory_mib=limit(task.get("memory_limit"), "memory_limit", MIB if is_export else 1),
+        memory_mib=_memory_mib(task),
         output_only=output_only,
         statements=named_statements(source.files("statement") + source.files("statements"), source),
         attachments=_attachments(source),
@@ -79,6 +80,12 @@ def read(source: Source) -> Problem:
         _ask_for_answers(problem, source)
     note_scoring(problem, source, score_mode=task.get("score_mode", "max_subtask"), precision=task.get("score_precision", 2))
     return problem
+
+
+def _memory_mib(task: dict[str, Any]) -> float | None:
+    """An export counts bytes, and a task's own folder MiB. Some juries write an export's keys into that too, so the size decides."""
+    memory = limit(task.get("memory_limit"), "memory_limit")
+    return memory / MIB if memory and "task_type" in task and memory >= MIB else memory
 
 
 def _ask_for_answers(problem: Problem, source: Source) -> None:

@@ -257,6 +257,7 @@ def _candidates(places: list[Place], usage: Usage) -> list[Found]:
             passed_over=tuple(place.passed_over),
             title=place.title,
             beside=place.beside,
+            home=place.home,
             notes=tuple(place.notes),
         )
         for place in places

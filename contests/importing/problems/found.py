@@ -50,6 +50,8 @@ class Found:
     """Files from elsewhere in the drop, by the names that they get in its folder."""
 
     notes: tuple[str, ...] = ()
+    home: tuple[Path, Path] | None = None
+    """Its folder and root in the drop, if `folder` was put together for it."""
 
     @property
     def stops_a_program(self) -> bool:

@@ -51,6 +51,8 @@ class Place:
     """Files from elsewhere in the drop, by the names that they get in its folder."""
 
     notes: list[str] = field(default_factory=list)
+    home: tuple[Path, Path] | None = None
+    """Its folder and root in the drop, if it is read from another folder."""
 
     @property
     def key(self) -> str:
@@ -78,6 +80,7 @@ class Place:
 
     def move_to(self, folder: Path) -> None:
         """Read the problem from a folder that was put together for it."""
+        self.home = self.home or (self.folder, self.root)
         self.folder = self.root = folder
         self.archive = None
         for cached in ("files", "tests"):

@@ -77,7 +77,8 @@ def copy_of(found: Found, scratch: Path, *, usage: Usage) -> tuple[Path, list[st
         if not (given / name).exists() and not (given / name).parent.is_file():
             (given / name).parent.mkdir(exist_ok=True)
             shutil.copyfile(path, given / name)
-    on_headers = [] if format_of(given) is Format.NATIVE else add_shared_headers(given, folder=found.folder, root=found.root)
+    home, root = found.home or (found.folder, found.root)
+    on_headers = [] if format_of(given) is Format.NATIVE else add_shared_headers(given, folder=home, root=root)
     return given, notes + on_headers, bool(found.beside or on_headers)
 
 

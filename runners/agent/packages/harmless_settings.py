@@ -1,6 +1,9 @@
-"""The keys of settings that cannot decide a verdict, in any format. Every other key that is not read gets a warning."""
+"""Which settings need no warning, in any format: the keys that cannot decide a verdict, and the limits that a program can meet."""
 
 import re
+
+MIN_TIME_MS, MIN_MEMORY_MB = 50, 4
+"""Below these, whoever typed a limit has probably meant another unit."""
 
 HARMLESS_KEY = re.compile(
     r"(?:token|feedback|sinol|wiki|tps_web|atcoder|yukicoder|hackerrank|aoj)_.*|(?:max|min)_(?:submission|user_test)_.*|.*(?:label|url|uuid)"
