@@ -7,7 +7,7 @@ from urllib.parse import urlsplit
 
 from django.core.exceptions import ImproperlyConfigured
 
-from config.environment import env
+from config.shared.environment import env
 
 
 def mail_server() -> dict[str, Any]:

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 
 from config import launch
+from config.feature_commands import feature_commands
 
 GROUPS: Mapping[str, Mapping[str, str]] = {
     "Get started": {
@@ -23,12 +24,9 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         "changepassword": "Change an account's password",
     },
     "Run a contest": {
-        "import_problems": "Add or update problems from folders or ZIP files",
-        "import_jury": "Make the accounts of judges and admins",
         "reset_rehearsal": "Withdraw all submissions of a trial run",
         "rejudge": "Queue the jobs of pending rejudgings now",
-        "shadow": "Follow another contest system",
-        "similar": "List the programs in a folder that resemble each other",
+        **{command.name: command.purpose for command in feature_commands()},
     },
     "Look after the queue": {
         "reap": "Run the reaper: return jobs whose leases have expired",

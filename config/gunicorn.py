@@ -16,7 +16,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 
 from config import launch
-from config.environment import env, number
+from config.shared.environment import env, number
 
 if not env.str("DATABASE_URL", ""):
     raise SystemExit(f"A server needs DATABASE_URL. `{launch.COMMAND} start` and `{launch.COMMAND} demo` bring a database of their own.")

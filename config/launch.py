@@ -26,7 +26,7 @@ OBJECTS_BETWEEN_COLLECTIONS = 50_000
 
 # Commands that never open the database; everything else gets it started. The benchmarks start it themselves.
 WITHOUT_DATABASE = {
-    *("help", "version", "check", "diffsettings", "sendtestemail", "collectstatic", "findstatic", "bench", "similar"),
+    *("help", "version", "check", "diffsettings", "sendtestemail", "collectstatic", "findstatic", "bench"),
     *("spectacular", "generateschema", "makemessages", "compilemessages", "startapp", "startproject"),
 }
 # Commands for developers that need a database server, but no site. Without a site they get one that is deleted afterwards.
@@ -67,7 +67,7 @@ def prepare(argv: Sequence[str], *, check_arguments: Callable[[], None] = lambda
     if asked.data:
         os.environ["ASSIZE_DATA"] = str(Path(asked.data).absolute())
     try:
-        if command in WITHOUT_DATABASE or command in HELP or asked.help:
+        if command in HELP or asked.help or not _needs_database(command):
             leave_folder_alone()
             return
         _choose_folder(command, asked, check_arguments)
@@ -156,6 +156,13 @@ def unreachable(error: Exception) -> str:
 def without_tables(error: BaseException) -> bool:
     """Return True if an error means that the database was never migrated."""
     return getattr(error.__cause__, "sqlstate", None) in _MISSING
+
+
+def _needs_database(command: str) -> bool:
+    from config.feature_commands import feature_commands  # noqa: PLC0415 - it needs Django
+
+    without = [listed.name for listed in feature_commands() if not listed.needs_database]
+    return command not in WITHOUT_DATABASE and command not in without
 
 
 def _early_options(arguments: Sequence[str]) -> argparse.Namespace:

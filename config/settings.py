@@ -10,10 +10,9 @@ import math
 import os
 import secrets
 import warnings
-from dataclasses import fields
 from datetime import timedelta
 from logging import getLevelNamesMapping
-from typing import Any, cast
+from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
 from psycopg import ProgrammingError
@@ -21,7 +20,8 @@ from psycopg.conninfo import conninfo_to_dict
 
 from config import account_settings, launch, logging
 from config.admin_site import theme
-from config.environment import channel_max_bytes, env, number, switch
+from config.features import FEATURES
+from config.shared.environment import channel_max_bytes, env, limits_from_environment, number, switch
 from judging.rules.limits import Limits
 
 BASE_DIR = launch.PROJECT
@@ -89,11 +89,11 @@ INSTALLED_APPS = [
     "django_otp.plugins.otp_totp",
     "django_otp.plugins.otp_static",
     "django_structlog",
-    # The first to have a command gives it: contests' audit and prune know more than the queue's.
+    # The first to have a command or a template gives it: contests' audit and prune know more than the queue's.
+    *FEATURES,
     "contests",
     "judging",
     "runners",
-    # For its commands, which concern the whole installation.
     "config",
     # After contests, whose createsuperuser and changepassword know when two logins are the same.
     "django.contrib.auth",
@@ -107,21 +107,21 @@ MIDDLEWARE = [
     "django.middleware.security.SecurityMiddleware",
     "whitenoise.middleware.WhiteNoiseMiddleware",
     "django_structlog.middlewares.RequestMiddleware",
-    "contests.site.caching.CachePolicy",
+    "config.shared.pages.caching.CachePolicy",
     "django.contrib.sessions.middleware.SessionMiddleware",
     "django.middleware.locale.LocaleMiddleware",
     "django.middleware.common.CommonMiddleware",
     "django.middleware.csrf.CsrfViewMiddleware",
     "django.contrib.auth.middleware.AuthenticationMiddleware",
     "django_otp.middleware.OTPMiddleware",
-    "contests.login.LoginPolicy",
+    "config.shared.accounts.login.LoginPolicy",
     "django.contrib.messages.middleware.MessageMiddleware",
-    "contests.site.not_done.NotDone",
+    "config.shared.pages.not_done.NotDone",
     "config.admin_site.site.MessagesForPages",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     "config.admin_site.site.ContentSecurity",
     "config.admin_site.time_zone.PersonsTimeZone",
-    "contests.site.refusals.RefusalPages",
+    "config.shared.pages.refusals.RefusalPages",
 ]
 
 ROOT_URLCONF = "config.urls"
@@ -134,12 +134,11 @@ TEMPLATES = [
         "DIRS": [BASE_DIR / "templates"],
         "APP_DIRS": True,
         "OPTIONS": {
-            "builtins": ["contests.templatetags.addresses"],
             "context_processors": [
                 "django.template.context_processors.request",
                 "django.contrib.auth.context_processors.auth",
                 "django.contrib.messages.context_processors.messages",
-                "contests.site.blanks.blank_token",
+                "config.shared.pages.blanks.blank_token",
             ],
         },
     },
@@ -243,7 +242,7 @@ def _database(url: str) -> dict[str, Any]:
         "OPTIONS": {
             "pool": _pool(),
             "application_name": "assize",
-            # What every call of a runner asks is parsed once a connection (runners.database); any number allows it, 5 is
+            # What every call of a runner asks is parsed once a connection (config.shared.database); any number allows it, 5 is
             # psycopg's own. A pooler in transaction mode lends another server connection each time, which knows nothing of it.
             "prepare_threshold": None if switch("ASSIZE_DB_POOLER") else 5,
             "options": " ".join([_session(), str(given.pop("options", ""))]).strip(),
@@ -261,6 +260,7 @@ DATABASES = {"default": _database(DATABASE_URL or "host=/DATABASE_URL-is-not-set
 _listen = env.str("DATABASE_LISTEN_URL", "")
 DATABASE_LISTEN = _address("DATABASE_LISTEN_URL", _listen) if _listen else {}
 
+# Sessions store this path. The module is importable without the app.
 AUTHENTICATION_BACKENDS = ["contests.login.NameAndPassword"]
 AUTH_PASSWORD_VALIDATORS = [
     {"NAME": f"django.contrib.auth.password_validation.{name}"}
@@ -272,7 +272,7 @@ AUTH_PASSWORD_VALIDATORS = [
     )
 ]
 # The first release kept passwords with PBKDF2. Each is hashed anew at its next login.
-PASSWORD_HASHERS = ["contests.accounts.passwords.PasswordHasher", "django.contrib.auth.hashers.PBKDF2PasswordHasher"]
+PASSWORD_HASHERS = ["config.shared.accounts.passwords.PasswordHasher", "django.contrib.auth.hashers.PBKDF2PasswordHasher"]
 
 # A login leads here when its `next` is missing or names another site.
 LOGIN_REDIRECT_URL = "admin:index"
@@ -280,6 +280,7 @@ LOGIN_REDIRECT_URL = "admin:index"
 # ASSIZE_OPERATOR_2FA: operators must show a second factor. Off where the password is published anyway.
 OPERATOR_2FA = switch("ASSIZE_OPERATOR_2FA", default=PRODUCTION)
 OTP_TOTP_ISSUER = "Assize"
+OTP_ADMIN_HIDE_SENSITIVE_DATA = True
 # ASSIZE_OPERATOR_SESSION_HOURS: an operator stays logged in for a shift, not for a fortnight.
 OPERATOR_SESSION = timedelta(hours=number("ASSIZE_OPERATOR_SESSION_HOURS", 12))
 
@@ -301,7 +302,7 @@ SESSION_COOKIE_SECURE = PRODUCTION
 SESSION_COOKIE_SAMESITE = "Lax"
 CSRF_COOKIE_SECURE = PRODUCTION
 CSRF_COOKIE_SAMESITE = "Lax"
-CSRF_FAILURE_VIEW = "contests.site.refusals.outdated"
+CSRF_FAILURE_VIEW = "config.shared.pages.refusals.outdated"
 # ASSIZE_ORIGINS: where forms may come from when a proxy hides the real scheme or port, such as https://judge.example.
 CSRF_TRUSTED_ORIGINS = env.list("ASSIZE_ORIGINS", cast=str.strip, default=[])
 X_FRAME_OPTIONS = "DENY"
@@ -456,13 +457,7 @@ RUNNER_RELEASES = _releases()
 def _limits() -> Limits:
     """The judging core's numbers, each from ASSIZE_<NAME>, or ASSIZE_<NAME>_SECONDS for a length
     of time: ASSIZE_LEASE_MIN_SECONDS, ASSIZE_UPLOAD_BYTES. The defaults are the published ones; a contest needs none."""
-    given: dict[str, Any] = {}
-    for field in fields(Limits):
-        if isinstance(field.default, timedelta):
-            seconds = number(f"ASSIZE_{field.name.upper()}_SECONDS", int(field.default.total_seconds()))
-            given[field.name] = timedelta(seconds=seconds)
-        else:
-            given[field.name] = number(f"ASSIZE_{field.name.upper()}", cast("int", field.default))
+    given = limits_from_environment(Limits)
     for name in ("tag_length", "verdict_length"):
         if given[name] > (most := getattr(Limits(), name)):
             warnings.warn(f"ASSIZE_{name.upper()} is taken as {most}: the database holds no more.", stacklevel=1)

@@ -7,7 +7,7 @@ import django
 from django.conf import settings
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
-from contests.tasks import supervisor
+from config.shared.registry import COMPANIONS
 from db_backend import call
 from db_backend.call import Call
 
@@ -35,7 +35,8 @@ class Site(WSGIHandler):
     def __call__(self, environ: dict[str, Any], start_response: Any) -> Any:
         """Serve one request. An operator's page has no limit altogether: it may act on hundreds of rows, one after the other."""
         # Not at the import: a server may load the site first and fork then.
-        supervisor.start()
+        for companion in COMPANIONS:
+            companion.start()
         path = environ.get("PATH_INFO", "")
         call.begin(
             Call(

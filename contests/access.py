@@ -8,10 +8,10 @@ from uuid import UUID
 
 from django.db.models import Q, TextChoices
 
+from config.shared.database import Clock
 from contests.standings.compute import MINUTE
 from contests.standings.late import LatePenalty
 from contests.standings.timetable import Part, Phase, Timetable, Window
-from runners.database import Clock
 
 
 class Role(StrEnum):
@@ -158,6 +158,11 @@ class Access:
         """Return True when no result is hidden: only then published results may be read."""
         return self.scoreboard and self.frozen_since is None and not self.sealed and not self.withheld
 
+    @property
+    def hides_results(self) -> bool:
+        """Return True while a freeze or an exam keeps some results off the scoreboard."""
+        return self.frozen_since is not None or bool(self.withheld)
+
     def shows_results(self, part: UUID | str) -> bool:
         """Return True if a team may learn the verdicts and points of its own submissions in this part."""
         return str(part) not in self.withheld
@@ -200,6 +205,14 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
         cancelled=frozenset(part.id for part in times.parts if part.is_cancelled),
         withheld=withheld_parts(contest.feedback_level, times, at=at),
     )
+
+
+def access_of_the_hall(contest: Times, *, at: datetime, frozen_since: datetime | None) -> Access:
+    """Return the results that may be shown in the hall, where every team sees them. An exam's are not among them."""
+    if contest.feedback_level != Feedback.EXAM:
+        return replace(EVERYTHING, frozen_since=frozen_since)
+    withheld = withheld_parts(contest.feedback_level, contest.timetable(), at=at)
+    return replace(EVERYTHING, frozen_since=frozen_since, withheld=withheld)
 
 
 def who_sees_the_scoreboard(contest: Times, *, at: datetime) -> str:

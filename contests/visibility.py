@@ -12,21 +12,20 @@ from uuid import UUID
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
-from django.db.models import Count, F, Prefetch, Q, QuerySet, prefetch_related_objects
+from django.db.models import Prefetch, Q, QuerySet
 
+from config.shared.database import database_now
+from config.shared.prepared import Parameter, prepared
+from config.shared.signing import sign
 from contests.access import Role, access_to, ended_now, has_ended, is_over
 from contests.errors import EnrolmentClosed
-from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Operator, Participant, SubmissionKind, options_of
+from contests.models import Activity, ContestSubmission, Operator, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
-from contests.standings import Scoring
 from contests.standings.timetable import Timetable
 from judging.errors import NotFound
 from judging.models import Delivery, Job, Result
 from judging.models.counting import on_hold
-from judging.rules.states import OPEN
-from judging.transactions import sign
-from runners.database import database_now
-from runners.prepared import InArray, Parameter, prepared
+from judging.rules.states import OPEN, JobState
 
 JURY = "judging.view_submission"
 """The permission that makes an operator see a contest as its jury does."""
@@ -83,103 +82,31 @@ def _operated_by(user: Any) -> Q:
 PAGE = 100
 
 
-def submissions_in(activity: Activity, *, author: UUID | None, evidence: bool) -> ContestSubmissionQuerySet:
-    """Return the activity's submissions, newest first, with their attempts and files; of every team when `author` is None.
+def submissions_in(activity: Activity) -> ContestSubmissionQuerySet:
+    """Return all submissions as the jury reads them, newest first: with their files, all attempts, and who held those.
 
-    `evidence` brings the deliveries and who held them, and the attempts whose results are on hold: operators see those.
+    A team's own come from `contests.secrecy`.
     """
-    found = activity.submissions.all() if author is None else activity.submissions.filter(team=author)
-    withheld = () if evidence else contested_lanes(activity, activity.timetable(author))
-    if evidence:
-        held = Delivery.objects.select_related("runner").order_by("fence")
-        jobs = _attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
-        found = found.select_related("team__disqualification")
-    else:
-        jobs = _attempts_shown_to(author, withheld)
-    found = _listed(found, withheld).select_related("assignment")
+    held = Delivery.objects.select_related("runner").order_by("fence")
+    jobs = attempts().prefetch_related(Prefetch("delivery_set", queryset=held))
+    found = listed(activity.submissions.all()).select_related("team__disqualification", "assignment")
     return found.prefetch_related(Prefetch("submission__jobs", queryset=jobs), "submission__files__file")
 
 
-def latest_submissions(team: Participant, times: Timetable, *, count: int, lane: UUID | None = None) -> list[ContestSubmission]:
-    """Return a team's newest submissions, or those to one problem, as `submissions_in` without evidence does, in prepared queries.
-
-    Only those without a verdict come with their files.
-    """
-    withheld = contested_lanes(team.activity, times)
-    found = _latest(team.activity_id, team.id, lane, count=count, withheld=withheld, in_one_lane=lane is not None)
-    if not found:
-        return []
-    jobs = _attempts_of([sent.id for sent in found], team.id, withheld=withheld)
-    for sent in found:
-        # Where `prefetch_related` keeps them. Only `.all()` can be asked of a list, so nothing gets a wrong answer.
-        sent.submission._prefetched_objects_cache = {"jobs": [job for job in jobs if job.submission_id == sent.id]}  # type: ignore[attr-defined]
-    prefetch_related_objects([sent.submission for sent in found if sent.verdict is None], "files")
-    return found
+def listed(found: ContestSubmissionQuerySet) -> ContestSubmissionQuerySet:
+    """Return those that were not deleted, newest first."""
+    return found.existing().select_related("submission", "manual_verdict").order_by("-created_at", "-id")
 
 
-def count_submissions(team: Participant) -> int:
-    """Return how many submissions a team's list has."""
-    return sum(count for (count,) in _counted(team.activity_id, team.id))
-
-
-@prepared
-def _latest(
-    contest: Parameter, team: Parameter, lane: Parameter, *, count: int, withheld: tuple[UUID, ...], in_one_lane: bool
-) -> ContestSubmissionQuerySet:
-    found = ContestSubmission.objects.filter(contest=contest, team=team)
-    if in_one_lane:
-        found = found.filter(lane=lane)
-    # A list shows little of the queue's row, and reading columns is most of this query's cost.
-    own = [field.name for field in ContestSubmission._meta.concrete_fields]
-    return _listed(found, withheld).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
-
-
-@prepared
-def _attempts_of(submissions: Parameter, team: Parameter, *, withheld: tuple[UUID, ...]) -> QuerySet[Job]:
-    of_job = ["submission", "lane", "attempt", "priority", "place", "state", "token"]
-    of_result = ["job", "verdict", "props", "infrastructure_failure", "failure_reason"]
-    found = _attempts_shown_to(team, withheld).filter(InArray(F("submission"), submissions))
-    return found.only(*of_job, *(f"result__{name}" for name in of_result))
-
-
-@prepared
-def _counted(contest: Parameter, team: Parameter) -> QuerySet[ContestSubmission, tuple[int]]:
-    found = ContestSubmission.objects.filter(contest=contest, team=team).existing()
-    return found.values("team").annotate(count=Count("id")).values_list("count")
-
-
-def _listed(found: ContestSubmissionQuerySet, withheld: tuple[UUID, ...]) -> ContestSubmissionQuerySet:
-    found = found.existing().select_related("submission", "manual_verdict")
-    return found.annotate(contested=Q(lane__in=withheld)).order_by("-created_at", "-id")
-
-
-def _attempts() -> QuerySet[Job]:
+def attempts() -> QuerySet[Job]:
+    """Return jobs with their results, the newest first. `aside` marks those whose results a rejudging keeps on hold."""
     return Job.objects.select_related("result").annotate(aside=on_hold()).order_by("-attempt")
 
 
-def _attempts_shown_to(team: UUID | Parameter | None, withheld: tuple[UUID, ...]) -> QuerySet[Job]:
-    hidden = ContestSubmission.objects.filter(team=team, lane__in=withheld, kind__in=AFTER_THE_END)
-    return _attempts().filter(aside=False).exclude(submission__in=hidden.values("id"))  # type: ignore[misc]
-
-
-def contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
-    """Return the problems whose verdicts a team does not get after its own end, because other teams still have time.
-
-    It could try programs for them. That gains nothing where tries are free, so there practice goes on.
-    """
-    if not (times.starts or times.extras):
-        return ()
-    now = database_now()
-    tasks = Assignment.objects.filter(round__in=[part.id for part in times.parts if (end := times.whole(part).end) and end > now])
-    if options_of(activity).practice_after_end and activity.scoring not in (Scoring.ICPC, Scoring.POINTS_AND_TIME):
-        tasks = tasks.exclude(submission_limit=None)
-    return tuple(tasks.values_list("lane", flat=True))
-
-
 def shows_verdict(sent: ContestSubmission) -> bool:
-    """Return True if it counts, or is practice whose verdict gives no advantage, as `submissions_in` read it."""
+    """Return True if it counts, or is practice whose verdict gives no advantage."""
     if sent.kind == SubmissionKind.PRACTICE:
-        return not getattr(sent, "contested", True)
+        return not sent.contested
     return sent.submission.excluded_at is None
 
 
@@ -210,8 +137,13 @@ def is_aside(job: Job) -> bool:
 
 
 def counting_job(sent: ContestSubmission) -> Job | None:
-    """Return the runners' attempt that counts, among those that `submissions_in` read; None if the reader may not see it."""
-    return next((job for job in sent.submission.jobs.all() if job.id == sent.job_id), None)
+    """Return the runners' attempt that counts, if it was read; None if the reader may not see it."""
+    return next((job for job in sent.attempts if job.id == sent.job_id), None)
+
+
+def queued_job(sent: ContestSubmission) -> Job | None:
+    """Return the attempt whose place in line the reader may know."""
+    return sent.place_in_line or next((job for job in sent.attempts if job.state == JobState.QUEUED), None)
 
 
 def counting_result(sent: ContestSubmission) -> Result | None:
@@ -227,13 +159,15 @@ def unjudgeable_because(job: Job | None) -> str | None:
 
 def is_open(sent: ContestSubmission) -> bool:
     """Return whether anything of it is still to be judged. A verdict that the jury set by hand ends the wait."""
+    if sent.is_withheld:
+        return sent.state in OPEN
     if sent.by_hand:
         return False
     # The jobs are read after the submission. If a report came between the two, the submission still lacks its verdict.
     counting = counting_job(sent)
     if counting and sent.state in OPEN and counting.state not in OPEN:
         return True
-    return any(job.state in OPEN and not is_aside(job) for job in sent.submission.jobs.all())
+    return any(job.state in OPEN and not is_aside(job) for job in sent.attempts)
 
 
 @dataclass(frozen=True, slots=True)

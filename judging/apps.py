@@ -2,18 +2,19 @@
 
 from typing import Any
 
-from django.apps import AppConfig
 from django.db.models.signals import post_migrate
 
+from config.shared.apps import OurConfig
 
-class JudgingConfig(AppConfig):
+
+class JudgingConfig(OurConfig):
     """The judging app. Its SQL functions are installed again after each `migrate`."""
 
     name = "judging"
-    default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
         """Ask to be told when migrations have run."""
+        super().ready()
         post_migrate.connect(_install_functions, sender=self)
 
 

@@ -1,12 +1,12 @@
 """Every refusal: its stable code, its status and its sentence.
 
-Those about runners are in `runners.errors`; APIs and pages import all of them from here. One list, however long: whoever writes a
-client reads it whole.
+Some are in `runners.errors` and `config.shared.errors`; APIs and pages import all of them from here. One list, however long: whoever
+writes a client reads it whole.
 """
 
-import random
 from http import HTTPStatus
 
+from config.shared.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
 from runners.errors import (
     KeyLength,
     KeyMalformed,
@@ -15,7 +15,6 @@ from runners.errors import (
     NonceMismatch,
     NonceUnknown,
     NotFound,
-    Refusal,
     RunnerNotApproved,
     RunnerNotRevoked,
     RunnerRevoked,
@@ -148,30 +147,6 @@ class ServerMaintenance(Refusal, code="server.maintenance", status=HTTPStatus.SE
 
 class ServerStopping(Refusal, code="server.stopping", status=HTTPStatus.SERVICE_UNAVAILABLE):
     """The server is stopping and cut this request off. It may have taken effect or not; send it again."""
-
-    retry_after = 1
-
-
-class ServerBusy(Refusal, code="server.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):
-    """The site is busy, and did not begin this request; try again."""
-
-    retry_after: int = 5
-
-    @staticmethod
-    def seconds_until_reload() -> int:
-        """Return when a refused page loads itself again: nobody reloads a wall. Those refused together must not return together."""
-        return random.randint(10, 30)
-
-
-class StorageUnavailable(Refusal, code="storage.unavailable", status=HTTPStatus.SERVICE_UNAVAILABLE):
-    """The file storage or the database does not answer; nothing was changed, try again."""
-
-    # A standby takes over within seconds; what is refused meanwhile costs next to nothing.
-    retry_after = 2
-
-
-class StorageBusy(Refusal, code="storage.busy", status=HTTPStatus.SERVICE_UNAVAILABLE):
-    """The site is busy; nothing was changed, try again."""
 
     retry_after = 1
 

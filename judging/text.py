@@ -1,13 +1,29 @@
 """How text and times are written: what the database can hold, what people can read, and moments as every API writes them."""
 
+import re
+import unicodedata
 from datetime import UTC, datetime
 
 CUT = "… [cut]"
+FORMULA = re.compile(r"'*[-=+@\t\r]")
+"""Exports put an apostrophe before such a cell, so that no spreadsheet runs it."""
+REORDERING = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069\u200e\u200f\u061c")
+"""Characters that would move the text beside a name."""
 
 
 def storable(text: str) -> str:
     """The text with NUL and lone surrogates, which PostgreSQL refuses, replaced by U+FFFD."""
     return text.encode("utf-16", "surrogatepass").decode("utf-16", "replace").replace("\x00", "\ufffd")
+
+
+def trimmed(text: str) -> str:
+    """Return a text without blanks around it, but for the indentation of the first of several lines. A line end is one character."""
+    kept = storable(text).replace("\r\n", "\n").rstrip().lstrip("\n")
+    return kept if "\n" in kept else kept.lstrip()
+
+
+def has_control_character(text: str) -> bool:
+    return any(unicodedata.category(character) in {"Cc", "Cs"} or character in REORDERING for character in text)
 
 
 def cut(text: str, most_bytes: int) -> str:
@@ -43,6 +59,3 @@ _WITH_DIGITS = len("2026-03-01T09:00:07.120331+00:00")
 """Without, a time of a whole second has none. Twice as fast as asking for them always; an audit asks a lot."""
 _latest: list[tuple[datetime | None, str]] = [(None, "")]
 """The last one asked for: a record's time is written in the record and in the row it leaves. One entry, set at once."""
-
-
-REASON_LENGTH = 500

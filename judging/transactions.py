@@ -9,9 +9,10 @@ from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
+from config.shared.database import Forgotten
+from config.shared.signing import sign, signer
 from db_backend.call import NotInTime, Unanswered, limited
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
-from runners.database import Forgotten
 
 _BUSY = {"55P03", "57014", "40P01", "40001", Forgotten.sqlstate, NotInTime.sqlstate}
 """lock_not_available, query_canceled (statement_timeout), deadlock_detected, serialization_failure, what was prepared is forgotten, or
@@ -23,24 +24,7 @@ UNANSWERED = (
 )
 
 
-_signed: ContextVar[str] = ContextVar("signed", default="")
 _is_joint: ContextVar[bool] = ContextVar("is_joint", default=False)
-
-
-@contextmanager
-def signed(by: str) -> Iterator[None]:
-    """Name the actor of the transactions in this block, for the ledger records that the database's triggers write."""
-    token = _signed.set(by)
-    try:
-        yield
-    finally:
-        _signed.reset(token)
-
-
-def sign(by: str) -> None:
-    """Name the actor of the transaction under way, as `signed` does."""
-    with connection.cursor() as cursor:
-        cursor.execute("SELECT set_config('assize.actor', %s, true)", [by])
 
 
 @contextmanager
@@ -52,8 +36,8 @@ def one_transaction() -> Iterator[None]:
     with one_read(), transaction.atomic(durable=not _is_joint.get()):
         yield
         # The triggers that write records run after this, at the end of the transaction.
-        if _signed.get() and not connection.needs_rollback:
-            sign(_signed.get())
+        if signer() and not connection.needs_rollback:
+            sign(signer())
 
 
 @contextmanager
@@ -61,8 +45,8 @@ def joint_transaction() -> Iterator[None]:
     """Make one transaction of all the verbs in this block. The caller answers nobody before the block has ended."""
     with one_transaction():
         # A trial has the triggers write their records before the end.
-        if _signed.get():
-            sign(_signed.get())
+        if signer():
+            sign(signer())
         token = _is_joint.set(True)
         try:
             yield

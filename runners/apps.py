@@ -1,10 +1,9 @@
 """Django's registration of the runners app."""
 
-from django.apps import AppConfig
+from config.shared.apps import OurConfig
 
 
-class RunnersConfig(AppConfig):
+class RunnersConfig(OurConfig):
     """The runners app."""
 
     name = "runners"
-    default_auto_field = "django.db.models.BigAutoField"

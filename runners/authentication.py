@@ -7,8 +7,8 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
+from config.shared.database import Clock, prepared_cursor
 from runners import keys
-from runners.database import Clock, prepared_cursor
 from runners.errors import NonceExpired, NonceMismatch, NonceUnknown, NotFound, RunnerNotApproved, SignatureWrong
 from runners.models import BearerToken, Nonce, Runner, RunnerState
 

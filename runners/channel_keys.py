@@ -11,8 +11,8 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.database import Clock, prepared_cursor
 from runners import keys
-from runners.database import Clock, prepared_cursor
 from runners.errors import Unauthenticated
 from runners.models import ChannelKey, Runner, RunnerState, Transport
 from runners.registration import clean_tags, note_pools

@@ -1,32 +1,8 @@
-"""The base class of refusals, and every refusal about runners: stable code, status, sentence.
-
-Refusals are raised by the verbs, and each API and page translates them once. A subclass's docstring is its default sentence.
-"""
+"""Every refusal about runners: stable code, status, sentence. A class's docstring is its default sentence."""
 
 from http import HTTPStatus
-from typing import Any, ClassVar
 
-
-class Refusal(Exception):
-    """The request was refused."""
-
-    code: ClassVar[str] = "refused"
-    status: ClassVar[HTTPStatus] = HTTPStatus.CONFLICT
-    retry_after: int | None = None
-
-    def __init_subclass__(cls, *, code: str | None = None, status: HTTPStatus | None = None) -> None:
-        cls.code, cls.status = code or cls.code, status or cls.status
-
-    def __init__(self, detail: str = "", *, errors: dict[str, list[str]] | None = None, retry_after: int | None = None) -> None:
-        self.detail = detail or (type(self).__doc__ or "").strip()
-        self.errors = errors or {}
-        self.retry_after = retry_after or self.retry_after
-        super().__init__(self.detail)
-
-    def document(self) -> dict[str, Any]:
-        """Return the refusal as the members of a problem document (RFC 9457)."""
-        told = {"status": int(self.status), "title": HTTPStatus(self.status).phrase, "detail": self.detail, "code": self.code}
-        return told | ({"errors": self.errors} if self.errors else {})
+from config.shared.errors import Refusal
 
 
 class Unauthenticated(Refusal, code="unauthenticated", status=HTTPStatus.UNAUTHORIZED):

@@ -9,10 +9,10 @@ from uuid import UUID
 from django.conf import settings
 from django.db import IntegrityError, transaction
 
+from config.shared.database import Clock
 from runners import keys
 from runners.abilities import abilities, features
 from runners.authentication import spend
-from runners.database import Clock
 from runners.errors import KeyLength, KeyMalformed, RunnerRevoked, SignatureWrong, TagsCount, TagsLength, TagsMalformed
 from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, Transport
 

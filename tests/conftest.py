@@ -39,7 +39,7 @@ def _set_up() -> None:
     }
     django.setup()
     # Hashing for real makes every test with a login slow and proves nothing about ours.
-    from contests.accounts.passwords import PasswordHasher
+    from config.shared.accounts.passwords import PasswordHasher
 
     PasswordHasher.memory_cost = 16
     # This process runs its tasks itself. A worker of its own would not know the test's database.
@@ -118,13 +118,13 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker("slow")
 
 
-LONGEST_FIRST = ("tests/tutorials/", "tests/browser/", "tests/demo/", "tests/bootstrap/", "tests/kill/", "tests/bench/", "tests/jury/")
+LONGEST_FIRST = ("tests/tutorials/", "tests/demo/", "tests/bootstrap/", "tests/kill/", "tests/bench/", "tests/jury/")
 
 
 @pytest.hookimpl(trylast=True)  # also after a shuffle
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Begin with the files that take minutes. At the end of a run, the other processes would wait for them."""
-    items.sort(key=lambda test: not test.nodeid.startswith(LONGEST_FIRST))
+    items.sort(key=lambda test: not (test.nodeid.startswith(LONGEST_FIRST) or test.get_closest_marker("browser")))
 
 
 def _is_quick(config: pytest.Config) -> bool:

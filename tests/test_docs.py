@@ -53,9 +53,10 @@ def test_files_that_pages_and_comments_name_exist():
     named = re.compile(rf"(?<![\w/.])(?:{folders})/[\w./-]*\.(?:py|sql|md|html|toml|yaml)\b")
     texts = [*PAGES, *(path for folder in folders.split("|") for path in (ROOT / folder).rglob("*") if path.suffix in {".py", ".sql"})]
 
-    assert {
-        (str(path.relative_to(ROOT)), name) for path in texts for name in named.findall(path.read_text()) if not (ROOT / name).exists()
-    } == set()
+    names = {(str(path.relative_to(ROOT)), name) for path in texts for name in named.findall(path.read_text())}
+
+    # The notepad is the contributing guide's example.
+    assert {(page, name) for page, name in names if "/notepad/" not in name and not (ROOT / name).exists()} == set()
 
 
 def test_tests_that_pages_name_exist():

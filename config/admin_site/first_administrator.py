@@ -20,8 +20,8 @@ from django.urls import reverse
 from django.views.decorators.cache import never_cache
 from unfold.widgets import BASE_INPUT_CLASSES
 
-from contests.accounts import demo_passwords, logins
-from contests.models import Activity
+from config.shared.accounts import demo_passwords
+from config.shared.contests import contests
 
 
 class AdministratorForm(UserCreationForm):
@@ -34,7 +34,8 @@ class AdministratorForm(UserCreationForm):
 
     def clean_username(self) -> str:
         login: str = self.cleaned_data["username"]
-        logins.refuse_taken(login)
+        if contests().account_named(login):
+            raise User().unique_error_message(User, ["username"])
         return login
 
     def clean_password1(self) -> str:
@@ -70,7 +71,7 @@ def create(request: HttpRequest) -> HttpResponse:
         return _page(request, None)
     login(request, account, backend=settings.AUTHENTICATION_BACKENDS[0])
     request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
-    return redirect("admin:index" if Activity.objects.exists() else "admin:contests_activity_add")
+    return redirect(contests().first_page())
 
 
 def _page(request: HttpRequest, form: AdministratorForm | None) -> HttpResponse:

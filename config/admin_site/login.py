@@ -10,7 +10,7 @@ from django_otp.forms import OTPAuthenticationFormMixin
 from unfold.forms import AuthenticationForm
 from unfold.widgets import BASE_INPUT_CLASSES
 
-from contests.login import device_for
+from config.shared.accounts.login import device_for
 
 WRONG = "Please enter the correct name, password and code of an operator's account."
 

@@ -23,6 +23,8 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from unfold.sites import UnfoldAdminSite
 
+from config.shared.contests import contests
+
 # Unfold's scripts are evaluated from attributes and its styles are inline; neither may come from elsewhere.
 CONTENT_SECURITY = "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 ADMIN_CONTENT_SECURITY = f"{CONTENT_SECURITY}; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline'"
@@ -31,14 +33,9 @@ MOST_FOUND = 100
 
 
 class OperatorsConfig(AdminConfig):
-    """Django's admin with our site in the place of its own, and our pages registered on it."""
+    """Django's admin with our site in the place of its own."""
 
     default_site = "config.admin_site.site.OperatorsSite"
-
-    def ready(self) -> None:
-        """Let every app register its pages, then put ours in the place of those that third parties registered."""
-        super().ready()
-        import_module("contests.admin.registry")
 
 
 class OperatorsSite(UnfoldAdminSite):
@@ -48,7 +45,7 @@ class OperatorsSite(UnfoldAdminSite):
 
     def __init__(self, name: str = "admin") -> None:
         super().__init__(name)
-        # Deletes whole selections without asking for a reason. Our acts on many are contests.admin.shared.actions.bulk_act.
+        # Deletes whole selections without asking for a reason. Our acts on many are config.shared.admin.actions.bulk_act.
         self.disable_action("delete_selected")
 
     def has_permission(self, request: HttpRequest) -> bool:
@@ -66,7 +63,7 @@ class OperatorsSite(UnfoldAdminSite):
             # A dialog stays open with its text: see operators.js.
             is_page = request.method == "POST" and "HX-Request" not in request.headers
             if is_page and not request.user.is_authenticated:
-                refusals = import_module("contests.site.refusals")
+                refusals = import_module("config.shared.pages.refusals")
                 if text := refusals.typed_in(request):
                     return refusals.unsent(request, text, back=_page_before(request), login="admin:login")
             return guarded(request, *args, **kwargs)
@@ -81,12 +78,12 @@ class OperatorsSite(UnfoldAdminSite):
         return asked._organization
 
     def organization_of(self, user: Any) -> UUID | None:
-        """The same of an account. Loaded when it is asked, since it reads a model."""
-        return import_module("contests.visibility").organization_of(user)
+        """The same of an account."""
+        return contests().organization_of(user)
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Lead to the contest that this person works on; without one, to the health of judging."""
-        desk = import_module("contests.admin.menu").home(request)
+        desk = contests().home(request)
         return HttpResponseRedirect(desk) if desk else self.health(request, extra_context)
 
     def health(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
@@ -100,7 +97,7 @@ class OperatorsSite(UnfoldAdminSite):
             return HttpResponse()
         began = time.monotonic()
         found = self._search_apps(AdminSite.get_app_list(self, request), words)
-        pages = Paginator([*found, *import_module("contests.admin.search").find(request, words)], MOST_FOUND)
+        pages = Paginator([*found, *contests().find(request, words)], MOST_FOUND)
         facts = {"page_obj": pages, "results": pages.page(1), "page_counter": 0, "execution_time": time.monotonic() - began}
         return TemplateResponse(request, "unfold/helpers/command_results.html", facts, headers={"HX-Trigger": "search"})
 

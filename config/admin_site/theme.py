@@ -1,4 +1,4 @@
-"""How the operators' site looks, in the terms of django-unfold. Its side bar is in contests.admin.menu."""
+"""How the operators' site looks, in the terms of django-unfold."""
 
 from functools import partial
 from typing import Any
@@ -17,12 +17,11 @@ STYLE_SHEETS = (
     "progress",
     "submissions",
     "setup",
-    "drops",
     "print",
 )
 """In the order of the cascade."""
 
-SCRIPTS = ("clock", "logout", "polls", "operators", "drops", "copy")
+SCRIPTS = ("clock", "logout", "polls", "operators", "copy")
 
 
 def style(name: str, request: HttpRequest) -> str:
@@ -64,6 +63,6 @@ UNFOLD: dict[str, Any] = {
     "STYLES": [partial(style, name) for name in STYLE_SHEETS],
     "SCRIPTS": [partial(script, name) for name in SCRIPTS],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
-    "DASHBOARD_CALLBACK": "contests.admin.queue.dashboard.callback",
-    "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "contests.admin.menu.navigation"},
+    "DASHBOARD_CALLBACK": "judging.admin.dashboard.callback",
+    "SIDEBAR": {"show_search": True, "show_all_applications": False, "navigation": "config.shared.admin.side_bar.navigation"},
 }

@@ -14,7 +14,7 @@ from config.server.wsgi_request import CallerGone, Scope
 from judging.errors import ServerBusy
 
 POLL_HEADER = (b"x-requested-with", b"poll")
-"""contests/static/judging/polls.js sends it."""
+"""config/static/judging/polls.js sends it."""
 STATIC_PREFIX = "/static/"
 
 

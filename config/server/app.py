@@ -6,7 +6,9 @@ import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Executor
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
+from typing import Any
 
+from django.apps import apps
 from django.conf import settings
 
 from config.server.admission import Rank
@@ -17,6 +19,7 @@ from config.server.process import ServerProcess
 from config.server.transfers import SHORT_BYTES, Body, NotAccepted, is_short
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi, environ_of
 from config.server.wsgi_stream import Stream, ask, send_stream, send_whole, watched
+from config.shared.registry import HELD_ANSWER
 from judging.errors import Refusal, ServerBusy, ServerStopping
 
 Asgi = Callable[[Scope, Receive, Send], Awaitable[None]]
@@ -89,7 +92,7 @@ class Application:
 
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> None:
         assert self._process is not None, "the server must speak lifespan"
-        if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])):
+        if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])) and apps.is_installed("contests"):
             await self._process.page_streams.serve(events["contest"], scope, receive, send)
             return
         if Rank.of(scope) is Rank.POLL and self._process.admission.is_busy:
@@ -113,11 +116,13 @@ class Application:
             with watched(receive) as line:
                 if pool is self._process.pools.logins and (await asyncio.wait({line}, timeout=LOGIN_SECONDS))[0]:
                     return
-                scope["assize.subscriptions"] = []
+                subscriptions: list[Any] = []
+                scope[HELD_ANSWER] = subscriptions
                 async with self._turn(scope, pool, line):
                     answer = await ask(self._app, pool, environ_of(scope, body.file, length=body.length), line=line)
-                if scope["assize.subscriptions"]:
-                    await self._process.event_feeds.serve(*scope["assize.subscriptions"], answer, send, line=line)
+                if subscriptions and isinstance(answer, Answer):
+                    (wanted,) = subscriptions
+                    await self._process.holder_of(wanted).serve(wanted, answer.start(), send, line=line)
                 else:
                     await self._send(answer, scope, send, pool=pool, line=line)
 

@@ -2,32 +2,27 @@
 
 from collections.abc import Sequence
 
+from django.apps import apps
 from django.conf import settings
 from django.contrib.auth import get_user
 from django.contrib.auth.models import User
 from django.contrib.sessions.middleware import SessionMiddleware
-from django.db.models import Exists, F, OuterRef, QuerySet
 from django.http import HttpRequest, HttpResponse
+from django.utils.module_loading import import_string
 
-from config.server.logins import logged_in
 from config.server.transfers import Client
 from config.server.wsgi_request import Environ
+from config.shared.accounts.login import unless_published
+from config.shared.registry import UPLOADERS
 from config.wsgi import Request
-from contests.api.icpc.authentication import login_of
-from contests.api.icpc.base import MAX_BODY_BYTES, PREFIXES
-from contests.api.icpc.writing.submissions import max_body_bytes
-from contests.login import unless_published
-from contests.models import Clarification, Participant, PersonalTime
 from db_backend.call import limited
 from judging.api.authentication import bearer_text, standing
 from judging.channel.tokens import pull_of, push_of
-from judging.errors import RateLimited, Refusal, Unauthenticated
+from judging.errors import Refusal
 from judging.files.multipart import FRAME_BYTES
-from judging.models import Submission
 from judging.transactions import one_read
 from runners.agent.packages.sizes import max_package_bytes
 from runners.models import RunnerState
-from runners.prepared import InArray, Parameter, prepared
 
 sessions = SessionMiddleware(lambda _: HttpResponse())
 
@@ -43,18 +38,11 @@ def client_of(environ: Environ) -> Client | None:
             return _runner(request)
         if request.path_info.startswith("/v2/"):
             return _registry(bearer_text(request.META))
-        return _contest_api(request) if request.path_info.startswith(PREFIXES) else _account(request)
-
-
-def _contest_api(request: HttpRequest) -> Client | None:
-    """Return the team or tool of basic credentials. The view tells what is wrong with others."""
-    try:
-        login = login_of(request)
-    except (RateLimited, Unauthenticated):
-        return None
-    if isinstance(login, User):
-        return Client(f"user:{login.pk}", max_body_bytes())
-    return Client(f"key:{login.id}", MAX_BODY_BYTES) if login else None
+        for uploader in UPLOADERS:
+            if request.path_info.startswith(uploader.prefixes):
+                sender = uploader.identify(request)
+                return Client(*sender) if sender else None
+        return _account(request)
 
 
 def _registry(token: str) -> Client | None:
@@ -90,25 +78,11 @@ def newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
 
     When the database does not answer, this returns None for every session: the application then tells each reader what is wrong.
     """
+    if not apps.is_installed("contests"):
+        return [None] * len(sessions)
+    names_of = import_string("config.server.newcomers.names_of")
     try:
         with limited(settings.DATABASE_CALL_SECONDS), one_read():
-            return _newcomers(contest, sessions)
+            return names_of(contest, sessions)
     except Refusal:
         return [None] * len(sessions)
-
-
-def _newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
-    accounts = dict(logged_in(sessions))
-    names = dict(_names_of_newcomers(contest, list(accounts.values())))
-    return [names.get(accounts.get(session, 0)) for session in sessions]
-
-
-@prepared
-def _names_of_newcomers(contest: Parameter, accounts: Parameter) -> QuerySet[Participant, tuple[int, str]]:
-    teams = Participant.objects.filter(InArray(F("user"), accounts), activity__slug=contest, disqualification=None).exclude(
-        Exists(Submission.objects.filter(author=OuterRef("id")))
-        | Exists(PersonalTime.objects.filter(team=OuterRef("id")))
-        | Exists(Clarification.objects.filter(team=OuterRef("id")))
-        | Exists(Clarification.read_by.through.objects.filter(participant=OuterRef("id")))
-    )
-    return teams.order_by().values_list("user", "name")

@@ -12,8 +12,8 @@ from django.db.models import F, QuerySet
 from django.utils import timezone
 from django.utils.crypto import constant_time_compare
 
-from contests.accounts.demo_passwords import has_published_password
-from runners.prepared import InArray, Parameter, prepared
+from config.shared.accounts.demo_passwords import has_published_password
+from config.shared.prepared import InArray, Parameter, prepared
 
 MOST_SESSIONS = 20_000
 """As many as a process has streams."""

@@ -24,6 +24,7 @@ from config.server.threads import Pools, in_thread
 from config.server.watched_contest import WatchedContest
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi
 from config.server.wsgi_stream import send_whole, watched
+from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
 from contests.site.live.subscription import Reader, Subscription
 from db_backend.call import limited
@@ -31,7 +32,6 @@ from judging import notify
 from judging.errors import Refusal
 from judging.models import Submission
 from judging.transactions import one_read
-from runners.prepared import InArray, Parameter, prepared
 
 T = TypeVar("T")
 

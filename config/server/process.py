@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import timedelta
-from functools import cached_property
+from functools import cached_property, partial
 from types import FrameType
 from typing import Any
 
@@ -22,10 +22,10 @@ from config.server.admission import Admission
 from config.server.long_poll import LongPoll
 from config.server.mass_writing import Updates
 from config.server.shared_pages import SharedPages
-from config.server.threads import Pools, run_verb
+from config.server.threads import Pools, in_thread, run_verb
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
-from contests.tasks import supervisor
+from config.shared.registry import COMPANIONS, Every
 from judging.notify import Event, Hub, Listener, attach
 
 COLLECTING = (5_000, 2, 200)
@@ -38,13 +38,6 @@ a runner changes between loop, thread and database half a dozen times; each time
 rendered, or for a sweep."""
 
 UPKEEP_SECONDS = 60
-UPKEEP = (
-    # Statements are converted before their first reader comes, however their packages arrived.
-    "contests.problems.statements.upkeep.prepare_statements",
-    # That also reads the packages that an upgrade could not, and their facts can change points.
-    "contests.publishing.corrections.compare_points",
-    "contests.submissions.export_files.remove_old_exports",
-)
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 
@@ -75,6 +68,7 @@ class ServerProcess:
         self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.is_urgent_served)
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
         self.updates = Updates()
+        self._holders: dict[type, Any] = {}
         self.shared_pages = SharedPages(
             app, self.pools.shared, newcomers=import_string(newcomers), is_crowded=self._is_crowded, updates=self.updates
         )
@@ -89,14 +83,16 @@ class ServerProcess:
         self._ticker = self.hub.loop.create_task(self._tick())
         self._upkeep = self.hub.loop.create_task(self._keep_up())
 
-    @cached_property
-    def event_feeds(self) -> Any:
-        """The open event feeds. Their module needs models, and this one is imported before there are any."""
-        return import_string("config.server.event_feeds.EventFeeds")(self.hub, self.pools.shared)
+    def holder_of(self, subscription: Any) -> Any:
+        """Return what keeps answers of this kind open in this process: see HELD_ANSWER in config/shared/registry.py."""
+        kind = subscription.holder
+        if kind not in self._holders:
+            self._holders[kind] = kind(self.hub, partial(in_thread, self.pools.shared))
+        return self._holders[kind]
 
     @cached_property
     def page_streams(self) -> Any:
-        """The streams of open pages. Their module needs models too."""
+        """The streams of open pages. Their module needs models, and this one is imported before there are any."""
         self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub, self.updates)
         return self.hub.streams
 
@@ -109,7 +105,8 @@ class ServerProcess:
         take_turns()
         attach(self.hub)
         self.listener.start()
-        supervisor.start()
+        for companion in COMPANIONS:
+            companion.start()
         _heed(lambda: self.hub.loop.call_soon_threadsafe(self.hub.stop))
 
     async def end(self) -> None:
@@ -119,7 +116,8 @@ class ServerProcess:
         self._upkeep.cancel()
         await self.listener.close()
         attach(None)
-        await asyncio.to_thread(supervisor.stop)
+        for companion in COMPANIONS:
+            await asyncio.to_thread(companion.stop)
         self.pools.stop()
 
     async def _tick(self) -> None:
@@ -134,8 +132,7 @@ class ServerProcess:
     async def _keep_up(self) -> None:
         while settings.TICKER_SECONDS:
             await asyncio.sleep(random.uniform(0.75, 1.25) * UPKEEP_SECONDS)
-            for verb in UPKEEP:
-                await self.hub.loop.run_in_executor(self.pools.files, run_verb, verb)
+            await self.hub.loop.run_in_executor(self.pools.files, run_verb, "judging.queue.periodic.run_periodic", Every.MINUTE)
 
 
 def take_turns() -> None:

@@ -5,7 +5,7 @@ older than the request: what an operator hides is hidden from the next request o
 a crowd of open pages does what it allows any proxy to do, and gives a public page out again for two seconds.
 
 Readers who have not logged in share every page. When a contest opens, all teams want the first problem in the same second. So
-newcomers, the teams that have sent, asked and read nothing yet, share some pages too (contests/site/blanks.py).
+newcomers, the teams that have sent, asked and read nothing yet, share some pages too (config/shared/pages/blanks.py).
 """
 
 import contextvars
@@ -30,8 +30,8 @@ from config.server.mass_writing import Updates
 from config.server.threads import in_thread
 from config.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
 from config.server.wsgi_stream import Stream, begin
-from contests.site.blanks import Blank, Pieces
-from contests.site.theme import THEMES
+from config.shared.pages.blanks import Blank, Pieces
+from config.shared.pages.theme import THEMES
 
 T = TypeVar("T")
 
@@ -44,7 +44,7 @@ RESTS = 9
 """Rendering shared pages takes at most a tenth of a processor, and so does finding out which sessions are of newcomers."""
 
 KEPT_SECONDS = 2
-"""From the beginning of a public page's rendering, as long as contests/site/caching.py allows a proxy."""
+"""From the beginning of a public page's rendering, as long as config/shared/pages/caching.py allows a proxy."""
 
 COMPRESSED_FROM = 1024
 """The shortest page worth compressing, in bytes."""

@@ -15,13 +15,13 @@ from config.server.logins import logged_in
 from config.server.threads import Pools, in_thread
 from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
+from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
 from contests.models import Participant
 from contests.site.live.subscription import READER, Reader
 from db_backend.call import limited
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
-from runners.prepared import InArray, Parameter, prepared
 
 ARRIVAL_RESTS = 9
 RECHECK_RESTS = 99

@@ -21,12 +21,12 @@ RUNNER_PREFIXES = ("/api/v1/runner/",)
 HEALTH_PREFIX = "/api/v1/health"
 HEALTH_THREADS = 2
 SHARED_THREADS = 4
-"""For the shared pages, the event feeds, the streams of open pages, and finding their readers: each makes one call at a time."""
+"""For the shared pages, the answers that stay open, the streams of open pages, and finding their readers: each makes one call at a time."""
 FILES_PREFIXES = ("/api/v1/runner/files", "/v2/")
 OPENID_PREFIX = "/login/openid"
 LOGIN_PREFIXES = ("/api/v1/identity/login", "/admin/login", "/login", "/join", "/register", "/account")
 SUBMISSIONS = re.compile(r"/contests/[^/]+/submit|/api/.+/submissions/?")
-"""Where the teams' form, our API and the Contest API take a submission, by POST."""
+"""Where the teams' form and the APIs take a submission, by POST."""
 
 # Each thread may hold one connection while it works; settings.SERVER_THREADS says how many there are of each kind.
 THREADS = ("calls", "again", "files", "pages", "logins", "ticks")

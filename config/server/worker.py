@@ -4,7 +4,7 @@ from typing import Any, ClassVar
 
 from uvicorn_worker import UvicornWorker
 
-from config.environment import channel_max_bytes
+from config.shared.environment import channel_max_bytes
 
 TELLING_SECONDS = 2
 

@@ -15,13 +15,14 @@ from django.db import connections
 
 from config import dev_postgres
 from config.admin_site import first_administrator
+from config.shared.accounts import demo_passwords
+from config.shared.errors import Refusal
 from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
 from config.standalone.static_files import collect_if_changed
-from contests.accounts import demo_passwords
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
 from contests.demo.programs import ENDING, answers
@@ -30,7 +31,6 @@ from contests.problems.statements.pandoc import find_pandoc
 from judging import queue
 from runners import conda_forge
 from runners.agent.errors import Unavailable
-from runners.errors import Refusal
 
 PLAIN_HTTP = (
     "This is plain HTTP: whoever can listen on this network can read passwords and programs, and take over a login.\n"

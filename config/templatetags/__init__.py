@@ -1,1 +1,1 @@
-"""Template tags that concern the whole installation."""
+"""Template tags for every app."""

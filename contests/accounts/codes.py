@@ -3,7 +3,7 @@
 import secrets
 import unicodedata
 
-from contests.accounts.passwords import LETTERS
+from config.shared.accounts.passwords import LETTERS
 
 HALF = 5
 

@@ -4,11 +4,11 @@ from django.contrib.auth.models import User
 from django.db.models import Max, QuerySet
 from django.utils.translation import gettext as _
 
+from config.shared.signing import sign
 from contests.access import ended_now
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Participant
-from judging.transactions import sign
 
 
 def open_to_all() -> QuerySet[Activity]:

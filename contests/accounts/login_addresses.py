@@ -8,11 +8,11 @@ from django.db import IntegrityError
 from django.db.models import QuerySet
 from django.http import HttpRequest
 
+from config.shared.database import Clock
 from contests.models import Activity, Participant
 from contests.models.logins import LoginAddress
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.transactions import side_write
-from runners.database import Clock
 
 log = structlog.get_logger(__name__)
 

@@ -1,10 +1,9 @@
-"""The one rule for when two logins are the same: case, Unicode form and surrounding spaces make no difference.
+"""Find and claim accounts by a login in any of its spellings.
 
 Earlier releases let several accounts have the same login. Each of those opens under its own spelling only. No constraint can
 therefore forbid a second spelling, and code that makes or renames an account must end with `claim`, or ask under `lock`.
 """
 
-import unicodedata
 from collections import defaultdict
 from collections.abc import Collection, Iterable
 
@@ -12,24 +11,11 @@ from django.contrib.auth.models import User
 from django.db import IntegrityError, connection
 from django.db.models import F, Func, Q, TextField
 
+from config.shared.accounts.login_keys import MAX_TYPED, key_of
 from judging.text import storable
 
-MAX_TYPED = 600
-"""A login has at most 150 characters, and a letter can be typed as four. Normalizing a much longer text is slow."""
-
-DOTLESS_I, DOTTED_I = "\u0131", "i\u0307"
 STORED_KEY = Func(F("username"), function="login_key", output_field=TextField())
 """`key_of` in SQL, with an index. The migration `0013_login_key` creates both."""
-
-
-def key_of(login: str) -> str:
-    """Return the text that all spellings of this login share."""
-    if len(login) > MAX_TYPED:
-        return login
-    folded = unicodedata.normalize("NFKD", login).casefold()
-    # Turkish pairs I with the dotless letter and other languages with i, so all four are one letter.
-    folded = folded.replace(DOTLESS_I, "i").replace(DOTTED_I, "i")
-    return unicodedata.normalize("NFC", folded).strip()
 
 
 class Namesakes:

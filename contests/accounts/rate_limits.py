@@ -8,7 +8,7 @@ from django.core.cache import cache
 from django.http import HttpRequest
 from django.utils.translation import gettext as _
 
-from judging.api.throttling import network_of
+from config.shared.accounts.guessing import network_of
 from judging.errors import RateLimited
 
 MINUTE, HOUR = 60, 3600

@@ -6,13 +6,13 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 
+from config.shared.accounts.passwords import generate, hash_generated
+from config.shared.database import database_now
 from contests.accounts.ownership import protected
-from contests.accounts.passwords import generate, hash_generated
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
 from contests.visibility import not_over
 from judging.transactions import one_transaction
-from runners.database import database_now
 
 
 def renew(teams: Iterable[Participant], *, only: UUID | None) -> dict[UUID, str]:

@@ -3,17 +3,19 @@
 import re
 from collections.abc import Iterator
 
+from django.contrib import admin
 from django.db.models import Q
 from django.http import HttpRequest
 from django.urls import reverse
 from unfold.dataclasses import SearchResult
 
-from contests.admin.menu import CONTEST, JUDGING, current_contest, may_open
-from contests.admin.shared.html import page_of
+from config.shared.admin.html import page_of
+from contests.admin.menu import current_contest
 from contests.admin.shared.page import contests_of
 from contests.models import Activity, Participant
 from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
+from contests.visibility import JURY
 from judging.models import Submission
 from runners.models import Runner
 
@@ -25,17 +27,17 @@ def find(request: HttpRequest, words: str) -> list[SearchResult]:
     """Return pages that fit these words."""
     term = " ".join(words.replace("\x00", "").lower().split())
     contest = current_contest(request)
-    allowed = {page.title for page in (*CONTEST, *JUDGING) if may_open(request, page)}
+    may = request.user.has_perm
     found: list[SearchResult] = []
-    if contest and "Teams" in allowed:
+    if contest and may("contests.view_participant"):
         found += _teams(contest, term)
-    if contest and "Submissions" in allowed:
+    if contest and may(JURY):
         found += _submissions(contest, term)
-    if contest and "Problems" in allowed:
+    if contest and may("contests.view_assignment"):
         found += _problems(contest, term)
-    if "Runners" in allowed:
+    if admin.site.get_model_admin(Runner).has_view_permission(request):
         found += _runners(term)
-    return [*found, *(_contests(request, term) if "Overview" in allowed else ())]
+    return [*found, *(_contests(request, term) if may(JURY) else ())]
 
 
 def _teams(contest: Activity, term: str) -> Iterator[SearchResult]:

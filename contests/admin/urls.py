@@ -2,54 +2,34 @@
 
 from django.urls import path
 
-from contests.admin import balloons
-from contests.admin.clarifications import views as clarifications
-from contests.admin.comments import urls as comments
-from contests.admin.contest import api_keys, settings
+from contests.admin.contest import settings
 from contests.admin.overview import views as overview
 from contests.admin.problems import detail_view as problem
-from contests.admin.problems import dropping, example, preview
 from contests.admin.problems import list_view as problems
+from contests.admin.problems import preview
 from contests.admin.rejudgings import views as rejudgings
-from contests.admin.results import ceremony, everything, package, scoreboard, shadow, tables
+from contests.admin.results import everything, scoreboard, tables
 from contests.admin.shared import taken
-from contests.admin.similarity import urls as similarity
 from contests.admin.submissions import detail_view as submission
 from contests.admin.submissions import list_view as submissions
 from contests.admin.teams import detail_view as team
 from contests.admin.teams import list_view as teams
 from contests.admin.teams import login_addresses, progress
-from contests.admin.writing import urls as writing
 
 ONE = "<slug:slug>/submissions/<uuid:submission>/"
 urlpatterns = [
-    *writing.ROUTES,
-    *comments.ROUTES,
-    *similarity.ROUTES,
     path("<slug:slug>/", overview.page, name="jury_overview"),
     path("<slug:slug>/colors.css", overview.colors, name="jury_colors"),
     path("<slug:slug>/submissions/", submissions.listed, name="jury_submissions"),
     path(ONE, submission.page, name="jury_submission"),
     path(f"{ONE}tests/<int:number>/<slug:part>", submission.download, name="jury_test"),
-    path("<slug:slug>/balloons/", balloons.page, name="jury_balloons"),
-    path("<slug:slug>/balloons/<uuid:team>/<slug:letter>/", balloons.deliver, name="jury_balloon"),
-    path("<slug:slug>/printouts/<uuid:printout>/", balloons.printout, name="jury_printout"),
     path("<slug:slug>/rejudge/", rejudgings.begin, name="jury_rejudge"),
     path("<slug:slug>/rejudgings/", rejudgings.listed, name="jury_rejudgings"),
     path("<slug:slug>/rejudgings/<uuid:batch>/", rejudgings.page, name="jury_rejudging"),
     path("<slug:slug>/scoreboard/", scoreboard.page, name="jury_scoreboard"),
     path("<slug:slug>/progress/", progress.page, name="jury_progress"),
-    path("<slug:slug>/ceremony/", ceremony.page, name="jury_ceremony"),
-    path("<slug:slug>/ceremony/reveal", ceremony.reveal, name="jury_ceremony_reveal"),
     path("<slug:slug>/problems/", problems.page, name="jury_problems"),
-    path("<slug:slug>/problems/add", dropping.add, name="jury_add"),
-    path("<slug:slug>/problems/example.zip", example.download, name="jury_example_problem"),
-    path("<slug:slug>/problems/leave-out", dropping.leave_out, name="jury_leave_out"),
     path("<slug:slug>/problems/polled", problems.polled, name="jury_problems_polled"),
-    path("<slug:slug>/drops/", dropping.listed, name="jury_drops"),
-    path("<slug:slug>/drops/<uuid:drop>/confirm", dropping.confirm, name="jury_drop_confirm"),
-    path("<slug:slug>/drops/<uuid:drop>/cancel", dropping.cancel, name="jury_drop_cancel"),
-    path("<slug:slug>/drops/<uuid:drop>/hide", dropping.hide, name="jury_drop_hide"),
     path("<slug:slug>/problems/order", problems.order, name="jury_order"),
     path("<slug:slug>/problems/try", problems.try_all, name="jury_try"),
     path("<slug:slug>/problems/checked", problems.check_warnings, name="jury_check_warnings"),
@@ -60,16 +40,12 @@ urlpatterns = [
     path("<slug:slug>/problems/<slug:letter>/versions/<int:number>/original", preview.original, name="jury_original"),
     path("<slug:slug>/problems/<slug:letter>/", problem.page, name="jury_problem"),
     path("<slug:slug>/problems/<slug:letter>/versions/<int:number>", problem.package, name="jury_package"),
-    path("<slug:slug>/clarifications/", clarifications.page, name="jury_clarifications"),
     path("<slug:slug>/take", taken.take, name="jury_take"),
     path("<slug:slug>/teams/", teams.page, name="jury_teams"),
     path("<slug:slug>/teams/addresses/", login_addresses.page, name="jury_login_addresses"),
     path("<slug:slug>/teams/<uuid:team>/", team.page, name="jury_team"),
     path("<slug:slug>/results.csv", tables.download, {"ending": "csv"}, name="jury_results_csv"),
     path("<slug:slug>/results.xlsx", tables.download, {"ending": "xlsx"}, name="jury_results_xlsx"),
-    path("<slug:slug>/shadow/", shadow.page, name="jury_shadow"),
-    path("<slug:slug>/package.zip", package.download, name="jury_export"),
     path("<slug:slug>/everything.zip", everything.download, name="jury_everything"),
-    path("<slug:slug>/settings/api/", api_keys.page, name="jury_api_keys"),
     path("<slug:slug>/settings/", settings.page, name="jury_settings"),
 ]

@@ -11,10 +11,10 @@ from rest_framework import status
 from rest_framework.request import Request
 from rest_framework.response import Response
 
+from config.shared.accounts.login import device_for
 from contests.api.base import PeopleView, account, refuse_in_maintenance
 from contests.api.requests import Credentials
 from contests.api.responses import AccountDocument
-from contests.login import device_for
 from judging.errors import RateLimited, Unauthenticated
 
 SESSION_COOKIES = OpenApiParameter(

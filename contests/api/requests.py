@@ -3,8 +3,8 @@
 from rest_framework import serializers
 from rest_framework.request import Request
 
+from config.shared.signing import REASON_LENGTH
 from judging.models import Maintenance
-from judging.text import REASON_LENGTH
 
 LOGIN_LENGTH = 150
 

@@ -8,15 +8,11 @@ from contests.api.responses import Document, Instant
 from contests.models import ContestSubmission
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
-from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import SIMPLIFIED
 from contests.visibility import counting_job, is_aside, shows_verdict, unjudgeable_because
 from judging.health.why_waiting import WAITS_FOR
 from judging.models import Job, Result
 from judging.rules.states import JobState
-
-SHOWN_IN_EXAM = frozenset({"id", "activity", "problem", "fileName", "createdAt", "late", "excluded", "daysLate", "deductionPercent"})
-"""The members of a submission that tell nothing about its result."""
 
 
 class DeliveryDocument(Document):
@@ -116,26 +112,18 @@ class SubmissionDocument(Judged, Document):
     late = serializers.SerializerMethodField()
     daysLate = serializers.SerializerMethodField()
     deductionPercent = serializers.SerializerMethodField()
-    withheld = serializers.BooleanField(read_only=True, required=False, help_text="Present while an exam hides the result.")
+    withheld = serializers.SerializerMethodField()
     byHand = serializers.SerializerMethodField()
     excluded = serializers.SerializerMethodField()
     reason = serializers.SerializerMethodField()
     queuePlace = serializers.SerializerMethodField()
     expectedSeconds = serializers.SerializerMethodField()
     waitsFor = serializers.SerializerMethodField()
-    attempts = AttemptDocument(source="submission.jobs", many=True)
+    attempts = AttemptDocument(many=True)
 
-    def to_representation(self, instance: ContestSubmission) -> dict[str, Any]:
-        """While an exam withholds the result, keep only the members that are known to tell nothing."""
-        document: dict[str, Any] = super().to_representation(instance)
-        if str(instance.part_id) not in self.context.get("withheld", ()):
-            return document
-        state = exam_state(instance)
-        shown = SHOWN_IN_EXAM | {"queuePlace", "expectedSeconds", "waitsFor"} if state == JobState.QUEUED else SHOWN_IN_EXAM
-        document = {name: value for name, value in document.items() if name in shown}
-        if shows_verdict(instance) and (verdict := exam_verdict(instance)):
-            document["verdict"] = verdict
-        return document | {"state": state, "withheld": True, "attempts": []}
+    def get_withheld(self, sent: ContestSubmission) -> bool | None:
+        """Present while an exam hides the result."""
+        return True if sent.is_withheld else None
 
     def get_state(self, sent: ContestSubmission) -> str | None:
         """Return the state of the attempt that counts."""

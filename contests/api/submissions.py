@@ -9,27 +9,25 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.access import Feedback, Role, clock_start, feedback_for, withheld_parts
+from contests.access import Role, clock_start, feedback_for
 from contests.api.base import PeopleView, account, asked_wait, is_operator, only_of
 from contests.api.new_submission import sent
 from contests.api.requests import Program
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity, ContestSubmission, options_of
-from contests.models.submissions import ContestSubmissionQuerySet
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import problems_of
+from contests.secrecy import OwnSubmissions
 from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
 from contests.submissions import submit
 from contests.submissions.sources import store_sources
-from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, submissions_in
+from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
 from judging.errors import MalformedRequest, NotFound
 from judging.health.place_in_queue import waiting
 from judging.notify import Poll
-from judging.rules.states import JobState
 from judging.text import storable
-from runners.database import database_now
 
 VIEW = "judging.view_submission"
 KEY_LENGTH = 200
@@ -58,9 +56,8 @@ class Submissions(PeopleView):
         submit.admit_language(participant, assignment, props=program.props, key=key)
         stored = store_sources(program.sources, team=participant.id)
         receipt = submit.submit(participant, assignment, files=stored, props=program.props, key=key, at=arrived)
-        mine = submissions_in(participant.activity, author=participant.id, evidence=False)
         return Response(
-            _told(one_of(mine, receipt.submission), evidence=False),
+            _told(OwnSubmissions.of(participant).one(receipt.submission), evidence=False),
             status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
             headers={"Location": reverse("submission", kwargs={"slug": slug, "submission": receipt.submission})},
         )
@@ -69,11 +66,12 @@ class Submissions(PeopleView):
     def browse(self, request: Request, slug: str) -> Response:
         """Mine in this activity, newest first; for operators everybody's."""
         evidence = _operates(request, slug)
-        author = None if evidence else submit.participant_of(account(request).pk, slug).id
-        activity = activity_of(slug)
-        found = submissions_in(activity, author=author, evidence=evidence)
-        known = activity.submissions.all() if evidence else activity.submissions.filter(team=author)
-        rows = page_before(found, _before(request), among=known)
+        if evidence:
+            activity = activity_of(slug)
+            rows = page_before(submissions_in(activity), _before(request), among=activity.submissions.all())
+        else:
+            team = submit.participant_of(account(request).pk, slug)
+            activity, rows = team.activity, OwnSubmissions.of(team).page(_before(request))
         page = {"submissions": rows, "before": rows[-1].id if len(rows) == PAGE else None}
         return Response(SubmissionList(page, context=_context(activity, rows, evidence=evidence)).data)
 
@@ -82,7 +80,7 @@ class Submissions(PeopleView):
         """One of mine; for operators anybody's. Foreign, unknown and deleted are one answer."""
         evidence = _operates(request, slug)
         wait = asked_wait(request)
-        found = one_of(_readable(request, slug, evidence=evidence), submission)
+        found = one_of(submissions_in(activity_of(slug)), submission) if evidence else _own(request, slug).one(submission)
         if wait is not None and is_open(found):
             poll = Poll.of(request.META)
             poll.awaiting, poll.wait_seconds = submission, wait
@@ -91,7 +89,7 @@ class Submissions(PeopleView):
 
 def _told(sent: ContestSubmission, *, evidence: bool) -> Any:
     """Return the document of one submission, with its place in the queue while an attempt waits that the reader may see."""
-    queued = next((job for job in sent.submission.jobs.all() if job.state == JobState.QUEUED), None)
+    queued = queued_job(sent)
     context = _context(sent.contest, [sent], evidence=evidence)
     return SubmissionDocument(sent, context=context | {"waiting": waiting(queued) if queued else None}).data
 
@@ -101,13 +99,11 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
     allowed = feedback_for(options_of(activity).feedback, Role.JURY if evidence else Role.TEAM)
     has_points, times = activity.scoring in POINTS, activity.timetable()
     scored = {sent.assignment for sent in rows if sent.score is not None}
-    is_exam = not evidence and activity.feedback_level == Feedback.EXAM
     return {
         "evidence": evidence,
         "simplified": not evidence and options_of(activity).simplified_verdicts,
         "scores": allowed.subtasks or has_points,
         "problems": problems_of(scored) if has_points and scored else {},
-        "withheld": withheld_parts(activity.feedback_level, times, at=database_now()) if is_exam else frozenset(),
         "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},
     }
 
@@ -126,12 +122,11 @@ def _operates(request: Request, slug: str) -> bool:
     return only is None or Activity.objects.filter(slug=slug, organization=only).exists()
 
 
-def _readable(request: Request, slug: str, *, evidence: bool) -> ContestSubmissionQuerySet:
+def _own(request: Request, slug: str) -> OwnSubmissions:
     try:
-        author = None if evidence else submit.participant_of(account(request).pk, slug).id
+        return OwnSubmissions.of(submit.participant_of(account(request).pk, slug))
     except NotEnrolled:
         raise NotFound from None
-    return submissions_in(activity_of(slug), author=author, evidence=evidence)
 
 
 def _key(request: Request) -> str | None:

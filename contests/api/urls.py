@@ -9,7 +9,6 @@ from contests.api.activities import Activities
 from contests.api.login import Identity
 from contests.api.operators import Judging
 from contests.api.packages import Packages
-from contests.api.publications import Publications
 from contests.api.runners import Runners
 from contests.api.submissions import Submissions
 
@@ -32,8 +31,6 @@ urlpatterns = [
     path("activities/<slug:slug>/problems/<slug:problem>/submissions", Submissions.as_view({"post": "create"})),
     path("activities/<slug:slug>/submissions", Submissions.as_view({"get": "browse"})),
     path("activities/<slug:slug>/submissions/<uuid:submission>", Submissions.as_view({"get": "retrieve"}), name="submission"),
-    path("activities/<slug:slug>/publications", Publications.as_view({"get": "browse"})),
-    path("activities/<slug:slug>/publications/<int:number>", Publications.as_view({"get": "retrieve"})),
     path("submissions/<uuid:submission>/rejudge", Judging.as_view({"post": "rejudge"})),
     path("submissions/<uuid:submission>/attempts/<uuid:job>/cancel", Judging.as_view({"post": "cancel"})),
     path("runner/packages", Packages.as_view({"get": "browse"})),

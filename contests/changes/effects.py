@@ -6,6 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum, auto
 
+from config.shared.database import database_now
 from contests.changes import points, secrets, versions
 from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening, changed_deadlines, reached_by_extra_time, reopenings
 from contests.changes.secrets import Secret
@@ -13,7 +14,6 @@ from contests.changes.setup import Setup, read_setup
 from contests.models import Activity
 from contests.scoreboard.changes import own_changes
 from judging.models import StoredFile
-from runners.database import database_now
 
 MOST_NAMED = 300
 """More teams than these are counted. The mark leaves out their points, which change with every verdict."""

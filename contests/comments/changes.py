@@ -8,17 +8,18 @@ from uuid import UUID
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
-from contests.clarifications import trimmed
-from contests.comments.threads import BY_JURY, BY_TEAM, Place
+from config.shared.database import database_now
+from contests.comments.threads import BY_JURY, BY_TEAM
 from contests.errors import NothingSaid
 from contests.models import ContestSubmission, Participant
 from contests.models.comments import LineComment
+from contests.submissions.lines import Place, sharing
 from judging.errors import NotFound, PayloadTooLarge, RateLimited, Unprocessable
 from judging.files.file_responses import shown
 from judging.models import Submission
 from judging.notify import Concerns, announce
+from judging.text import trimmed
 from judging.transactions import one_transaction
-from runners.database import database_now
 
 MAX_CHARACTERS = 2000
 MAX_AT_A_SUBMISSION = 100
@@ -95,11 +96,6 @@ def _require_line(submission: Submission, place: Place) -> None:
     lines = len(source.text.lines) if source.text else 0
     if not 1 <= place.line <= lines:
         raise Unprocessable(f"There is no line {place.line}. The page shows {lines} of this file.")
-
-
-def sharing(file: int, files: int) -> int:
-    """Return among how many files this one shares the jury's page. The first has a whole page to itself."""
-    return 1 if file == 1 else files
 
 
 def _add(sent: ContestSubmission, team: UUID, place: Place, typed: str, *, by: str) -> None:

@@ -5,26 +5,14 @@ from uuid import UUID
 
 from django.db.models import Count, F, Min, Q, QuerySet
 
+from config.shared.prepared import Parameter, prepared
 from contests.models import Activity
 from contests.models.comments import LineComment
-from runners.prepared import Parameter, prepared
+from contests.submissions.lines import Place
 
 BY_TEAM = Q(by="")
 BY_JURY = ~BY_TEAM
 _UNREAD = Q(is_read=False, submission__deleted_at=None)
-
-
-@dataclass(frozen=True, slots=True)
-class Place:
-    """A line of one of a submission's files. Both count from 1."""
-
-    file: int
-    line: int
-
-    @property
-    def anchor(self) -> str:
-        """Return the line's id on the team's and the jury's page."""
-        return f"{anchor_prefix(self.file)}{self.line}"
 
 
 @dataclass(frozen=True, slots=True)
@@ -46,9 +34,12 @@ class Discussion:
     threads: list[Thread]
     newest: int
 
-    def in_file(self, file: int) -> dict[int, Thread]:
-        """Return the threads of one file by their lines."""
-        return {thread.place.line: thread for thread in self.threads if thread.place.file == file}
+    def thread_at(self, place: Place) -> Thread | None:
+        return next((thread for thread in self.threads if thread.place == place), None)
+
+    @property
+    def places(self) -> list[Place]:
+        return [thread.place for thread in self.threads]
 
     @property
     def unread_by_team(self) -> list[Place]:
@@ -69,11 +60,6 @@ class UnreadAnswers:
     lane: UUID
     submission: UUID
     count: int
-
-
-def anchor_prefix(file: int) -> str:
-    """Return what stands before a line's number in its id: L3 is in the first file, F2L3 in the second."""
-    return "L" if file == 1 else f"F{file}L"
 
 
 def discussion_of(submission: UUID) -> Discussion:

@@ -11,8 +11,9 @@ from django.contrib.auth.hashers import make_password
 from django.contrib.auth.models import User
 from django.db import connections
 
-from contests import clarifications
-from contests.accounts import demo_passwords
+from config.shared.accounts import demo_passwords
+from config.shared.database import database_now
+from contests.clarifications import questions as clarifications
 from contests.demo.api_client import Caller, Unexpected
 from contests.demo.seed import TEAM, Part, make_problem
 from contests.demo.solutions import Solution
@@ -20,7 +21,6 @@ from contests.models import Activity, Assignment, Organization, Participant, Rou
 from contests.pools.routing import assign
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.store import create_contest
-from runners.database import database_now
 
 TITLE = "Northern Lakes Collegiate"
 PASSWORD = demo_passwords.TEAM

@@ -8,7 +8,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import transaction
 
-from contests.accounts import demo_passwords
+from config.shared.accounts import demo_passwords
 from contests.demo.packages import package
 from contests.demo.solutions import SOLUTIONS
 from contests.models import Activity, Assignment, Organization, Participant, Round

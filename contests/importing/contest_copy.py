@@ -1,6 +1,6 @@
 """Copy a whole contest or class to a new start: its settings, parts and problems, but no team, submission or secret.
 
-tests/admin/test_contest_copy.py fails for a new column or table until it is copied or listed as left behind.
+tests/importing/test_contest_copy.py fails for a new column or table until it is copied or listed as left behind.
 """
 
 from dataclasses import replace
@@ -17,6 +17,7 @@ from contests.scoreboard.board import assignments_of
 from judging.transactions import one_transaction
 from runners.keys import new_id
 
+OPTIONS = tuple(field.name for field in ContestOptions._meta.concrete_fields if field.name not in ("activity", "joining_code"))
 CONTEST_SETTINGS = (
     "organization_id",
     "priority",
@@ -31,19 +32,6 @@ CONTEST_SETTINGS = (
     "compile_errors_cost",
     "printing",
     "demo",
-)
-OPTIONS = (
-    "kind",
-    "runs",
-    "feedback",
-    "simplified_verdicts",
-    "languages",
-    "practice_after_end",
-    "balloons_in_freeze",
-    "gold_medals",
-    "silver_medals",
-    "bronze_medals",
-    "medal_shares",
 )
 
 

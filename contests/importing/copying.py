@@ -6,6 +6,7 @@ from itertools import count
 from uuid import UUID
 from zoneinfo import ZoneInfo
 
+from config.shared.database import database_now
 from contests.access import Role, access_to, clock_start, has_started
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
@@ -19,7 +20,6 @@ from contests.schedule.store import AS_REQUESTED, lock_contest, save_change, sch
 from contests.schedule.values import PartTimes, PlacedProblem, Schedule
 from contests.scoreboard.board import assignments_of
 from judging.transactions import one_transaction
-from runners.database import database_now
 from runners.keys import new_id
 
 PROBLEM_SETTINGS = ("submission_limit", "color", "points")

@@ -10,6 +10,7 @@ from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
+from config.shared.database import database_now
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
@@ -26,7 +27,6 @@ from judging.files import store
 from judging.models import StoredFile
 from judging.text import many
 from judging.transactions import one_transaction
-from runners.database import database_now
 
 MIN_PASSWORD_LENGTH = 8
 

@@ -4,8 +4,8 @@ from django.contrib.auth.models import Group, User
 from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 
+from config.shared.accounts.passwords import generate
 from contests.accounts import logins
-from contests.accounts.passwords import generate
 from contests.errors import PackageRefused
 from contests.importing.documents import Record, text_of
 from contests.importing.teams.files import read_text

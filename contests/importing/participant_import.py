@@ -17,9 +17,9 @@ from django.contrib.auth.password_validation import validate_password
 from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
+from config.shared.accounts.passwords import generate, hash_generated
 from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
-from contests.accounts.passwords import generate, hash_generated
 from contests.errors import RosterMoved
 from contests.importing.team_logins import find_again, known_accounts, make_up_logins, spell_as_stored
 from contests.importing.teams.lines import Line, lines_of

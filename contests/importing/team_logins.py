@@ -6,7 +6,8 @@ from uuid import UUID
 
 from django.contrib.auth.models import User
 
-from contests.accounts.logins import Namesakes, key_of
+from config.shared.accounts.login_keys import key_of
+from contests.accounts.logins import Namesakes
 from contests.importing.teams.lines import Line
 from contests.models import Activity, Participant
 

@@ -11,6 +11,7 @@ from django.db import models
 from django.db.models import Exists, F, Q
 from django.db.models.functions import Now
 
+from config.shared.prepared import Parameter, prepared
 from contests.access import Feedback, part_of
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.late import ALL, LatePenalty
@@ -19,7 +20,6 @@ from judging.models import Lane, Problem, ProblemVersion
 from judging.models.submissions import PRIORITIES
 from judging.rules.states import Priority
 from runners.keys import new_id
-from runners.prepared import Parameter, prepared
 
 POOL_HELP = "Runners of these pools judge it. Empty: as the contest says, or `default`."
 HEX = r"^#[0-9a-fA-F]{6}$"

@@ -45,6 +45,13 @@ class ContestOptions(models.Model):
         return f"options of {self.activity}"
 
 
+FOLLOWED_OPTIONS = ("kind", "runs", "feedback", "languages", "simplified_verdicts")
+"""The practice before a contest's start has these as its contest does."""
+
+SWITCHED_ON = {ContestKind.OLYMPIAD: ("runs",), ContestKind.CLASS: ("runs", "practice_after_end")}
+"""The switches that are on in a new contest of a kind."""
+
+
 def options_of(activity: Activity) -> ContestOptions:
     """Return a contest's options, unsaved if it has the defaults. `select_related("options")` saves the query."""
     try:

@@ -112,3 +112,7 @@ class StatementPdf(models.Model):
 
     def __str__(self) -> str:
         return f"statement of {self.assignment}"
+
+
+LANES_OF_A_PART = ("assignment__round", "runs_of__assignment__round")
+"""The paths from a lane to the part whose pools it follows. The problems' own lanes are locked first, as when a run starts."""

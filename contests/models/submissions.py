@@ -1,6 +1,7 @@
 """A contest's submissions, each with the verdict that counts. Read them here: the queue's rows know no team and no jury."""
 
 from datetime import datetime
+from functools import cached_property
 from typing import Any, Self
 
 from django.contrib.postgres.expressions import ArraySubquery
@@ -116,6 +117,14 @@ class ContestSubmission(models.Model):
     """The version of the problem whose subtasks these are."""
     subtasks = ArrayField(models.FloatField())
 
+    # Set by contests/secrecy.py, which also empties what these hide.
+    is_withheld = False
+    """An exam hides its result from the reader."""
+    contested = False
+    """It came after its team's end, and gets no verdict while other teams can still work on its problem."""
+    place_in_line: Job | None = None
+    """The queued job of one that is withheld. Its attempts are hidden, but not how long it waits."""
+
     objects = ContestSubmissionQuerySet.as_manager()
 
     class Meta:
@@ -124,6 +133,11 @@ class ContestSubmission(models.Model):
 
     def __str__(self) -> str:
         return f"s{self.number}"
+
+    @cached_property
+    def attempts(self) -> list[Job]:
+        """Return the runners' attempts that the reader may see."""
+        return list(self.submission.jobs.all())
 
     def points(self, problem: Problem) -> float | None:
         """Return what its verdict gives for its problem, which `contests.scoreboard.worth.problems_of` reads. None without a score.

@@ -4,7 +4,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from uuid import UUID
 
-from contests.access import EVERYTHING, Feedback, is_frozen, withheld_parts
+from contests.access import access_of_the_hall, is_frozen
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
 from contests.models.letters import named
 from contests.models.options import is_class
@@ -33,11 +33,8 @@ def held_since(contest: Activity, *, now: datetime) -> datetime | None:
 
 def _board(contest: Activity, now: datetime) -> Board:
     """Return the results that win balloons. A class has none, so its board is without teams."""
-    withheld: frozenset[str] = frozenset()
-    if contest.feedback_level == Feedback.EXAM:
-        # A balloon would tell its team the verdict.
-        withheld = withheld_parts(contest.feedback_level, contest.timetable(), at=now)
-    access = replace(EVERYTHING, frozen_since=held_since(contest, now=now), withheld=withheld, scoreboard=not is_class(contest))
+    hall = access_of_the_hall(contest, at=now, frozen_since=held_since(contest, now=now))
+    access = replace(hall, scoreboard=not is_class(contest))
     return board_of(contest, access, now=now)
 
 

@@ -11,7 +11,7 @@ from django.db import transaction
 from django.db.models import Q, QuerySet
 
 from contests.models import Activity, Assignment, Round
-from contests.models.problems import HiddenOutput
+from contests.models.problems import LANES_OF_A_PART, HiddenOutput
 from judging import queue
 from judging.errors import NotFound
 from judging.models import Lane, Problem, ProblemVersion
@@ -119,8 +119,7 @@ def _lock(activity: UUID) -> None:
 def align(rounds: QuerySet[Round]) -> None:
     """Write the effective pools of these rounds on their lanes, and tell who waits of the work in them."""
     for round_ in rounds.select_related("activity"):
-        # The problems' own lanes come first, as when a run starts.
-        for path in ("assignment__round", "runs_of__assignment__round"):
+        for path in LANES_OF_A_PART:
             lanes = Lane.objects.filter(**{path: round_})
             lanes.update(pools=effective_pools(round_))
             queue.announce_work_of(lanes)

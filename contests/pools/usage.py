@@ -5,7 +5,6 @@ saying it again finishes it.
 """
 
 from dataclasses import dataclass
-from datetime import datetime
 
 from django.conf import settings
 from django.db import connection
@@ -30,12 +29,6 @@ SELECT u.pool, sum(u.runners)::int, sum(u.rounds)::int, sum(u.activities)::int F
         FROM contests_activity a) u
 GROUP BY u.pool
 """
-_BACKLOGS = """
-SELECT p.pool, sum(w.jobs)::int, min(w.since)
-FROM (SELECT lane_id, count(*) AS jobs, min(created_at) AS since FROM judging_job WHERE state = 'queued' GROUP BY lane_id) w
-    JOIN judging_lane l ON l.id = w.lane_id, unnest(l.pools) p (pool)
-GROUP BY p.pool
-"""
 
 
 @dataclass(frozen=True, slots=True)
@@ -53,31 +46,10 @@ def use() -> dict[str, Use]:
         return {pool: Use(*counts) for pool, *counts in cursor.fetchall()}
 
 
-def serves(pool: str) -> Q:
-    """Return the condition that a runner is in a pool."""
-    named = Q(tags__contains=[pool])
-    return named | Q(tags=[]) if pool == DEFAULT_POOL else named
-
-
 def judged_in(pool: str) -> Q:
     """Return the condition that a contest is in a pool."""
     named = Q(pools__contains=[pool])
     return named | Q(pools=[]) if pool == DEFAULT_POOL else named
-
-
-@dataclass(frozen=True, slots=True)
-class Backlog:
-    """The jobs that wait in a pool: how many, and when the oldest was made."""
-
-    jobs: int = 0
-    since: datetime | None = None
-
-
-def backlogs() -> dict[str, Backlog]:
-    """Return the waiting jobs by pool. A job in several pools counts in each."""
-    with connection.cursor() as cursor:
-        cursor.execute(_BACKLOGS)
-        return {pool: Backlog(jobs, since) for pool, jobs, since in cursor.fetchall()}
 
 
 def rename(pool: str, *, to: str) -> Use:

@@ -16,6 +16,7 @@ from django.db import IntegrityError
 from django.db.models import F, ProtectedError, Value
 from django.db.models.functions import Concat
 
+from config.shared.database import database_now
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
 from contests.models import Activity, Assignment, Round, VersionOrigin
@@ -38,7 +39,6 @@ from runners.agent.packages.facts import Limits, PackageFacts, facts_of_package
 from runners.agent.packages.formats import KINDS, type_of, unpacked
 from runners.agent.packages.sizes import PACKAGE_VARIABLE, max_package_bytes, megabytes
 from runners.agent.packages.zip_reader import is_archive
-from runners.database import database_now
 
 MOST_FAULTS = 5
 TITLE_LENGTH = 200

@@ -20,8 +20,8 @@ from contests.access import Role, access_to, feedback_for
 from contests.audited import ever_audited_of, lanes_of
 from contests.models import Publication, options_of
 from contests.publishing.anchor import anchors_of, export_head, threads_of_teams
-from contests.publishing.publish import held_rejudgings
 from contests.standings.reports import needed_reports
+from contests.submissions.rejudgings import held_rejudgings
 from judging.errors import StorageBusy, StorageUnavailable
 from judging.json_documents import read_object
 from judging.ledger.records import BLANK_DOCUMENTS, DOCUMENTS, Record

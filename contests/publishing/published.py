@@ -9,6 +9,8 @@ from uuid import UUID
 from django.contrib.auth.models import User
 from django.db.models import Q, QuerySet
 
+from config.shared.database import Clock, database_now
+from config.shared.signing import signed
 from contests.access import Role, access_to
 from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
@@ -19,8 +21,7 @@ from contests.publishing.standings import as_version_1, as_version_2, basis_of, 
 from contests.standings.published import table_of
 from judging.errors import NotFound
 from judging.text import storable
-from judging.transactions import one_transaction, signed
-from runners.database import Clock, database_now
+from judging.transactions import one_transaction
 
 
 @dataclass(slots=True)

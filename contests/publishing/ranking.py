@@ -12,6 +12,7 @@ from django.utils.dateparse import parse_duration
 
 from contests.models import Publication
 from contests.scoreboard.board import POINTS
+from contests.site.cells import clock
 from contests.standings.awards import Kind, Medals
 from contests.standings.compute import MINUTE, NO_TIME, Scoring
 from contests.standings.published import Document, medals_in
@@ -52,12 +53,6 @@ class Ranking:
     is_published: bool = True
     has_points_and_time: bool = False
     medals: Medals | None = None
-
-
-def clock(span: timedelta) -> str:
-    """Return a time as 26:05:09."""
-    minutes, seconds = divmod(int(abs(span).total_seconds()), 60)
-    return f"{'-' if span < NO_TIME else ''}{minutes // 60}:{minutes % 60:02}:{seconds:02}"
 
 
 @lru_cache(maxsize=256)

@@ -33,3 +33,9 @@ def erase_runs(teams: Iterable[UUID], *, by: str, reason: str) -> None:
         queue.erase_content(runs, by=by)
         with one_transaction():
             Run.objects.filter(team=team).delete()
+
+
+def erase_runs_in(contest: UUID, *, by: str, reason: str) -> None:
+    """Erase the runs of all teams of a contest. Raises StorageUnavailable."""
+    teams = Run.objects.filter(team__activity=contest).values_list("team", flat=True).distinct()
+    erase_runs(teams, by=by, reason=reason)

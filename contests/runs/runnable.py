@@ -6,12 +6,12 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
+from config.shared.database import prepared_cursor
 from contests.models import Assignment
 from contests.problems.statements import Sample, statement_of
 from judging.models import ProblemVersion
 from runners.agent.packages import icpc, standard_io
 from runners.agent.running import MOST_SAMPLES, RUN_TYPE
-from runners.database import prepared_cursor
 
 RUNNABLE_TYPES = (icpc.TYPE, standard_io.TYPE)
 

@@ -6,14 +6,16 @@ from collections.abc import Sequence
 from http import HTTPStatus
 from uuid import UUID
 
-from django.conf import settings
 from django.db import connection
 from django.db.models import QuerySet
 from django.utils.translation import gettext as _
 
+from config.shared.database import Clock
+from config.shared.prepared import Parameter, prepared
 from contests.errors import NotEnrolled, ProblemUnknown
 from contests.models import Assignment, Participant
 from contests.models.runs import Run, RunLane
+from contests.runs.limits import LIMITS
 from contests.runs.runnable import Runnable
 from judging.errors import RateLimited, Refusal
 from judging.models import Lane
@@ -23,8 +25,6 @@ from judging.queue.submit import submit_within
 from judging.rules.states import Priority
 from judging.transactions import one_transaction
 from runners.agent.running import RUN_TYPE, sample_digest
-from runners.database import Clock
-from runners.prepared import Parameter, prepared
 
 # Erasing a team and resetting a trial run lock these rows, so they wait for a run that is being started.
 _HOLD_PLACE = """
@@ -49,7 +49,7 @@ class RunUnfinished(Refusal, code="run.unfinished", status=HTTPStatus.TOO_MANY_R
 
 def require_allowance(team: Participant) -> None:
     """Raise RunUnfinished or RateLimited if the team cannot start a run now. Call it before storing files: `start_run` asks again."""
-    per_minute, per_day = max(1, settings.LIMITS.runs_per_minute), max(1, settings.LIMITS.runs_per_day)
+    per_minute, per_day = max(1, LIMITS.runs_per_minute), max(1, LIMITS.runs_per_day)
     with connection.cursor() as cursor:
         cursor.execute(_USED, {"team": team.id, "per_minute": per_minute, "per_day": per_day})
         is_unfinished, minute_wait, day_wait = cursor.fetchone()

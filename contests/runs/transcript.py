@@ -5,12 +5,12 @@ from typing import Any
 
 from django.db.models import QuerySet
 
+from config.shared.prepared import Parameter, prepared
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job
 from runners.agent.running import MOST_SAMPLES, OUTPUT_ROLE
 from runners.agent.text import printable
-from runners.prepared import Parameter, prepared
 
 MOST_BYTES = 16 << 20
 MOST_CHARACTERS = 64 << 10

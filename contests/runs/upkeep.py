@@ -2,16 +2,16 @@
 
 from datetime import timedelta
 
-from django.conf import settings
 from django.db.models import OuterRef, Q, Subquery
 
+from config.shared.database import Clock
+from contests.runs.limits import LIMITS
 from judging import queue
 from judging.models import Job, Lane, Submission
 from judging.queue.batches import each_safely, ended
 from judging.rules.states import JobState
 from judging.transactions import one_read
 from runners.agent.running import RUN_TYPE
-from runners.database import Clock
 
 NOT_TAKEN = "no runner took the run in time"
 KEPT = timedelta(hours=25)
@@ -22,7 +22,7 @@ IN_A_SWEEP = 20
 
 def cancel_waiting() -> bool:
     """Cancel the runs that have waited too long, or whose problem is paused or gone. Return True if there were any."""
-    is_old = Q(created_at__lt=Clock() - settings.LIMITS.run_wait)
+    is_old = Q(created_at__lt=Clock() - LIMITS.run_wait)
     is_paused = Q(lane__paused_at__isnull=False) | Q(lane__runs_of__assignment__lane__paused_at__isnull=False)
     # A run's thread is claimable exactly while it waits, and those threads have an index.
     waiting = Job.objects.filter(lane__problem_type=RUN_TYPE, thread__claimable=True, state=JobState.QUEUED)

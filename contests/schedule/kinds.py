@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from contests.accounts.codes import new_code
 from contests.models import Activity, ContestOptions, Feedback
-from contests.models.options import ContestKind
+from contests.models.options import SWITCHED_ON, ContestKind
 from contests.standings import Scoring
 
 
@@ -17,10 +17,8 @@ class Kind:
     scoring: Scoring
     feedback: Feedback
     scoreboard_hidden: bool = False
-    practice_after_end: bool = False
     has_joining_code: bool = False
     has_medals: bool = True
-    runs: bool = False
     languages: tuple[str, ...] = ()
     """Empty: all."""
 
@@ -31,28 +29,25 @@ class Kind:
         ContestOptions.objects.create(
             activity=contest,
             kind=self.name,
-            runs=self.runs,
             languages=list(self.languages),
             feedback=self.feedback,
-            practice_after_end=self.practice_after_end,
             joining_code=code,
+            **dict.fromkeys(SWITCHED_ON.get(self.name, ()), True),
             **medals,
         )
 
 
 KINDS = {
     "icpc": Kind(ContestKind.ICPC, "ICPC contest: problems solved, verdicts only", Scoring.ICPC, Feedback.VERDICT),
-    "olympiad": Kind(ContestKind.OLYMPIAD, "Olympiad: points and feedback by subtask", Scoring.SUBTASKS, Feedback.SUBTASKS, runs=True),
+    "olympiad": Kind(ContestKind.OLYMPIAD, "Olympiad: points and feedback by subtask", Scoring.SUBTASKS, Feedback.SUBTASKS),
     "class": Kind(
         ContestKind.CLASS,
         "Class: joining code, full feedback, practice, private points",
         Scoring.BEST,
         Feedback.FAILED_TEST,
         scoreboard_hidden=True,
-        practice_after_end=True,
         has_joining_code=True,
         has_medals=False,
-        runs=True,
         languages=("python3", "cpp", "c", "java", "javascript"),
     ),
 }

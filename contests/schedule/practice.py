@@ -7,6 +7,7 @@ from pathlib import Path
 from uuid import UUID
 
 from contests.models import Activity, ContestOptions, Participant, Round, options_of
+from contests.models.options import FOLLOWED_OPTIONS
 from contests.pools.routing import assign
 from contests.problems import sharing
 from contests.problems.packages import TITLE_LENGTH, library_problem, packed
@@ -19,8 +20,6 @@ from judging.text import cut
 from judging.transactions import one_transaction
 
 PACKAGE = Path(__file__).parent / "practice_problem"
-FOLLOWED_OPTIONS = ("kind", "runs", "feedback", "languages", "simplified_verdicts")
-"""The options that a practice contest always shares with the real one."""
 
 
 def enter(team: Participant) -> Activity:

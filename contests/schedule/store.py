@@ -9,6 +9,8 @@ from uuid import UUID
 
 from django.db.models import F, Max, Q
 
+from config.shared.database import database_now
+from config.shared.signing import signed
 from contests.access import withheld_parts
 from contests.changes.path import make_change
 from contests.errors import ExtraTimeRuns, WindowClosed
@@ -34,8 +36,7 @@ from contests.scoreboard.stored import assignments_of
 from judging.errors import NotFound, Refusal
 from judging.queue.exclude import ExclusionUnchanged, include
 from judging.queue.submit import TOO_LATE
-from judging.transactions import one_transaction, signed
-from runners.database import database_now
+from judging.transactions import one_transaction
 
 CONTEST_COLUMNS = ("title", "opens_at", "closes_at", "freeze_at", "thaw_at")
 AS_REQUESTED = Consent()

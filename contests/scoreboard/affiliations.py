@@ -6,8 +6,8 @@ from typing import NamedTuple
 
 from django.urls import get_script_prefix, reverse
 
+from config.shared.database import prepared_cursor
 from contests.models import Activity
-from runners.database import prepared_cursor
 
 _OF_TEAMS = """
 SELECT t.id::text, nullif(t.affiliation, t.name), p.country, p.logo_id::text

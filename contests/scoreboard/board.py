@@ -1,6 +1,5 @@
 """The scoreboard of a contest, as readers with some access see it now."""
 
-from collections import Counter
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
@@ -55,6 +54,8 @@ class Board:
     """Of all teams, whichever group this board shows."""
     problems: Mapping[str, Problem]
     """What each problem is worth, by the id of its balloon."""
+    has_teams: bool = True
+    """False for readers who may not see the scoreboard."""
 
     @cached_property
     def table(self) -> Standings:
@@ -79,12 +80,14 @@ class Board:
         return self.rules.played(moment - self.start)
 
     @cached_property
-    def solvers(self) -> Counter[str]:
-        """Return how many ranked teams solved each problem."""
-        return Counter({balloon.id: self.rows.totals["solvers", balloon.id] for balloon in self.balloons})
+    def solvers(self) -> dict[str, int | None]:
+        """Return how many ranked teams solved each problem; None where the board's readers must not know."""
+        known = [balloon.id for balloon in self.balloons if self.has_teams and not balloon.is_withheld]
+        counts = {problem: self.rows.totals["solvers", problem] for problem in known}
+        return {balloon.id: counts.get(balloon.id) for balloon in self.balloons}
 
     @property
-    def head(self) -> list[tuple[Balloon, int]]:
+    def head(self) -> list[tuple[Balloon, int | None]]:
         """Each problem with how many teams solved it."""
         return [(balloon, self.solvers[balloon.id]) for balloon in self.balloons]
 
@@ -147,7 +150,7 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
     )
     rows = live.ranking(view, earlier=now.replace(second=0, microsecond=0) - RECENTLY - live.start)
     groups = tuple(sorted(+live.groups)) if access.scoreboard else ()
-    return Board(rows, _interned(balloons), live.rules, live.start, live.facts, groups, problems)
+    return Board(rows, _interned(balloons), live.rules, live.start, live.facts, groups, problems, access.scoreboard)
 
 
 @lru_cache(maxsize=256)

@@ -7,8 +7,8 @@ from uuid import UUID
 
 from django.db import connection
 
+from config.shared.database import prepared_cursor
 from judging.ledger.restarts import SERVER_RUN
-from runners.database import prepared_cursor
 
 MOST_RECORDS = 50_000
 """After so many new records it is no slower to read the contest again."""

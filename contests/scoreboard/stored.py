@@ -7,12 +7,12 @@ from datetime import datetime
 
 from django.db.models import QuerySet
 
+from config.shared.database import prepared_cursor
 from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import late_work_by_lane, team_clocks
 from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
 from contests.standings.compute import FREE, MINUTE, Rules, Scoring, Team
 from contests.standings.timetable import Timetable
-from runners.database import prepared_cursor
 
 _TEAMS = """
 SELECT t.id::text, t.name, t.affiliation, t.groups, t.ranked, t.penalty_minutes, t.penalty_reason FROM contests_participant t

@@ -9,13 +9,13 @@ from uuid import UUID
 
 from django.db.models import F
 
+from config.shared.database import prepared_cursor
 from contests.scoreboard.facts import PresentVersion, version_points
 from contests.standings.compute import Rules, Scoring, Submission
 from contests.standings.points import ReportedScore, VersionPoints, as_configured, identify_subtasks
 from contests.standings.published import subtasks_in
 from judging.json_documents import read_object
 from judging.models import Result
-from runners.database import prepared_cursor
 
 # OFFSET 0 makes PostgreSQL begin with the teams. Its statistics may say that a young contest's lanes are nearly empty.
 _SUBMISSIONS = """

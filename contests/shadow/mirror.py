@@ -3,6 +3,7 @@
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 
+from config.shared.database import Clock
 from contests.importing.documents import Record, text_of
 from contests.models import Shadow, ShadowObject
 from contests.models.shadow import ERASED_TEAMS
@@ -10,7 +11,6 @@ from contests.shadow.errors import CannotFollow
 from contests.shadow.events import COLLECTIONS, Event
 from judging.text import many
 from judging.transactions import one_transaction
-from runners.database import Clock
 
 FOLLOWED = ("contest", "problems", "teams", "submissions")
 """The types that change our contest, in the order in which they are applied."""

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, replace
 
-from contests.api.icpc.formats import digest
+from contests.contest_api.formats import digest
 from contests.importing.documents import Record, text_of
 from contests.models import Shadow
 from contests.models.external_ids import group_ids

@@ -3,6 +3,7 @@
 from collections.abc import Mapping
 from datetime import timedelta
 
+from config.shared.database import database_now
 from contests.importing.contest_rules import MAX_PENALTY
 from contests.importing.documents import Record, is_set, text_of
 from contests.models import Activity, Assignment, Shadow
@@ -17,7 +18,6 @@ from contests.shadow.mirror import objects_of, singleton_of
 from contests.standings.compute import MINUTE, Scoring
 from judging.models import facts_of, present_version
 from judging.transactions import one_transaction
-from runners.database import database_now
 
 UNSCHEDULED = timedelta(days=365)
 """How far our start is put off while the primary has none. An empty start would show the problems."""

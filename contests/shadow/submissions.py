@@ -9,8 +9,9 @@ from datetime import datetime, timedelta
 from pathlib import PurePath
 from uuid import UUID
 
+from config.shared.database import database_now
 from contests.access import Phase, clock_start, window_of
-from contests.api.icpc.archives import unzipped
+from contests.contest_api.archives import unzipped
 from contests.importing.documents import Record, is_set, text_of
 from contests.models import Activity, Assignment, ContestSubmission, Participant, Shadow, ShadowObject
 from contests.shadow.errors import Unusable
@@ -24,7 +25,6 @@ from judging.queue.submit import NewSubmission, submit_within
 from judging.transactions import one_transaction
 from runners.agent.judging.language_table import find_language
 from runners.agent.packages.output_only import LANGUAGE
-from runners.database import database_now
 
 WITHDRAWN = "The primary has deleted or changed it."
 ROUNDING = timedelta(milliseconds=2)

@@ -11,11 +11,12 @@ from contests.accounts import logins, ownership
 from contests.importing import participant_import
 from contests.importing.documents import Record, is_set, text_of
 from contests.importing.teams.icpc import Registration
-from contests.importing.teams.lines import REORDERING, Line
+from contests.importing.teams.lines import Line
 from contests.models import Participant, Shadow, ShadowObject, TeamProfile
 from contests.shadow.errors import Unusable
 from contests.shadow.events import number_of
 from contests.shadow.mirror import objects_of, singleton_of
+from judging.text import REORDERING
 from judging.transactions import one_transaction
 
 CONTROL_CHARACTERS = dict.fromkeys({*range(0x20), *range(0x7F, 0xA0), *map(ord, REORDERING)} - set(b"\t\r\n"))

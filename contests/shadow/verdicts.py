@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from uuid import UUID
 
-from contests.api.icpc.formats import judgement_type, score_of
+from contests.contest_api.formats import judgement_type, score_of
 from contests.importing.documents import Record, is_set, text_of
 from contests.models import Activity, Assignment, ContestSubmission, Participant, Shadow, ShadowObject
 from contests.scoreboard import worth

@@ -9,6 +9,7 @@ from uuid import UUID
 
 from django.db import transaction
 
+from config.shared.database import database_now
 from contests.models import Assignment
 from contests.models.similarity import SimilarityReport
 from contests.problems.starter_code import starter_code
@@ -19,7 +20,6 @@ from contests.similarity.tokens import NotComparable, Token, tokens_of
 from contests.tasks import Queue, task
 from judging.errors import Unprocessable
 from judging.models import ProblemVersion
-from runners.database import database_now
 
 MAX_PAIRS = 1000
 """In one problem's report."""

@@ -1,6 +1,7 @@
 """The rows of a scoreboard as people see and hear them."""
 
 import hashlib
+import re
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
@@ -8,6 +9,7 @@ from functools import cache, lru_cache
 from itertools import starmap
 from typing import Any
 
+from django.template.loader import render_to_string
 from django.urls import reverse
 from django.utils.safestring import SafeString
 from django.utils.translation import get_language, ngettext, override
@@ -16,7 +18,6 @@ from django.utils.translation import gettext as _
 from contests.models import Activity
 from contests.scoreboard.affiliations import Affiliation
 from contests.scoreboard.board import POINTS, Balloon, Board
-from contests.site.patterns import compact, filled
 from contests.standings.compute import MINUTE, NO_TIME, Cell, Row, Scoring
 from contests.standings.points import format_points
 
@@ -51,11 +52,6 @@ class Shown:
             # Such points widen the columns of the whole board.
             optional = {"long": len(self.main) > LONG_POINTS, "very-long": len(self.main) > VERY_LONG_POINTS} | optional
         return " ".join([self.kind, f"p-{self.balloon.letter}", *(name for name, applies in optional.items() if applies)])
-
-    @property
-    def html(self) -> str:
-        parts = {name: getattr(self, name) for name in ("classes", "main", "more", "pending", "first", "spoken")} if self.main else {}
-        return filled("site/cell.html", None, parts)
 
 
 @dataclass(frozen=True)
@@ -108,9 +104,9 @@ class Line:
         return not self.is_blank or bool(self.known.solved or self.known.score)
 
     @property
-    def cells(self) -> SafeString:
-        """Return a rendered cell for each problem."""
-        return SafeString("".join(shown_cell(self, balloon).html for balloon in self.balloons))
+    def cells(self) -> list[Shown]:
+        """Return a cell for each problem."""
+        return [shown_cell(self, balloon) for balloon in self.balloons]
 
 
 def rank_cells(board: Board, positions: Sequence[int]) -> list[str]:
@@ -160,7 +156,15 @@ def reached(row: Row, board: Board) -> str:
 def points_in_words(points: float) -> str:
     """Return points with their unit."""
     number = format_points(points)
-    return _("1 point") if number == "1" else _("%(points)s points") % {"points": number}
+    # gettext knows only whole numbers. A fraction takes the form of two.
+    count = int(number) if number.isdecimal() else 2
+    return ngettext("%(points)s point", "%(points)s points", count) % {"points": number}
+
+
+def clock(span: timedelta) -> str:
+    """Return a time as 26:05:09."""
+    minutes, seconds = divmod(int(abs(span).total_seconds()), 60)
+    return f"{'-' if span < NO_TIME else ''}{minutes // 60}:{minutes % 60:02}:{seconds:02}"
 
 
 def penalty_time(row: Row, scoring: Scoring, *, decimals: int = 0) -> str:
@@ -197,19 +201,24 @@ def decimals_at(board: Board, position: int) -> int:
 
 
 @cache
-def _rank_renderer(language: str | None, *, is_blank: bool) -> Callable[[int | None, int], str]:
+def _rank_renderer(_language: str | None, *, is_blank: bool) -> Callable[[int | None, int], str]:
     """Return the function that renders a rank with the places won. A poll calls it for thousands of rows, so its key is short."""
 
     @lru_cache(maxsize=KEPT)
     def render(rank: int | None, won: int) -> str:
-        return filled("site/rank.html", language, {"rank": rank, "won": won, "is_blank": is_blank})
+        return _compact("site/rank.html", {"rank": rank, "won": won, "is_blank": is_blank})
 
     return render
 
 
 @lru_cache(maxsize=KEPT)
 def _results(line: Line, _language: str | None) -> str:
-    return compact("site/line.html", {"line": line})
+    return _compact("site/line.html", {"line": line})
+
+
+def _compact(template: str, context: dict[str, Any]) -> str:
+    """Render without indentation, which would be sent for every team to every reader."""
+    return re.sub(r"\n[ \n]*", "\n", render_to_string(template, context)).strip()
 
 
 def shown_cell(line: Line, balloon: Balloon) -> Shown:

@@ -8,21 +8,17 @@ from django.conf import settings
 from django.http import HttpRequest, HttpResponse, JsonResponse
 from django.shortcuts import redirect, render
 from django.urls import reverse
-from django.utils.safestring import SafeString
 from django.views.decorators.http import require_http_methods, require_POST, require_safe
 
-from contests.clarifications import latest_for
+from config.shared.pages.refusals import is_passing, unsent, words_for_teams
 from contests.errors import WindowClosed
 from contests.problems.offered import offered
 from contests.schedule import practice
 from contests.schedule.store import start_window
 from contests.scoreboard.board import Balloon, Board, board_of
-from contests.site.cells import reached
-from contests.site.clarifications import unread
+from contests.site.cells import points_in_words, reached
 from contests.site.languages import commands
 from contests.site.parts import PartState, PartView, end_if_started
-from contests.site.patterns import filled
-from contests.site.refusals import is_passing, unsent, words_for_teams
 from contests.site.scoreboard import final_of
 from contests.site.submissions import entries
 from contests.site.submit import SubmitForm, submit_form
@@ -30,7 +26,6 @@ from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
 from contests.standings.compute import MINUTE, Cell, Row
 from contests.submissions.submit import arrival
-from contests.visibility import count_submissions, latest_submissions
 from judging.errors import Refusal
 from judging.notify import Concerns, announce
 from judging.queue import Receipt
@@ -45,13 +40,19 @@ class Task:
     """A problem in the team's list, with how far the team is."""
 
     balloon: Balloon
-    solvers: int
+    solvers: int | None
+    """None if the reader must not know."""
     cell: Cell
 
     @property
     def minute(self) -> int | None:
         """Return the minute in which the team solved it."""
         return self.cell.at // MINUTE if self.cell.solved and self.cell.at is not None else None
+
+    @property
+    def points(self) -> str:
+        """Return the points in words, once all tries are judged. Only where points decide do they mean anything."""
+        return points_in_words(self.cell.score) if self.cell.judged and not self.cell.pending else ""
 
     @property
     def wrong(self) -> int:
@@ -65,7 +66,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     if viewer.phase == "before":
         problems = len(viewer.problem_set.assignments)
-        return render(request, "site/countdown.html", {"problems": problems, "tab": "contest", **unread(viewer)})
+        return render(request, "site/countdown.html", {"problems": problems, "tab": "contest", **viewer.page_facts})
     if viewer.team is None:
         return redirect("scoreboard", slug)
     return render(request, "site/contest.html", overview(viewer) | {"form": SubmitForm(viewer), "tab": "contest"})
@@ -116,8 +117,8 @@ def languages(request: HttpRequest, slug: str) -> HttpResponse:
     """Show how programs are compiled and run."""
     viewer = viewer_of(request, slug)
     shown = [(language, *commands(language)) for language in offered(viewer.contest)]
-    context = {"viewer": viewer, "contest": viewer.contest, "commands": shown, "most": settings.LIMITS.submission_bytes // 1000}
-    return render(request, "site/languages.html", context | unread(viewer))
+    context = {"commands": shown, "most": settings.LIMITS.submission_bytes // 1000}
+    return render(request, "site/languages.html", context | viewer.page_facts)
 
 
 @require_POST
@@ -146,7 +147,7 @@ def start(request: HttpRequest, slug: str, number: int) -> HttpResponse:
     # The deadline can cut the window short, and an interruption can only make it end later.
     minutes = min(starting.minutes or 0, (ends_at - viewer.now) // MINUTE)
     context = {"starting": starting, "ends_at": ends_at, "minutes": minutes, "tab": "contest"}
-    return render(request, "site/start_window.html", context | unread(viewer))
+    return render(request, "site/start_window.html", context | viewer.page_facts)
 
 
 def overview(viewer: Viewer) -> dict[str, Any]:
@@ -155,35 +156,26 @@ def overview(viewer: Viewer) -> dict[str, Any]:
     assert team is not None
     shown = board_of(viewer.contest, viewer.access, now=viewer.now)
     own = own_board(viewer, shown).row_of(team.id)
-    sent = latest_submissions(team, viewer.timetable, count=SHOWN)
+    sent = viewer.submissions.latest(SHOWN)
     latest = entries(viewer, sent, shown)
     listed = tasks(shown, own)
-    clarifications = latest_for(team, viewer.timetable, count=SHOWN)
     return {
         "board": shown,
         "row": shown.row_of(team.id) if shown.has_results else None,
         "reached": reached(own, shown) if own else "",
         "tasks": listed,
         "sections": by_part(viewer, listed),
-        "clarifications": clarifications,
         "submissions": latest,
-        "sent": len(sent) if len(sent) < SHOWN else count_submissions(team),
+        "sent": len(sent) if len(sent) < SHOWN else viewer.submissions.count(),
         "timeline": timeline_of(viewer),
         "final": final_of(viewer, shown),
-        **unread(viewer, among=clarifications if len(clarifications) < SHOWN else None),
+        **viewer.page_facts,
     }
 
 
 def tasks(board: Board, own: Row | None) -> list[Task]:
     """Return the problems with the team's own state."""
     return [Task(balloon, solvers, own.cells[balloon.id] if own else Cell()) for balloon, solvers in board.head]
-
-
-def solvers_html(task: Task, board: Board, viewer: Viewer, language: str | None) -> SafeString:
-    """Return how many teams solved a problem, in the active language."""
-    is_frozen = viewer.access.frozen_since is not None
-    values = {"problem": task.balloon.id, "solvers": str(task.solvers), "teams": str(board.teams), "is_frozen": is_frozen}
-    return filled("site/solvers.html", language, values)
 
 
 def by_part(viewer: Viewer, shown: list[Task]) -> list[tuple[PartView | None, list[Task]]]:

@@ -10,15 +10,15 @@ from django.shortcuts import render
 from django.utils.timesince import timeuntil
 from django.views.decorators.http import require_safe
 
-from contests.access import Role, access_to, has_ended, has_started
+from config.shared.database import database_now
+from contests.access import has_ended, has_started
 from contests.accounts import joining
-from contests.models import Activity, Disqualification, Participant, Publication
+from contests.models import Activity, Participant
 from contests.models.contest_api import postponed
-from contests.publishing import ranking_of
+from contests.registry import FINAL_RESULTS
 from contests.scoreboard.board import assignments_of
 from contests.site.viewer import viewer_of
 from contests.visibility import known_to
-from runners.database import database_now
 
 ALWAYS = datetime.min.replace(tzinfo=UTC)
 """The start of a contest that has none."""
@@ -62,19 +62,7 @@ def by_phase(contests: Iterable[Activity], *, at: datetime) -> tuple[list[Activi
 
 
 def _with_winners(contests: Sequence[Activity], now: datetime) -> list[tuple[Activity, str]]:
-    """Return each contest with who won it: the first of its published results, once everybody may see them."""
-    found = Publication.objects.filter(activity__in=contests, withdrawal=None)
-    with_results = set(found.values_list("activity", flat=True))
-    shown = [contest.id for contest in contests if contest.id in with_results and access_to(contest, Role.TEAM, at=now).ranking]
-    published = found.filter(activity__in=shown).order_by("activity", "-number").distinct("activity")
-    disqualified = {str(team) for team in Disqualification.objects.filter(team__activity__in=shown).values_list("team", flat=True)}
-    winners = {contest: _first_of(publication, disqualified) for contest, publication in published.values_list("activity", "id")}
+    winners: dict[UUID, str] = {}
+    for results in FINAL_RESULTS:
+        winners.update(results.winners(contests, now))
     return [(contest, winners.get(contest.id, "")) for contest in contests]
-
-
-def _first_of(publication: UUID, disqualified: set[str]) -> str:
-    """Return the names at the first place, if they solved anything. A winner who was disqualified since leaves the place open."""
-    first = [row for row in ranking_of(publication).lines if row.place == 1 and (row.solved or row.score > 0)]
-    if any(row.team in disqualified for row in first):
-        return ""
-    return ", ".join(row.name for row in first)

@@ -1,17 +1,18 @@
-"""A file that a team sent, as its page shows it: numbered lines, interrupted by the comments on them."""
+"""A file that a team sent, as its page shows it: numbered lines, interrupted by the notes on them."""
 
+from collections.abc import Collection
 from dataclasses import dataclass
 
-from contests.comments.threads import Discussion, Thread, anchor_prefix
+from contests.submissions.lines import Place, anchor_prefix
 from judging.files.source_text import MOST_PIECES
 
 
 @dataclass(frozen=True, slots=True)
 class Passage:
-    """Lines with their numbers, and the thread at the last of them."""
+    """Lines with their numbers, and the place of the last if a note follows it."""
 
     lines: list[tuple[int, str]]
-    thread: Thread | None = None
+    noted: Place | None = None
 
 
 @dataclass(frozen=True, slots=True)
@@ -23,10 +24,10 @@ class Listing:
     rest: str
 
 
-def listing_of(text: str, discussion: Discussion, *, file: int, files: int) -> Listing:
+def listing_of(text: str, noted: Collection[Place], *, file: int, files: int) -> Listing:
     """Return the listing of one among so many files. Lines end where they do on the jury's page, and keep their line breaks."""
-    threads = discussion.in_file(file)
-    most = max(MOST_PIECES if file == 1 else MOST_PIECES // files, *threads, 0)
+    breaks = {place.line for place in noted if place.file == file}
+    most = max(MOST_PIECES if file == 1 else MOST_PIECES // files, *breaks, 0)
     *ended, rest = text.replace("\r\n", "\n").split("\n", most)
     lines = [f"{line}\n" for line in ended]
     if len(lines) < most and (rest or not lines):
@@ -37,8 +38,8 @@ def listing_of(text: str, discussion: Discussion, *, file: int, files: int) -> L
     pending = []
     for number, line in enumerate(lines, start=1):
         pending.append((number, line))
-        if number in threads:
-            passages.append(Passage(pending, threads[number]))
+        if number in breaks:
+            passages.append(Passage(pending, Place(file, number)))
             pending = []
     if pending:
         passages.append(Passage(pending))

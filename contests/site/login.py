@@ -10,10 +10,10 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
+from config.shared.database import database_now
 from contests.accounts import joining, registration
 from contests.models import Activity, RegistrationMode
 from contests.site.contests import by_phase
-from runners.database import database_now
 
 AS_TYPED = {"autocapitalize": "none", "autocorrect": "off", "spellcheck": "false"}
 
@@ -71,7 +71,7 @@ class Logout(views.LogoutView):
     next_page = "/"
 
     def post(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Log out. Over HTTPS, the browser also forgets the pictures that it was allowed to keep (contests/site/caching.py)."""
+        """Log out. Over HTTPS, the browser also forgets the pictures that it was allowed to keep (config/shared/pages/caching.py)."""
         response = super().post(request, *args, **kwargs)
         response["Clear-Site-Data"] = '"cache"'
         return response

@@ -12,7 +12,6 @@ from django.urls import reverse
 from django.utils.translation import gettext as _
 from django.views.decorators.http import require_safe
 
-from contests.clarifications import latest_for
 from contests.models import Assignment
 from contests.models.letters import is_named
 from contests.problems.joined_pdf import joined
@@ -20,14 +19,12 @@ from contests.problems.statements.background import convert_again
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import board_of
-from contests.site.clarifications import unread
 from contests.site.contest import SHOWN, by_part, tasks
 from contests.site.statement import StatementView, layout_of, statement_view
 from contests.site.submission import program_of
 from contests.site.submissions import entries
 from contests.site.submit import SubmitForm
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.visibility import latest_submissions
 
 FILE_POLICY = "sandbox; default-src 'none'; style-src 'unsafe-inline'; img-src data:; font-src data:"
 """An SVG runs no script and loads nothing, also when it is opened by itself."""
@@ -98,8 +95,8 @@ def statements(request: HttpRequest, slug: str) -> HttpResponse:
         parts = [(f"{balloon.letter} {balloon.title}", _pdf_of(view), instead % {"letter": balloon.letter}) for balloon, view in pdfs]
         return _as_pdf(joined(tuple(parts)))
     shown = [(balloon, view.statement, view.translation, layout_of(view, slug, balloon.letter)) for balloon, view in found]
-    context = {"viewer": viewer, "contest": viewer.contest, "shown": shown, "tab": "contest" if viewer.team else "problems"}
-    return render(request, "site/statements.html", context | unread(viewer))
+    context = {"shown": shown, "tab": "contest" if viewer.team else "problems"}
+    return render(request, "site/statements.html", context | viewer.page_facts)
 
 
 @require_safe
@@ -190,12 +187,11 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str])
     """Return what only a team sees: its state in the strip of letters, its tries, the form."""
     if viewer.team is None:
         return {"tasks": tasks(board, None)}
-    sent = latest_submissions(viewer.team, viewer.timetable, count=SHOWN, lane=task.lane_id)
+    sent = viewer.submissions.latest(SHOWN, lane=task.lane_id)
     latest = entries(viewer, sent, board)
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),
         "submissions": latest,
         "form": SubmitForm(viewer, problem=task.slug, program=program),
-        "clarifications": latest_for(viewer.team, viewer.timetable, count=SHOWN, about=task.id),
-        **unread(viewer),
+        "assignment": task,
     }

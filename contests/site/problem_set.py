@@ -6,6 +6,7 @@ from uuid import UUID
 
 from django.db.models import Exists, OuterRef
 
+from config.shared.database import prepared_cursor
 from contests.models import Activity, Assignment, StatementPdf
 from contests.problems.offered import offered, offered_by_problem
 from contests.problems.statements import statement_of
@@ -15,7 +16,6 @@ from judging.ledger.restarts import SERVER_RUN
 from judging.models import ProblemVersion, present_versions
 from judging.models.facts import facts_of
 from runners.agent.judging.languages import Language
-from runners.database import prepared_cursor
 from runners.models import RunnerState
 
 MOST_CONTESTS = 200

@@ -12,14 +12,13 @@ from django.shortcuts import render
 from django.utils.translation import get_language
 from django.views.decorators.http import require_safe
 
-from contests import publishing
-from contests.models import Publication, TeamProfile
+from contests.models import Activity, Publication, TeamProfile
+from contests.registry import FINAL_RESULTS, NEWS
 from contests.scoreboard.board import Board, board_of
 from contests.site import colors as balloon_colors
 from contests.site.board_pages import group_of, hall_page, page_of
 from contests.site.board_rows import rows_of
 from contests.site.cells import reached
-from contests.site.clarifications import unread
 from contests.site.ranking_rules import ranking_rules
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer, own_board, viewer_of
@@ -54,25 +53,6 @@ def hall(request: HttpRequest, slug: str) -> HttpResponse:
 
 
 @require_safe
-def results(request: HttpRequest, slug: str) -> HttpResponse:
-    """Show the final results that the jury published, as they are in their file. Raises Http404 while there are none to see."""
-    viewer = viewer_of(request, slug)
-    board = board_of(viewer.contest, viewer.access.to_standings(), now=viewer.now)
-    final = final_of(viewer, board)
-    if final is None:
-        raise Http404
-    context = {
-        "viewer": viewer,
-        "contest": viewer.contest,
-        "final": final,
-        "ranking": publishing.ranking_of(final.id),
-        "tab": "scoreboard",
-        **unread(viewer),
-    }
-    return render(request, "site/results.html", context)
-
-
-@require_safe
 def colors(request: HttpRequest, slug: str) -> HttpResponse:
     """Return the colours of the problems. Whoever may not see the problems yet gets an empty sheet, and no browser keeps that one."""
     viewer = viewer_of(request, slug)
@@ -102,7 +82,7 @@ def _context(viewer: Viewer, board: Board, positions: Sequence[int]) -> dict[str
         "timeline": timeline_of(viewer, board),
         "tab": "scoreboard",
         **surroundings(viewer, board, positions, known=known, final=final_of(viewer, board)),
-        **unread(viewer),
+        **viewer.page_facts,
     }
 
 
@@ -139,12 +119,19 @@ def final_of(viewer: Viewer, board: Board) -> Publication | None:
     """
     if viewer.phase != "ended" or not viewer.access.ranking:
         return None
-    return publishing.confirmed(viewer.contest, facts=board.facts)
+    return confirmed(viewer.contest, board)
+
+
+def confirmed(contest: Activity, board: Board) -> Publication | None:
+    """Return the publication that counts, if this board still agrees with it."""
+    found = (results.confirmed(contest, board.facts) for results in FINAL_RESULTS)
+    return next(filter(None, found), None)
 
 
 def is_provisional(viewer: Viewer, final: Publication | None) -> bool:
     """Return True after the end, until the reader sees results that were published without an exception."""
-    return viewer.phase == "ended" and (final is None or bool(final.despite))
+    can_be_published = any(FINAL_RESULTS)
+    return can_be_published and viewer.phase == "ended" and (final is None or bool(final.despite))
 
 
 def _tag(request: HttpRequest, context: dict[str, Any], *paging: int | None) -> str:
@@ -155,7 +142,8 @@ def _tag(request: HttpRequest, context: dict[str, Any], *paging: int | None) -> 
     viewer, board, final = context["viewer"], context["board"], context["final"]
     rows = hashlib.sha256("".join(context["rows"]).encode()).digest()
     shown = [rows, paging, board.head, board.groups, context["penalties"], context["frozen_minutes"]]
-    shown += [context["timeline"] and context["timeline"].solves, final and final.number, len(context["unread"])]
+    shown += [context["timeline"] and context["timeline"].solves, final and final.number]
+    shown += [news.shown(viewer) for news in NEWS]
     shown += [getattr(viewer.contest, field.attname) for field in viewer.contest._meta.concrete_fields]
     # The line of the contest's time grows every minute.
     shown += [viewer.phase, viewer.parts, viewer.access, viewer.now.replace(second=0, microsecond=0)]

@@ -8,19 +8,17 @@ from django.http.response import HttpResponseBase
 from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
-from contests.comments.changes import MAX_CHARACTERS
-from contests.comments.threads import discussion_of
+from config.shared.pages.refusals import LoginNeeded
 from contests.models import ContestSubmission
-from contests.models.submissions import ContestSubmissionQuerySet
 from contests.problems.offered import ANSWERS
+from contests.registry import TEAM_LINE_NOTES
 from contests.scoreboard.board import board_of
-from contests.site.clarifications import unread
 from contests.site.feedback import feedback_of
 from contests.site.listing import listing_of
-from contests.site.refusals import LoginNeeded
 from contests.site.submissions import entries
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.visibility import PAGE, one_of, page_before, submissions_in
+from contests.submissions.lines import notes_on
+from contests.visibility import PAGE
 from judging import files
 from judging.files.file_responses import saved
 from judging.files.source_text import decode, is_binary
@@ -45,14 +43,13 @@ def listed(request: HttpRequest, slug: str) -> HttpResponse:
     """List everything the team sent, newest first."""
     viewer = _team(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
-    everything = viewer.contest.submissions.filter(team=viewer.team)
-    rows = page_before(_sent(viewer), _id(request.GET.get("before")), among=everything)
+    rows = viewer.submissions.page(_id(request.GET.get("before")))
     shown = entries(viewer, rows, board)
     context = {
         "submissions": shown,
         "before": rows[-1].id if len(rows) == PAGE else None,
         "tab": "contest",
-        **unread(viewer),
+        **viewer.page_facts,
     }
     return render(request, "site/all_submissions.html", context)
 
@@ -62,23 +59,24 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
     """Show one submission: the compiler's words, the tests, the source. Raises Http404 while its problem is locked."""
     viewer = _team(request, slug)
     board = board_of(viewer.contest, viewer.access, now=viewer.now)
-    found = one_of(_sent(viewer).select_related("lane"), submission)
+    found = viewer.submissions.one(submission)
     shown = entries(viewer, [found], board)
     if not shown:
         raise Http404
     problem = own_board(viewer, board).problems[str(found.lane_id)] if board.has_points else None
     feedback = feedback_of(viewer, found, problem)
-    discussion = discussion_of(found.id)
+    notes = notes_on(request, found, TEAM_LINE_NOTES)
     programs = _programs(found)
-    listings = [listing_of(program.text, discussion, file=number, files=len(programs)) for number, program in enumerate(programs, start=1)]
+    listings = [
+        listing_of(program.text, notes.places, file=number, files=len(programs)) for number, program in enumerate(programs, start=1)
+    ]
     context = {
         "entry": shown[0],
         "programs": list(zip(programs, listings, strict=True)),
-        "discussion": discussion,
-        "most": MAX_CHARACTERS,
+        **notes.facts,
         "tab": "contest",
     }
-    return render(request, "site/submission.html", context | feedback | unread(viewer))
+    return render(request, "site/submission.html", context | feedback | viewer.page_facts)
 
 
 @require_safe
@@ -94,7 +92,7 @@ def by_number(request: HttpRequest, number: int) -> HttpResponse:
 @require_safe
 def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseBase:
     """Return a whole file as the team sent it, by default the main one. Raises Http404 for another team's."""
-    sent = one_of(_sent(_team(request, slug)), submission).submission.files.select_related("file")
+    sent = _team(request, slug).submissions.one(submission).submission.files.select_related("file")
     kept = next((file for file in sent if request.GET.get("file") in {None, file.file_name}), None)
     if kept is None:
         raise Http404
@@ -104,7 +102,7 @@ def download(request: HttpRequest, slug: str, submission: UUID) -> HttpResponseB
 def program_of(viewer: Viewer, submission: str) -> tuple[UUID, tuple[str, str]]:
     """Return the lane of a program that the team has sent, and its text and language. Raises Http404 unless the team can edit it."""
     asked = _id(submission)
-    found = one_of(_sent(viewer), asked) if asked else None
+    found = viewer.submissions.one(asked) if asked else None
     program = next(iter(_programs(found)), None) if found else None
     if found is None or program is None or not program.can_edit:
         raise Http404
@@ -133,11 +131,6 @@ def _team(request: HttpRequest, slug: str) -> Viewer:
     if viewer.team is None:
         raise Http404
     return viewer
-
-
-def _sent(viewer: Viewer) -> ContestSubmissionQuerySet:
-    assert viewer.team is not None
-    return submissions_in(viewer.contest, author=viewer.team.id, evidence=False)
 
 
 def _id(text: str | None) -> UUID | None:

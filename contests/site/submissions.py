@@ -27,9 +27,8 @@ from contests.standings.compute import Submission as Sent
 from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import MAX_REASON
-from contests.submissions.exam import exam_state, exam_verdict
 from contests.submissions.simplified import team_verdict
-from contests.visibility import counting_job, counting_result, shows_verdict, unjudgeable_because
+from contests.visibility import counting_job, counting_result, queued_job, shows_verdict, unjudgeable_because
 from judging.health.place_in_queue import MOST_AHEAD, Waiting, waiting_of
 from judging.health.why_waiting import WAITS_FOR, WaitsFor
 from judging.json_documents import read_object
@@ -113,15 +112,15 @@ def _outdated(viewer: Viewer, shown: list[ContestSubmission]) -> set[UUID]:
         return set()
     problems = viewer.problem_set
     present = {task.lane_id: problems.versions[task.id] for task in problems.assignments if task.id in problems.versions}
-    with_results = [sent for sent in shown if viewer.access.shows_results(sent.part_id)]
-    return outdated_among(with_results, present)
+    return outdated_among(shown, present)
 
 
 def _prepared(shown: Iterable[ContestSubmission]) -> Waits:
     """Read how far the held jobs are and how the queued ones stand, all at once."""
     unfinished = (sent for sent in shown if sent.state in (JobState.QUEUED, JobState.RUNNING))
     visible = filter(shows_verdict, unfinished)
-    jobs = [job for job in map(counting_job, visible) if job]
+    found = (counting_job(sent) or queued_job(sent) for sent in visible)
+    jobs = [job for job in found if job]
     prefetch_related_objects([job for job in jobs if job.state == JobState.RUNNING], "delivery_set")
     return waiting_of(job for job in jobs if job.state == JobState.QUEUED)
 
@@ -135,7 +134,7 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
     if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent, board.rules, board.start)):
         return _outside(contest, side, start)
     start["lateness"] = sent.lateness(board.rules, board.start)
-    if not viewer.access.shows_results(sent.part_id):
+    if sent.is_withheld:
         return _in_exam(contest, sent, start, waits)
     if sent.verdict is None:
         return _unjudged(contest, sent, start, waits)
@@ -168,13 +167,13 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
 
 
 def _in_exam(contest: Activity, sent: ContestSubmission, start: dict[str, Any], waits: Waits) -> Entry:
-    """Return an entry that is the same for every program that could be run, whatever its verdict."""
-    language, state = name_of(sent.language), exam_state(sent)
+    """Return the entry of a submission whose result is withheld. It has a verdict only if the program could not be run."""
+    language, state = name_of(sent.language), sent.state
     if state == JobState.QUEUED:
-        return _queued(contest, counting_job(sent), start, waits, notes=_some(language))
+        return _queued(contest, queued_job(sent), start, waits, notes=_some(language))
     if state == JobState.RUNNING:
         return Entry(**start, mark="wait", title=_("Judging"), notes=_some(language))
-    if verdict := exam_verdict(sent):
+    if verdict := sent.verdict:
         link = _("What the compiler said") if verdict in FREE else ""
         return Entry(**start, mark="cross", title=_verdict(contest, verdict), notes=_some(language), link=link)
     notes = _some(language, _("the result is shown when everybody has finished"))
@@ -253,7 +252,7 @@ def _before(contest: Activity, sent: ContestSubmission) -> str:
     assert sent.verdict is not None
     if sent.attempt == 1:
         return ""
-    results = [job.result for job in sent.submission.jobs.all() if job.attempt < sent.attempt and hasattr(job, "result")]
+    results = [job.result for job in sent.attempts if job.attempt < sent.attempt and hasattr(job, "result")]
     before = _verdict(contest, next((result.verdict for result in results if result.verdict), sent.verdict))
     return "" if before == _verdict(contest, sent.verdict) else _("judged again, was %(verdict)s") % {"verdict": before}
 

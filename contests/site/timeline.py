@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import lru_cache, partial
+from functools import partial
 
 from contests.scoreboard.board import Balloon, Board
 from contests.site.parts import most_urgent
@@ -68,7 +68,6 @@ def _place(start: datetime, end: datetime, at: datetime) -> float:
     return round(min(max((at - start) / (end - start), 0), 1) * 100, 2)
 
 
-@lru_cache(maxsize=256)
 def _marks(start: datetime, end: datetime, freeze: datetime | None) -> tuple[Mark, ...]:
     """Return the start, the end, the freeze, and the full hours that stand clear of them. Dates leave room for two marks."""
     if end - start >= timedelta(days=1):

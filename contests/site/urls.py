@@ -2,13 +2,12 @@
 
 from django.urls import include, path
 
-from contests.site import clarifications, contest, contests, drafts, printing, problem, proof, scoreboard, submission, theme
+from config.shared.pages import theme
+from contests.site import contest, contests, drafts, problem, scoreboard, submission
 from contests.site.accounts import joining, openid, passwords, registration
-from contests.site.comments import urls as comments
 from contests.site.live import subscription
 from contests.site.live.fingerprints import fingerprinted
 from contests.site.login import Login, Logout
-from contests.site.runs import urls as runs
 
 OF_A_CONTEST = [
     path("", fingerprinted(joining.contest_or_join), name="contest"),
@@ -17,10 +16,6 @@ OF_A_CONTEST = [
     path("/practice", contest.try_out, name="practice"),
     path("/parts/<int:number>/start", contest.start, name="start_window"),
     path("/scoreboard", scoreboard.page, name="scoreboard"),
-    path("/results", scoreboard.results, name="results"),
-    path("/results/results.json", proof.document, name="results_document"),
-    path("/results/ledger.jsonl", proof.ledger, name="results_ledger"),
-    path("/results/check.pyz", proof.checker_file, name="results_checker"),
     path("/hall", scoreboard.hall, name="hall"),
     path("/logos/<uuid:file>.png", scoreboard.logo, name="logo"),
     path("/colors.css", scoreboard.colors, name="colors"),
@@ -31,18 +26,12 @@ OF_A_CONTEST = [
     path("/problems/<slug:letter>/pictures/<str:name>", problem.picture, name="statement_picture"),
     path("/problems/<slug:letter>/attachments/<path:name>", problem.attachment, name="problem_attachment"),
     path("/statements", problem.statements, name="statements"),
-    path("/clarifications", clarifications.page, name="clarifications"),
-    path("/clarifications/new", clarifications.news, name="news"),
-    path("/clarifications/<uuid:clarification>/read", clarifications.read, name="read"),
     path("/events", subscription.events, name="events"),
-    path("/printing", printing.page, name="printing"),
     path("/submit", contest.send, name="send"),
     path("/draft-key", drafts.key, name="draft_key"),
     path("/submissions", fingerprinted(submission.listed), name="submissions"),
     path("/submissions/<uuid:submission>", fingerprinted(submission.page), name="submission_page"),
     path("/submissions/<uuid:submission>/source", submission.download, name="source"),
-    *comments.ROUTES,
-    *runs.ROUTES,
 ]
 
 urlpatterns = [

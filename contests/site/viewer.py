@@ -1,26 +1,30 @@
 """The reader of a contest's pages: role, team, access and time."""
 
+from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import cached_property
-from typing import Any, Self
+from typing import Any, Self, TypeVar
 from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest
 
+from config.shared.database import database_now
+from config.shared.pages.blanks import Blank, is_for_newcomers
+from config.shared.pages.refusals import LoginNeeded
+from config.shared.prepared import Parameter, prepared
 from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.models import Activity, Assignment, Interruption, Participant, countdown_pause_of, options_of
 from contests.scoreboard.board import Board, board_of
-from contests.site.blanks import Blank, is_for_newcomers
+from contests.secrecy import OwnSubmissions, Secrecy
 from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
-from contests.site.refusals import LoginNeeded
 from contests.standings.timetable import Timetable
 from contests.visibility import HELPER, JURY, known_contest, may, organization_of
-from runners.database import database_now
-from runners.prepared import Parameter, prepared
+
+T = TypeVar("T")
 
 DAY = 24 * 60 * 60
 SOON = timedelta(days=1)
@@ -52,6 +56,29 @@ class Viewer:
         """Return this reader with cached properties that the caller has read already, so that they cost no second query."""
         vars(self).update(read)
         return self
+
+    def once(self, read: Callable[[Self], T]) -> T:
+        """Return what a function reads for this reader. Several panels of a page can ask, and it runs for the first."""
+        kept: dict[object, Any] = vars(self).setdefault("_read", {})
+        if read not in kept:
+            kept[read] = read(self)
+        found: T = kept[read]
+        return found
+
+    @property
+    def page_facts(self) -> dict[str, Any]:
+        """Return the variables that the frame of every page needs."""
+        return {"viewer": self, "contest": self.contest}
+
+    @cached_property
+    def secrecy(self) -> Secrecy:
+        return Secrecy(self.contest, self.timetable, self.access)
+
+    @property
+    def submissions(self) -> OwnSubmissions:
+        """Return the team's submissions, without what it must not see."""
+        assert self.team is not None
+        return OwnSubmissions(self.team, self.secrecy)
 
     @cached_property
     def problem_set(self) -> ProblemSet:

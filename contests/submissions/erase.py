@@ -14,10 +14,8 @@ from django.db.models import Q, QuerySet
 
 from contests.accounts.erasing import end_logins, why_account_stays
 from contests.errors import NotATrialRun
-from contests.models import Activity, Clarification, Participant, Shadow, TeamProfile
-from contests.models.comments import LineComment
-from contests.models.runs import Run
-from contests.runs.erase import erase_runs
+from contests.models import Activity, Participant, TeamProfile
+from contests.registry import ERASING
 from contests.submissions import traces
 from contests.submissions.export_files import remove_exports
 from contests.submissions.remains import proving_jobs
@@ -54,11 +52,11 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
             end_logins(account)
             account.delete()
 
-    erase_runs(authors, by=by, reason=reason)
+    _withdraw(authors, by=by, reason=reason)
     withdrawn = queue.delete_work_of(authors=authors, by=by, reason=reason, lock_out=remove)
     try:
-        # Once more, for a run that was started meanwhile. None can follow now.
-        erase_runs(authors, by=by, reason=reason)
+        # Once more, for work that was sent meanwhile. None can follow now.
+        _withdraw(authors, by=by, reason=reason)
         _erase_content(Submission.objects.filter(author__in=authors), [team.activity_id for team in teams], by=by)
         # A refused or repeated submission leaves files that nothing refers to.
         for file in [*logos, *StoredFile.objects.filter(uploaded_by__in=authors).values_list("id", flat=True)]:
@@ -70,15 +68,20 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
     return withdrawn
 
 
+def _withdraw(teams: list[UUID], *, by: str, reason: str) -> None:
+    for feature in ERASING:
+        feature.withdraw(teams, by=by, reason=reason)
+
+
 def _delete_teams(found: QuerySet[Participant]) -> None:
     """Delete teams with every row that depends on them. Raises NotFound."""
-    # The lock waits for a question or a comment that is being stored.
+    # The lock waits for a row of the team that is being stored.
     teams = list(found.select_for_update(of=["self"]).order_by("id"))
     if not teams:
         raise NotFound
     traces.remove_traces(teams)
-    # The other teams go on reading what the jury answered to all: it stays, as an announcement.
-    Clarification.objects.filter(team__in=teams, to_all=True).update(team=None, question="")
+    for feature in ERASING:
+        feature.with_teams(teams)
     found.delete()
 
 
@@ -111,13 +114,14 @@ def reset_rehearsal(activity: UUID, *, by: str, reason: str) -> int:
         raise NotFound
     if not row.demo:
         raise NotATrialRun
-    Shadow.objects.filter(activity=activity).delete()
-    erase_runs(Run.objects.filter(team__activity=activity).values_list("team", flat=True).distinct(), by=by, reason=reason)
+    for feature in ERASING:
+        feature.before_reset(activity, by=by, reason=reason)
     lanes = list(Lane.objects.filter(assignment__round__activity=activity).values_list("id", flat=True))
 
     def reset_windows() -> None:
         found.select_for_update().get().personal_times.update(started_at=None)
-        LineComment.objects.filter(team__activity=activity).delete()
+        for feature in ERASING:
+            feature.with_reset(activity)
 
     withdrawn = queue.delete_work_of(lanes=lanes, by=by, reason=reason, forget_keys=True, lock_out=reset_windows)
     _erase_content(Submission.objects.filter(lane__in=lanes), [activity], by=by)

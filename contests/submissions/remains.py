@@ -7,8 +7,8 @@ from uuid import UUID
 
 from django.db.models import Q
 
-from contests.models import EventFeed, Participant, Publication, Shadow
-from contests.runs.erase import threads_of_runs
+from contests.models import Participant, Publication
+from contests.registry import ERASING
 from contests.standings.reports import needed_reports
 from judging.models import LedgerRecord, Result, Submission
 
@@ -20,14 +20,12 @@ UNSALTED = 1
 class Remains:
     """`publications` are the numbers of those that name the team. `reasons` counts the jury's and the runners' readable ones.
 
-    `has_feed` is True if its contest serves an event feed or follows one. A feed keeps the ids of what is gone.
-    The others come from releases up to 0.3.1: submissions and runs whose file names are on record, whole reports that prove
+    The others come from releases up to 0.3.1: programs whose file names are on record, whole reports that prove
     published results, and whether a digest of the team's name has no salt.
     """
 
     publications: list[int]
     reasons: int
-    has_feed: bool
     old_submissions: int
     old_reports: int
     has_old_name: bool
@@ -49,14 +47,14 @@ def remains_of(teams: Collection[Participant]) -> Remains:
     threads = set(sent.values_list("thread", flat=True))
     naming = Publication.objects.none()
     for team in teams:
-        threads.update(threads_of_runs(team.id).values_list("id", flat=True))
+        for feature in ERASING:
+            threads.update(feature.threads(team.id))
         naming |= Publication.objects.filter(activity=team.activity_id, document__contains=str(team.id))
     records = LedgerRecord.objects.filter(thread__in=threads)
     unsalted = Result.objects.filter(submission__in=sent, salt="").values_list("job", flat=True)
     return Remains(
         publications=sorted(naming.values_list("number", flat=True)),
         reasons=_count_reasons(contests, threads, [str(key) for key in sent.values_list("id", flat=True)]),
-        has_feed=any(model.objects.filter(activity__in=contests).exists() for model in (EventFeed, Shadow)),
         old_submissions=records.filter(v=UNSALTED, data__has_key="sent").count(),
         old_reports=len({str(job) for job in unsalted} & proving_jobs(contests)) if unsalted else 0,
         has_old_name=LedgerRecord.objects.filter(job__in=ids, v=UNSALTED).exists(),

@@ -4,9 +4,9 @@ from datetime import datetime, timedelta
 
 from django.conf import settings
 
+from config.shared.database import database_now
 from contests.models import Assignment, EventFeed
 from judging import queue, verification
-from runners.database import database_now
 
 SHORTEST = timedelta(hours=25)
 """Nothing is deleted sooner, so a client that slept through a day still finds what it asked for."""

@@ -4,13 +4,14 @@ import math
 from collections.abc import Sequence
 from uuid import UUID
 
+from config.shared.database import Clock
+from config.shared.signing import signed
 from contests.errors import RulingUnchanged
 from contests.models import Activity, Assignment, Disqualification, ManualVerdict, Participant
 from judging.errors import NotFound
 from judging.models import Result, Submission
 from judging.text import storable
-from judging.transactions import one_transaction, signed
-from runners.database import Clock
+from judging.transactions import one_transaction
 
 
 def disqualify(team: UUID, *, by: str, reason: str) -> None:

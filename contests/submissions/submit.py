@@ -12,6 +12,7 @@ from uuid import UUID
 
 from django.db import connection
 
+from config.shared.database import database_now
 from contests.access import Phase, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
@@ -21,7 +22,6 @@ from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
 from judging.queue import NewSubmission, Receipt, SourceFile
-from runners.database import database_now
 
 MOST_RIVALS = 50
 """How many others pass between two waiting submissions of one participant at most. In a larger contest each of the others

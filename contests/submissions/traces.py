@@ -1,4 +1,4 @@
-"""Take an erased team out of the texts that no foreign key leads to: the operators' history, and copies for other systems."""
+"""Take an erased team out of the texts that no foreign key leads to, such as the operators' history."""
 
 import re
 from collections.abc import Collection, Iterable
@@ -13,9 +13,8 @@ from django.contrib.contenttypes.models import ContentType
 from django.db import DEFAULT_DB_ALIAS
 from django.db.models import Model, Q, QuerySet
 
-from contests.models import DropCandidate, FeedObject, Participant, ShadowObject
+from contests.models import Participant
 from contests.models.external_ids import GroupProfile
-from contests.models.shadow import ERASED_TEAMS
 from judging.models import Audit, Job, Rejudging, Submission
 
 ERASED_TEAM = "an erased team"
@@ -85,11 +84,7 @@ def remove_traces(teams: Collection[Participant]) -> None:
     replace(history, ("object_repr", "change_message"))
     replace(rejudgings, ("chosen", "reason"))
     replace(Audit.objects.filter(diverged__gt=0), ("words",))
-    # Such a drop asks anew when it is confirmed.
-    asking = DropCandidate.objects.filter(drop__contest__in=[team.activity_id for team in teams]).exclude(effects=[])
-    asking.update(effects=[], effects_mark="outdated")
     blank_history_of(teams)
-    _remove_copies(teams, sent)
     _remove_affiliations(teams)
 
 
@@ -101,16 +96,6 @@ def _replace(rows: QuerySet[Any], columns: tuple[str, ...], *, names: Collection
             text = without_names(getattr(row, column), names, others=others)
             setattr(row, column, text[:length])
         row.save(update_fields=columns)
-
-
-def _remove_copies(teams: Collection[Participant], sent: QuerySet[Submission]) -> None:
-    # Event feeds have copies of the team's name and questions. Their next update writes again what still exists.
-    feeds = FeedObject.objects.filter(feed__activity__in=[team.activity_id for team in teams])
-    feeds.filter(source__in=("setup", "clarifications")).exclude(data="null").update(data="")
-    for team in ShadowObject.objects.filter(team__in=teams, type="teams"):
-        is_own = Q(data__team_id=team.external_id) | Q(submission__in=sent)
-        ShadowObject.objects.filter(is_own, shadow=team.shadow_id).delete()
-        ShadowObject.objects.get_or_create(shadow_id=team.shadow_id, type=ERASED_TEAMS, external_id=team.external_id)
 
 
 def _remove_affiliations(teams: Collection[Participant]) -> None:

@@ -8,9 +8,8 @@ from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.translation import get_language
 
-from contests.site.live.fingerprints import STORED, own_fingerprint, setup_fingerprint
+from contests.site.live.fingerprints import STORED, Own, own_fingerprint, setup_fingerprint
 from contests.site.live.subscription import PageKind, board_parameters
-from contests.templatetags.addresses import address_of
 
 register = template.Library()
 
@@ -26,20 +25,20 @@ def stream(context: Any) -> str:
     kind = PageKind.CONTEST if route.url_name == "send" else PageKind.named(route.url_name)
     if not viewer.team and not kind.is_board:
         return ""
-    parameters = {"kind": kind.value, "language": get_language()}
+    parameters = {"kind": route.url_name if kind is PageKind.OTHER else kind.value, "language": get_language()}
     if kind.is_board:
         parameters |= board_parameters(request.GET)
     addresses = ""
     if kind is PageKind.PROBLEM and (balloon := context.get("balloon")):
         parameters["problem"] = balloon.id
-        by_id, by_letter = (address_of("problem", viewer.contest.slug, name) for name in (balloon.id, balloon.letter))
+        by_id, by_letter = (reverse("problem", args=[viewer.contest.slug, name]) for name in (balloon.id, balloon.letter))
         addresses = format_html(' data-self="{}" data-path="{}"', by_id, by_letter)
     if viewer.part_id:
         parameters["part"] = viewer.part_id
     setup = own = ""
     if stored := request.META.get(STORED):
         setup = setup_fingerprint(viewer, stored.setup)
-        own = own_fingerprint(viewer, stored.sent.get(request.user.pk, []))
+        own = own_fingerprint(viewer, stored.own.get(request.user.pk, Own()))
     return format_html(
         '<div id="stream" data-address="{}?{}" data-kind="{}" data-stage="{}" data-setup="{}" data-own="{}"{} hidden></div>',
         reverse("events", args=[viewer.contest.slug]),

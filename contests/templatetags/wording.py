@@ -38,8 +38,8 @@ class ByKindNode(Node):
         self.for_class = for_class
 
     def render(self, context: template.Context) -> str:
-        """Render the wording that fits. A fragment that sees no contest is told by the variable `in_class`."""
-        if context.get("in_class") or is_class(contest_in(context)):
+        """Render the wording that fits."""
+        if is_class(contest_in(context)):
             return self.for_class.render(context)
         return self.for_contest.render(context)
 

@@ -8,10 +8,10 @@ from django.http import HttpRequest
 from rest_framework.authentication import BaseAuthentication
 from rest_framework.request import Request
 
+from config.shared.database import prepared_cursor
 from judging.errors import Unauthenticated
 from runners import keys
 from runners.authentication import Bearer, seen
-from runners.database import prepared_cursor
 from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 

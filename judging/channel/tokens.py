@@ -12,10 +12,10 @@ from django.contrib import admin
 from django.contrib.auth.models import User
 from django.db import connection
 
+from config.shared.database import Clock
 from judging.models import Job, Problem
 from judging.rules.job import JobRow
 from judging.rules.states import JobState
-from runners.database import Clock
 
 LIFE = timedelta(seconds=600)
 AUDIENCE = "oci_runner"

@@ -14,12 +14,12 @@ from django.core.files.storage import FileSystemStorage, default_storage
 from django.db import connection
 from django.db.models import Exists, F, OuterRef, Q, QuerySet
 
+from config.shared.database import Clock
+from config.shared.prepared import Parameter, prepared
 from judging.errors import Refusal, StorageUnavailable
 from judging.models import Attachment, Job, StoredFile
 from judging.rules.states import JobState
 from judging.transactions import one_transaction
-from runners.database import Clock
-from runners.prepared import Parameter, prepared
 
 log = structlog.get_logger()
 

@@ -9,12 +9,12 @@ from uuid import UUID
 from django.conf import settings
 from django.db.models import Exists, ForeignObjectRel, OuterRef, ProtectedError, QuerySet
 
+from config.shared.database import Clock
 from judging.errors import StorageUnavailable
 from judging.files.blobs import remove_unless_referred_to
 from judging.files.uploads import drafts_folder
 from judging.models import ImageBlob, StoredFile
 from judging.transactions import one_transaction
-from runners.database import Clock
 
 
 def collect_unattached(*, looking_back: timedelta | None = None) -> int:

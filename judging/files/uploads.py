@@ -16,12 +16,12 @@ from django.conf import settings
 from django.core.files import File
 from django.core.files.storage import default_storage
 
+from config.shared.database import Clock
 from judging.errors import ChecksumMismatch, FileRequired, PayloadTooLarge, Refusal, StorageUnavailable
 from judging.files.blobs import blob_name, local_path, lock, remove_unless_referred_to, storage, sync_folder
 from judging.models import StoredFile
 from judging.text import storable
 from judging.transactions import one_transaction
-from runners.database import Clock
 
 BLOCK = 64 * 1024
 OCTETS = "application/octet-stream"

@@ -29,7 +29,7 @@ SELECT count(*), percentile_cont(%(quantiles)s::float[]) WITHIN GROUP (ORDER BY 
 FROM (
     SELECT state, priority, lane_id, created_at, finished_at FROM judging_job WHERE finished_at > %(now)s - interval '5 minutes'
     ORDER BY finished_at DESC LIMIT {queries.JUDGED_CAP}) finished
-WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN ({queries.LANES_OF_RUNS})
+WHERE state = 'completed' AND priority <> {Priority.JURY:d} AND lane_id NOT IN ({queries.PRIVATE_LANES})
 """
 
 

@@ -9,13 +9,13 @@ from typing import Any
 from django.db import connection
 from django.db.models import OuterRef, QuerySet, Subquery
 
+from config.shared.database import Clock
 from judging.health.alerts import PausedRunner
 from judging.health.why_waiting import Need, Squad
 from judging.models import Delivery, Job, Lane
+from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
-from runners.agent.running import RUN_TYPE
-from runners.database import Clock
 from runners.models import Runner, RunnerState
 from runners.silence import is_silent
 
@@ -23,7 +23,8 @@ DEPTH_CAP = 1000
 RUNNING_CAP = 50
 JUDGED_CAP = 20_000
 PAUSED_CAP = 10
-LANES_OF_RUNS = f"SELECT id FROM judging_lane WHERE problem_type = '{RUN_TYPE}'"
+_PRIVATE_TYPES = ", ".join(f"'{name}'" for name in PRIVATE_WORK)
+PRIVATE_LANES = f"SELECT id FROM judging_lane WHERE problem_type IN ({_PRIVATE_TYPES})"
 
 _BEHIND = f"""
 SELECT count(*) FROM (
@@ -31,7 +32,7 @@ SELECT count(*) FROM (
     WHERE r.state = 'running' LIMIT {DEPTH_CAP} + 1) b
 """
 
-# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Runs do not count either.
+# The jury's own submissions wait behind everybody's: how long says nothing of how the others fare. Private work does not count either.
 # (SELECT judge_now()): asked once. As it stands it would be asked for every row, and no index could serve.
 _TEMPO = f"""
 SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'completed'),
@@ -40,7 +41,7 @@ SELECT date_trunc('minute', f.finished_at), count(*) FILTER (WHERE f.state = 'co
        percentile_cont(0.95) WITHIN GROUP (ORDER BY f.took) FILTER (WHERE f.state = 'completed')
 FROM (SELECT j.finished_at, j.state, extract(epoch FROM j.finished_at - j.created_at)::float AS took
       FROM judging_job j WHERE j.finished_at > (SELECT judge_now()) - interval '1 hour' AND j.priority <> {Priority.JURY:d}
-          AND j.lane_id NOT IN ({LANES_OF_RUNS})
+          AND j.lane_id NOT IN ({PRIVATE_LANES})
       ORDER BY j.finished_at DESC LIMIT {JUDGED_CAP}) f
 GROUP BY 1 ORDER BY 1
 """
@@ -49,7 +50,7 @@ _COUNTS = f"""
 SELECT (SELECT count(*) FROM (SELECT 1 FROM judging_job WHERE state = 'running' LIMIT 10001) r),
        (SELECT count(*) FROM runners_runner WHERE state = 'pendingApproval'),
        (SELECT count(*) FROM judging_lane WHERE paused_at IS NOT NULL AND active),
-       count(*), count(*) FILTER (WHERE lane_id IN ({LANES_OF_RUNS})), judge_now()
+       count(*), count(*) FILTER (WHERE lane_id IN ({PRIVATE_LANES})), judge_now()
 FROM (SELECT state, lane_id FROM judging_job WHERE finished_at > (SELECT judge_now()) - interval '1 hour'
       ORDER BY finished_at DESC LIMIT {JUDGED_CAP}) f
 WHERE state = 'failed'
@@ -58,13 +59,13 @@ WHERE state = 'failed'
 
 @dataclass(frozen=True, slots=True)
 class Counts:
-    """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour, `failed_runs` among them."""
+    """Numbers of the whole installation at `now`, by the database's clock; `failed` in the last hour, `failed_private` among them."""
 
     running: int
     pending: int
     paused_lanes: int
     failed: int
-    failed_runs: int
+    failed_private: int
     now: datetime
 
 

@@ -14,13 +14,13 @@ from uuid import UUID
 from django.db import connection
 from django.db.backends.utils import CursorWrapper
 
+from config.shared.database import prepared_cursor
 from judging.ledger.records import NO_ROW, VERSION, Record, row_digest, row_document
 from judging.rules.failures import failure_of
 from judging.rules.job import JobRow, Move, column_of
 from judging.rules.limits import Head
 from judging.rules.states import RecordType
 from judging.text import instant
-from runners.database import prepared_cursor
 
 Documents = Sequence[object]
 

@@ -12,6 +12,14 @@ from runners.keys import new_id
 
 PRIORITIES = [(member.value, member.name.lower()) for member in Priority]
 
+PRIVATE_WORK = {RUN_TYPE: "run"}
+"""The types of work that count for nothing and that only their senders read, each with its name. Operators' lists leave them out."""
+
+
+def is_private(path: str) -> models.Q:
+    """Return the condition that work is private. `path` leads to its lane."""
+    return models.Q(**{f"{path}__problem_type__in": list(PRIVATE_WORK)})
+
 
 class Lane(models.Model):
     """How a stream of work is routed. `pools` are the effective ones, never empty.
@@ -43,6 +51,11 @@ class Lane(models.Model):
 
     def __str__(self) -> str:
         return f"queue of {self.problem_type} in {', '.join(self.pools)}"
+
+    @property
+    def private_work(self) -> str:
+        """Return what one of its jobs is called, if they are private; else nothing. See PRIVATE_WORK."""
+        return PRIVATE_WORK.get(self.problem_type, "")
 
     @property
     def is_for_runs(self) -> bool:

@@ -9,6 +9,7 @@ from uuid import UUID, uuid4
 
 from django.conf import settings
 
+from config.shared.database import Clock
 from judging.errors import NotFound, NotStarted
 from judging.files import run_outputs
 from judging.models import Delivery, Job, LedgerRecord, Outcome, OutcomeKind, ProblemVersion
@@ -22,7 +23,6 @@ from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import over_limit
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
-from runners.database import Clock
 from runners.keys import new_id
 
 ENDED = frozenset({JobState.COMPLETED, JobState.FAILED})

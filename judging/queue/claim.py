@@ -10,6 +10,7 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.database import prepared_cursor
 from judging.errors import NotFound, RunnerNotApproved
 from judging.files.generations import read_generation
 from judging.notify import Fits
@@ -20,7 +21,6 @@ from judging.rules.limits import granted_lease, promised_until
 from judging.rules.states import Cause, JobState, RecordType
 from judging.rules.transitions import row_of
 from judging.transactions import one_statement, one_transaction
-from runners.database import prepared_cursor
 from runners.models import Runner
 
 CLAIM = "SELECT * FROM judge_claim(%s, %s, %s, %s)"

@@ -7,13 +7,14 @@ deliveries meets a lease that is gone. A wide delete may be said again after a c
 from collections.abc import Callable, Iterable
 from uuid import UUID
 
+from config.shared.signing import signed
 from judging.errors import NotFound
 from judging.models import Submission, Ticket
 from judging.notify import Judged, announce
 from judging.queue.lock import lock_thread
 from judging.rules.states import OPEN, RecordType
 from judging.text import storable
-from judging.transactions import one_read, one_transaction, signed
+from judging.transactions import one_read, one_transaction
 
 
 def delete_submission(submission: UUID, *, by: str, reason: str, forget_keys: bool = False) -> bool:

@@ -8,13 +8,13 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.database import database_now
 from judging.models import Job
 from judging.queue.claim import ClaimedJob, Nothing, Terms, claim_on
 from judging.rules.limits import granted_lease
 from judging.rules.states import JobState, Priority
 from judging.transactions import one_read
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.database import database_now
 
 TURN_SECONDS = 60
 """A job that generates tests for waiting submissions lets others of their class pass for so long. Then it has a turn itself."""

@@ -12,6 +12,7 @@ from uuid import UUID
 
 from django.db import connection
 
+from config.shared.database import prepared_cursor
 from judging.errors import JobStateWrong, LeaseForeign, LeaseStale, NotFound
 from judging.ledger.append import Change, Outcome, Route, Statement, ThreadRow, append, append_all
 from judging.ledger.covered import SUBMISSION, TICKET
@@ -21,7 +22,6 @@ from judging.rules.job import Illegal, JobRow, Move, Scalar, column_of
 from judging.rules.limits import displaced_on_return, head_of
 from judging.rules.states import FINISHED, JobState, RecordType
 from judging.rules.transitions import apply
-from runners.database import prepared_cursor
 
 _JOB = [column_of(name) for name in JobRow._fields]
 _THREAD = ["id", "organization", "lane_id", "n", "tail", "last_at", "head", "claimable"]

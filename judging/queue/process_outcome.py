@@ -6,6 +6,7 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.database import Clock
 from judging.errors import NotFound, Refusal
 from judging.files import run_outputs
 from judging.models import Outcome, OutcomeKind, Problem, Submission
@@ -15,7 +16,6 @@ from judging.queue.verdicts import Unreadable, verdict_of
 from judging.rules.job import JobRow
 from judging.rules.states import RecordType
 from judging.transactions import one_read, one_transaction
-from runners.database import Clock
 
 LEFT_OVER = timedelta(seconds=5)
 """An outcome waits this long for the process that stored it. Then a sweep takes it over."""

@@ -10,21 +10,22 @@ import structlog
 from django.conf import settings
 from django.db import connection
 
+from config.shared.database import Clock
+from config.shared.registry import Every
 from judging.errors import Refusal, StorageUnavailable
 from judging.models import Installation, Job, Lane, Thread
 from judging.queue.lock import LockedThread, lock_free_jobs, write_all
 from judging.queue.maintenance import close_if_drained
 from judging.queue.pause_failing import pause_failing
+from judging.queue.periodic import run_periodic
 from judging.queue.process_outcome import left_over, process
 from judging.queue.run_rejudgings import work_off
 from judging.queue.run_verifications import verify
-from judging.queue.sweep_steps import run_steps
 from judging.rules.job import JobRow
 from judging.rules.limits import Overdue, overdue
 from judging.rules.states import Cause, JobState, RecordType
 from judging.text import many
 from judging.transactions import one_read, one_transaction
-from runners.database import Clock
 from runners.models import Runner, RunnerState
 
 _BATCH = 500
@@ -178,7 +179,7 @@ def sweep() -> Swept:
     swept.paused = pause_failing()
     swept.rejudged = work_off()
     swept.verified = verify()
-    run_steps()
+    run_periodic(Every.SWEEP)
     _note(swept)
     return swept
 

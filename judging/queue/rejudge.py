@@ -4,12 +4,12 @@ from uuid import UUID
 
 from judging.errors import NotFound
 from judging.models import Submission
+from judging.models.submissions import is_private
 from judging.queue.lock import lock_thread
 from judging.queue.submit import open_job
 from judging.rules.states import Priority
 from judging.text import storable
 from judging.transactions import one_transaction
-from runners.agent.running import RUN_TYPE
 from runners.keys import new_id
 
 
@@ -20,7 +20,7 @@ def rejudge(submission: UUID, *, by: str, reason: str, urgent: bool = False, pri
     Raises NotFound for an unknown or deleted submission, and for a team's run.
     """
     with one_transaction():
-        found = Submission.objects.filter(id=submission, deleted_at=None).exclude(lane__problem_type=RUN_TYPE)
+        found = Submission.objects.filter(id=submission, deleted_at=None).exclude(is_private("lane"))
         thread = found.values_list("thread", flat=True).first()
         if thread is None:
             raise NotFound

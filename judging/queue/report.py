@@ -7,6 +7,7 @@ from uuid import UUID
 from django.conf import settings
 from django.db import connection
 
+from config.shared.database import prepared_cursor
 from judging.errors import LeaseMalformed, LeaseStale, Refusal, VerdictMissing, VerdictTooLong
 from judging.ledger.records import canonical, documents_digest
 from judging.ledger.salts import new_salt, public_documents
@@ -20,7 +21,6 @@ from judging.rules.job import JobRow, Scalar
 from judging.rules.states import OPEN, Cause, JobState, RecordType
 from judging.text import cut, storable
 from judging.transactions import one_statement
-from runners.database import prepared_cursor
 from runners.keys import new_id
 
 _FIELDS = Result._meta.concrete_fields

@@ -5,6 +5,7 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.database import Clock
 from judging.errors import NotFound, RunnerNotRevoked, RunnerRevoked
 from judging.models import Job
 from judging.notify import Concerns, announce
@@ -13,7 +14,6 @@ from judging.rules.states import Cause, JobState, RecordType
 from judging.text import storable
 from judging.transactions import one_read, one_transaction
 from runners import registration
-from runners.database import Clock
 from runners.models import Runner, RunnerState
 from runners.registration import clean_tags, note_pools
 

@@ -12,10 +12,10 @@ from uuid import UUID
 from django.db import connection
 from django.db.models import Q
 
+from config.shared.database import database_now
 from judging.models import Delivery, Job
 from judging.rules.states import JobState
 from judging.transactions import one_read
-from runners.database import database_now
 
 # The right side of || wins: a test that is told again keeps its first result and time.
 _ADD_RUNS = "UPDATE judging_delivery SET runs = %s::jsonb || coalesce(runs, '{}') WHERE token = %s AND ended_at IS NULL"

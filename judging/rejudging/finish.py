@@ -6,12 +6,13 @@ from uuid import UUID
 from django.db import connection
 from django.db.models import Exists, Func, Max, OuterRef, QuerySet
 
+from config.shared.signing import signed
 from judging.errors import NotFound, Refusal
 from judging.models import ItemState, Job, LedgerRecord, Rejudging, RejudgingItem, RejudgingState, Result
 from judging.rejudging.compare import overtaken
 from judging.rejudging.start import ONE_AT_A_TIME
 from judging.rules.states import OPEN, RecordType
-from judging.transactions import one_transaction, signed
+from judging.transactions import one_transaction
 
 CANCELLED = "the rejudging was cancelled before"
 

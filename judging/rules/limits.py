@@ -60,12 +60,6 @@ class Limits:
     heartbeat: timedelta = timedelta(seconds=90)
     grace: timedelta = timedelta(seconds=60)
     channel_attempts: int = 16
-    # A team's runs: how many it can start, the sizes of program and own input, and how long one waits for a runner.
-    runs_per_minute: int = 12
-    runs_per_day: int = 1000
-    run_source_bytes: int = 256_000
-    run_input_bytes: int = 64_000
-    run_wait: timedelta = timedelta(minutes=2)
 
     @property
     def beat_every(self) -> timedelta:

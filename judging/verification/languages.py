@@ -4,8 +4,8 @@ from collections.abc import Iterable
 
 from django.conf import settings
 
+from config.shared.database import database_now
 from judging.models import Problem
-from runners.database import database_now
 from runners.models import Runner, RunnerState, pools_of
 
 

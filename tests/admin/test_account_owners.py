@@ -13,8 +13,8 @@ from django.test import Client
 from django.utils import timezone
 
 from config.doctor.database import check_accounts
-from contests import clarifications
 from contests.accounts import openid, registration
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from contests.pools.routing import assign
 from tests.factories import (

@@ -2,8 +2,8 @@
 
 import pytest
 
+from config.shared.admin.actions import NO_REASON
 from contests.access import Role
-from contests.admin.shared.actions import NO_REASON
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
 from contests.publishing.medals import proposed_medals
 from contests.site.wording import class_text

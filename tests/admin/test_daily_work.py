@@ -9,9 +9,9 @@ import pytest
 from django.core.management import call_command
 from django.utils import timezone
 
-from contests.admin.queue.reaper import cron_line
 from contests.pools import routing
 from judging import queue
+from judging.admin.reaper import cron_line
 from judging.models import Installation, Job
 from judging.rules.wording import reworded
 from runners.models import Pool, Runner

@@ -12,14 +12,12 @@ from django.contrib.contenttypes.models import ContentType
 from django.urls import URLPattern, URLResolver
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.admin.comments import urls as comments
-from contests.admin.similarity import urls as similarity
-from contests.admin.writing import urls as writing
 from judging.models import Installation
 from tests import factories
 from tests.factories import OperatorFactory, PoolFactory
 from tests.support.doors import NAMES
 from tests.support.houses import OWNED, ROLES, said
+from tests.support.routes import jury_routes_of
 
 pytestmark = pytest.mark.django_db
 BODY = {"reason": "because", "mode": "ordinary", "password": "secret", "priority": "0", "post": "yes", "repeats": "1"}
@@ -137,10 +135,11 @@ def test_writing_comments_and_reports_tell_nothing_of_their_contest_or_of_their_
     client = ours.account("administrator")
     client.get(f"/admin/contest/{ours.activity.slug}/colors.css")  # the first page of a contest changes the session's cookie
     rows = {"submission": theirs.submission.id, "first": theirs.submission.id}
-    routes = [*writing.ROUTES, *comments.ROUTES, *similarity.ROUTES]
+    routes = jury_routes_of("writing", "comments", "similarity")
+    assert len(routes) > 10
 
-    for method, page in itertools.product(("GET", "POST"), routes):
-        place = f"contest/{page.pattern}"
+    for method, pattern in itertools.product(("GET", "POST"), routes):
+        place = f"contest/{pattern}"
         names = IDS.findall(place)
         nothing = {name: NAMES.get(name, uuid4()) for name in names}
         their_rows = {name: rows[name] for name in names if name in rows}

@@ -10,7 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.urls import reverse
 
-from contests.admin.shared.confirmation import CHANGED
+from config.shared.admin.confirmation import CHANGED
 from contests.errors import RosterMoved
 from contests.importing import participant_import
 from contests.models import Participant

@@ -5,12 +5,12 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import Activity, Interruption
 from contests.pools import routing
 from contests.schedule.clock_changes import Interrupt, TakeBack
 from contests.schedule.store import change_times
 from judging.errors import NotFound
-from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.reading import links, told, words

@@ -11,9 +11,9 @@ from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
 from contests.access import Role
-from contests.admin.menu import CONTEST
 from contests.models import Activity, Clarification, Participant
 from contests.pools.routing import assign
+from contests.registry import CONTEST_MENU
 from judging import queue
 from judging.models import Rejudging, RejudgingItem
 from judging.models.counting import counting_attempt
@@ -376,7 +376,7 @@ def test_a_contest_is_deleted_from_its_settings(cup, jury):
     assert answer.headers["HX-Redirect"] == "/admin/contests/activity/"
 
 
-@pytest.mark.parametrize("page", CONTEST, ids=lambda page: page.title)
+@pytest.mark.parametrize("page", CONTEST_MENU, ids=lambda page: page.title)
 def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
     looks = logged_in(StaffFactory(permissions=[page.permission]))
 

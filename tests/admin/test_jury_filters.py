@@ -2,8 +2,8 @@
 
 import pytest
 
-from contests import clarifications
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
 from judging.models import Delivery, RejudgingItem
 from tests import factories

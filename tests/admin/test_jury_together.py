@@ -9,10 +9,10 @@ from django.contrib.auth.models import Group, User
 from django.test import Client
 from django.urls import reverse
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Clarification, Participant, TakenMatter
-from runners.database import database_now
 from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.support.reading import attributes, links, texts, words
 from tests.support.site import HOUR

@@ -6,11 +6,11 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models.logins import LoginAddress
 from contests.submissions.erase import erase_participant
 from judging import queue
-from runners.database import database_now
 from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.reading import texts, words

@@ -10,10 +10,6 @@ from django.contrib.admin.models import LogEntry
 from django.urls import reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.admin.comments import urls as comments
-from contests.admin.similarity import urls as similarity
-from contests.admin.urls import urlpatterns
-from contests.admin.writing import urls as writing
 from contests.models import Publication
 from contests.pools import routing
 from judging import rejudging
@@ -33,6 +29,7 @@ from tests.factories import (
 )
 from tests.support.doors import NAMES
 from tests.support.reading import words
+from tests.support.routes import jury_routes, jury_routes_of
 
 pytestmark = pytest.mark.django_db
 ROLES = {"A": "administrator", "C": "contest operator", "J": "judge", "O": "observer"}
@@ -250,12 +247,12 @@ def test_the_table_names_every_page_and_every_act():
     assert set(PAGES) == set(SITE)
     assert {label: set(row) for label, row in ACTS.items()} == {label: names for label, names in acts.items() if names}
     assert {label: set(row) for label, row in ON_MANY.items()} == {label: set(page.actions) for label, page in SITE.items() if page.actions}
-    assert {page.name for urls in (writing, comments, similarity) for page in urls.ROUTES} <= set(OF_A_CLASS)
+    assert {page.name for page in jury_routes_of("writing", "comments", "similarity").values()} <= set(OF_A_CLASS)
 
 
 @pytest.mark.slow
 def test_the_pages_for_classes_are_refused_to_those_who_are_not_in_the_table(scene, client, role):
-    patterns = {page.name: page.pattern for page in urlpatterns}
+    patterns = {page.name: page.pattern for page in jury_routes()}
     wrong = {}
     for name, (method, who) in OF_A_CLASS.items():
         address = reverse(name, kwargs={key: NAMES.get(key, scene[0]) for key in patterns[name].converters})

@@ -2,7 +2,7 @@
 
 import pytest
 
-from contests.admin.shared.html import page_of
+from config.shared.admin.html import page_of
 from contests.models import Assignment, Clarification
 from judging import queue, rejudging
 from judging.models import Rejudging

@@ -3,8 +3,8 @@
 import pytest
 from django.urls import reverse
 
-from contests.admin.queue import priorities
 from judging import queue
+from judging.admin import priorities
 from judging.models import Job, LedgerRecord
 from tests import factories
 from tests.support.reading import told, words

@@ -6,6 +6,7 @@ import pytest
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from config.shared.database import database_now
 from contests.access import Role, Window
 from contests.models import Activity
 from contests.models.comments import LineComment
@@ -13,7 +14,6 @@ from contests.pools.routing import assign
 from contests.schedule.part_changes import SavePart
 from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
-from runners.database import database_now
 from tests import factories
 from tests.factories import OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
 from tests.support.classes import as_class

@@ -2,6 +2,7 @@
 
 import pytest
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import EVERYTHING, Role
 from contests.models import Activity, ManualVerdict, Publication
@@ -10,7 +11,6 @@ from contests.standings import Scoring
 from contests.submissions.erase import erase_participant
 from judging import queue
 from judging.models import LedgerRecord
-from runners.database import database_now
 from tests.support.checker import checked, forged, publish
 from tests.support.contests import program
 from tests.support.ledger import equal

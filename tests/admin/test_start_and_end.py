@@ -4,8 +4,8 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.schedule import practice
-from runners.database import database_now
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory
 from tests.support.reading import words
 

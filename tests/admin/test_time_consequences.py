@@ -5,15 +5,15 @@ from datetime import datetime, timedelta
 import pytest
 from django.utils import timezone
 
+from config.shared.admin.confirmation import SWORN_AT
+from config.shared.database import database_now
 from contests.access import EVERYTHING, Role, is_frozen
-from contests.admin.shared.confirmation import SWORN_AT
 from contests.models import Activity, Assignment, Clarification, ContestOptions, PersonalTime, Round
 from contests.pools.routing import assign
 from contests.schedule.store import start_window
 from contests.scoreboard.board import board_of
 from judging.ledger.audit import audit
 from judging.queue.exclude import exclude, include
-from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.contest_api import Tool

@@ -4,10 +4,10 @@ from datetime import UTC, datetime
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import ContestOptions
 from judging import queue
 from judging.models import VerificationItem
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import drop, problem

@@ -6,6 +6,7 @@ import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import reverse
 
+from config.shared.database import database_now
 from contests.models import Assignment
 from judging import queue, rejudging
 from judging.health.metrics import InstallationCollector
@@ -15,7 +16,6 @@ from judging.rules.states import Priority
 from runners.agent import PRODUCT
 from runners.agent.packages.features import FEATURES
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.support.dropping import archive, drop, problem

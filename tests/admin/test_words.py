@@ -11,7 +11,7 @@ from django.contrib.auth.models import Permission
 from django.urls import reverse
 
 from config.launch import PROJECT
-from contests.admin.menu import CONTEST
+from contests.registry import CONTEST_MENU
 from tests.factories import PoolFactory
 from tests.support import scene as scenes
 from tests.support.reading import attributes, words
@@ -67,7 +67,7 @@ def test_no_message_or_template_has_an_old_word():
 def pages_of(scene) -> Iterator[str]:
     """Yield the address of every list, of one row of each, and of the contest's pages."""
     yield from (reverse("health"), reverse("reaper"), reverse("admin:runners_runner_new"), reverse("admin:auth_group_add"))
-    yield from (reverse(page.route, args=[scene.activity.slug]) for page in CONTEST if page.route != "jury_shadow")
+    yield from (reverse(page.route, args=[scene.activity.slug]) for page in CONTEST_MENU if page.route != "jury_shadow")
     yield reverse("admin:judging_job_change", args=[scene.held.id])
     for model in django_admin.site._registry:
         route = f"admin:{model._meta.app_label}_{model._meta.model_name}"

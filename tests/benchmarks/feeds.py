@@ -14,7 +14,7 @@ from functools import partial
 
 from django.contrib.auth.models import User
 
-from contests.api.icpc.keys import create_key
+from contests.contest_api.keys import create_key
 from contests.models import Activity, Assignment, Participant, Round
 from judging.models import Problem, Result
 from tests.benchmarks import load

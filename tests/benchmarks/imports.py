@@ -21,8 +21,8 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.middleware.csrf import CSRF_SECRET_LENGTH
 
+from config.shared.database import database_now
 from contests.models import Activity, Organization
-from runners.database import database_now
 from tests.benchmarks import load
 from tests.benchmarks.measure import Figure, Spread, ratio
 from tests.benchmarks.opening import claims, sessions_of

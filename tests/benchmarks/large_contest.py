@@ -6,12 +6,12 @@ from uuid import UUID
 
 from django.db import connection
 
-from contests import clarifications
+from config.shared.database import database_now
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Participant, Round
 from contests.pools.routing import assign
 from judging import queue
 from judging.models import Problem
-from runners.database import database_now
 from tests.benchmarks import load, population
 from tests.benchmarks.opening import team_sessions
 from tests.benchmarks.scratch import direct, vacuum

@@ -25,10 +25,10 @@ from django.contrib.sessions.models import Session
 from django.middleware.csrf import CSRF_SECRET_LENGTH
 from django.test import override_settings
 
+from config.shared.database import database_now
 from contests.demo import lakes, seed
 from contests.models import Activity, Organization, Participant, Round
 from contests.pools.routing import assign
-from runners.database import database_now
 from tests.benchmarks import load
 from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.scratch import direct

@@ -20,7 +20,7 @@ from config.standalone.local_runner import runner_of
 from contests.demo.processes import Child
 from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
-from contests.site.runs.views import WAIT_SECONDS
+from contests.runs.site.views import WAIT_SECONDS
 from judging import files, queue
 from judging.models import Problem, ProblemVersion
 from runners.agent.errors import Unavailable

@@ -12,10 +12,10 @@ from django.http import HttpRequest, HttpResponse
 from django.test import Client, RequestFactory, override_settings
 from django.urls import include, path, reverse
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.scoreboard.board import board_of
 from judging import queue
-from runners.database import database_now
 from tests.benchmarks.large_contest import LargeContest, large_contest
 from tests.benchmarks.measure import WARM, Figure, Spread, ratio
 from tests.benchmarks.scratch import scratch_database

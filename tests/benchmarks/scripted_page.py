@@ -1,4 +1,4 @@
-"""A team's open page, with the pauses of contests/static/site/live.js and contests/static/judging/polls.js."""
+"""A team's open page, with the pauses of contests/static/site/live.js and config/static/judging/polls.js."""
 
 import asyncio
 import random

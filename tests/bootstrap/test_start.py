@@ -13,9 +13,9 @@ from django.test import Client
 
 from config import folders, launch
 from config.admin_site import first_administrator
+from config.shared.accounts import demo_passwords
 from config.standalone import local_runner, network, parts
 from config.standalone.supervisor import Supervisor
-from contests.accounts import demo_passwords
 from contests.demo.processes import Died
 from runners import conda_forge
 from runners.agent.client.identity import load_identity

@@ -2,7 +2,7 @@
 
 import pytest
 
-from contests.admin.shared.html import page_of
+from config.shared.admin.html import page_of
 from tests.factories import PoolFactory
 from tests.support.browser import (
     LAPTOP,

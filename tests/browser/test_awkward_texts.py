@@ -4,7 +4,7 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Participant
 from tests.support import browser
 from tests.support.browser import PHONE, contest

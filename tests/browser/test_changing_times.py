@@ -4,9 +4,9 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import Activity, Assignment, Round
 from contests.pools.routing import assign
-from runners.database import database_now
 from tests.browser.asking import told
 from tests.factories import RoundFactory
 from tests.support import browser

@@ -10,10 +10,10 @@ from pathlib import Path
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import Activity, Publication
 from contests.standings.__main__ import main as check_results
 from judging import queue
-from runners.database import database_now
 from runners.keys import new_id
 from tests import factories
 from tests.browser.asking import answer, asked, told

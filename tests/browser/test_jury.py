@@ -4,12 +4,12 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications
+from config.shared.database import database_now
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Participant
 from contests.onsite import printing
 from judging import queue
 from judging.models.counting import counting_attempt
-from runners.database import database_now
 from tests.support import scene as scenes
 from tests.support.browser import LAPTOP, PHONE
 

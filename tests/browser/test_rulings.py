@@ -4,9 +4,9 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import Activity, Participant
 from contests.standings import Scoring
-from runners.database import database_now
 from tests.support.site import cup
 
 __all__ = ["cup"]

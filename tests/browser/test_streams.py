@@ -7,11 +7,11 @@ from django.conf import settings
 from django.db import connection
 from playwright.sync_api import expect
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Participant
 from judging import queue
-from runners.database import database_now
 from tests import factories
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.live_server import Server

@@ -6,7 +6,8 @@ from datetime import timedelta
 import pytest
 from playwright.sync_api import expect
 
-from contests import clarifications
+from config.shared.database import database_now
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Clarification
 from contests.pools.routing import assign
 from contests.schedule.contest_changes import EndNow, StartNow
@@ -14,7 +15,6 @@ from contests.schedule.store import change_times
 from judging import queue
 from judging.models import Submission
 from judging.queue import Report
-from runners.database import database_now
 from tests import factories
 from tests.support.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
 from tests.support.site import cup  # noqa: F401 - a fixture

@@ -2,12 +2,12 @@
 
 from datetime import timedelta
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, Round
 from contests.scoreboard.board import board_of
 from judging import queue
 from judging.queue import Report
-from runners.database import database_now
 from tests import factories
 from tests.support.zip_files import zip_file
 

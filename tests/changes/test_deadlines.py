@@ -2,10 +2,10 @@
 
 import pytest
 
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, ContestOptions, PersonalTime, Round
 from contests.submissions.submit import takes_submissions
-from runners.database import database_now
 from tests.changes.scene import HOUR, dialog, judged, problem, typed, week
 from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, told, words

@@ -6,12 +6,12 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.core.management import call_command
 from django.db import connection
 
+from config.shared.database import database_now
 from contests.changes import points
 from contests.models import Activity, ContestOptions, Drop, DropCandidate
 from contests.problems import hidden_output
 from contests.submissions.erase import erase_participant
 from judging.models import Job, LedgerRecord
-from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, echo_package, judged, points_of, problem, typed, week
 from tests.factories import RoundFactory
 from tests.support.contests import operator_with

@@ -3,8 +3,8 @@
 import pytest
 from django.contrib.auth.models import Permission
 
+from config.shared.database import database_now
 from contests.models import Activity, ContestOptions, Participant
-from runners.database import database_now
 from tests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, typed, week
 from tests.factories import StaffFactory
 from tests.support.open_forms import OpenForm

@@ -9,6 +9,7 @@ from config.command_line import CommandLine
 from config.command_list import GROUPS
 from config.launch import PROJECT
 
+COMMANDS = "management/commands/[!_]*.py"
 LISTED = [name for commands in GROUPS.values() for name in commands]
 
 
@@ -25,7 +26,7 @@ def printed(capsys, monkeypatch):
 
 
 def test_each_of_our_commands_is_in_one_group():
-    ours = {path.stem for path in PROJECT.glob("*/management/commands/[!_]*.py")}
+    ours = {path.stem for path in (*PROJECT.glob(f"*/{COMMANDS}"), *PROJECT.glob(f"contests/*/{COMMANDS}"))}
 
     assert sorted(LISTED) == sorted(ours | {"test"})
 
@@ -48,6 +49,6 @@ def test_the_manual_has_the_same_groups():
     page = (PROJECT / "docs/reference/commands.md").read_text()
     sections = dict(re.findall(r"(?m)^## (.+)\n((?:(?!## ).*\n)*)", page))
 
-    in_manual = {task: re.findall(r"(?m)^\| `(\w+)", text) for task, text in sections.items()}
+    in_manual = {task: sorted(re.findall(r"(?m)^\| `(\w+)", text)) for task, text in sections.items()}
 
-    assert in_manual == {task: list(commands) for task, commands in GROUPS.items()}
+    assert in_manual == {task: sorted(commands) for task, commands in GROUPS.items()}

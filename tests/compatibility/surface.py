@@ -79,7 +79,7 @@ def _fields(node, document, above=""):
 def commands():
     everywhere = next(_flags("", management.BaseCommand().create_parser("", "")))[1]
     for name, app in management.get_commands().items():
-        if app in OURS:
+        if app.split(".")[0] in OURS:
             for command, flags in _flags(f"manage.py {name}", management.load_command_class(app, name).create_parser("", name)):
                 yield command, flags - everywhere
     for path in [*sources("__main__.py"), *filter(Path.exists, map(Path, RUNNABLE))]:
@@ -113,7 +113,10 @@ def variables():
     for path in [Path("manage.py"), *sources("*.py")]:
         for name in re.findall(r'"((?:ASSIZE|DATABASE)_[A-Z0-9_]*[A-Z0-9])"', path.read_text()):
             yield f"variable {name}", set()
-    for field in dataclasses.fields(settings.LIMITS):
+    # A feature can have limits of its own.
+    of_features = [importlib.import_module(module_of(path)) for path in sorted(Path("contests").glob("*/limits.py"))]
+    all_limits = [settings.LIMITS, *(module.LIMITS for module in of_features if hasattr(module, "LIMITS"))]
+    for field in (field for limits in all_limits for field in dataclasses.fields(limits)):
         yield f"variable ASSIZE_{field.name.upper()}{'' if isinstance(field.default, int) else '_SECONDS'}", set()
 
 

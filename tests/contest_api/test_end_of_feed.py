@@ -2,8 +2,8 @@
 
 import pytest
 
-from contests import clarifications
-from contests.api.icpc.feed import pages
+from contests.clarifications import questions as clarifications
+from contests.contest_api.feed import pages
 from contests.models import Activity, Assignment, ContestOptions
 from contests.submissions import rulings
 from tests import factories

@@ -5,10 +5,11 @@ import random
 import pytest
 from django.db import connection
 
-from contests import clarifications
-from contests.api.icpc.documents import submissions
-from contests.api.icpc.snapshot import snapshot_of
-from contests.api.icpc.view import JURY, PUBLIC
+from config.shared.database import database_now
+from contests.clarifications import questions as clarifications
+from contests.contest_api.documents import submissions
+from contests.contest_api.snapshot import snapshot_of
+from contests.contest_api.view import JURY, PUBLIC
 from contests.models import Disqualification, EventFeed, FeedObject, ManualVerdict, Participant
 from contests.submissions.erase import erase_participant
 from contests.submissions.retention import delete_evidence
@@ -17,7 +18,6 @@ from judging.models import FeedEpoch, Submission
 from judging.queue import NewSubmission, Report, SourceFile
 from judging.queue.exclude import exclude
 from judging.queue.run_rejudgings import work_off
-from runners.database import database_now
 from tests import factories
 from tests.benchmarks import load
 from tests.benchmarks.loaded import Library

@@ -1,6 +1,6 @@
 """What the ICPC tools need to compute the same scoreboard."""
 
-from config.server.event_feeds import KEEP_ALIVE_SECONDS, LONGEST_POLL_SECONDS
+from contests.contest_api.feed.open_feeds import KEEP_ALIVE_SECONDS, LONGEST_POLL_SECONDS
 from tests.factories import ParticipantFactory
 from tests.support.contest_api import Tool
 

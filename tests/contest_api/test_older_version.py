@@ -2,7 +2,7 @@
 
 import pytest
 
-from contests import clarifications
+from contests.clarifications import questions as clarifications
 from tests.support.contest_api import Tool, changes, refusal
 
 BASE = "/api/ccs/2023-06/"

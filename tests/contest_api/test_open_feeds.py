@@ -5,7 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from contests import clarifications
+from contests.clarifications import questions as clarifications
 from contests.models import ApiKey
 from tests.support.contest_api import Tool, changes
 from tests.support.live_server import Server

@@ -5,14 +5,15 @@ from datetime import timedelta
 import pytest
 from django.core.files.storage import default_storage
 
-from contests import clarifications, publishing
-from contests.api.icpc.archives import unzipped
-from contests.api.icpc.formats import reltime
+from config.shared.database import database_now
+from contests import publishing
+from contests.clarifications import questions as clarifications
+from contests.contest_api.archives import unzipped
+from contests.contest_api.formats import reltime
 from contests.models import Activity, ApiKey, Assignment, ContestOptions, Participant, PersonalTime, WindowLength
 from contests.problems.statements import statement_of
 from judging.models import ProblemVersion
 from judging.queue.exclude import include
-from runners.database import database_now
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.contest_api import DETAILS, Tool, refusal
 from tests.support.reading import texts

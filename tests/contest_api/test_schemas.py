@@ -11,7 +11,7 @@ from jsonschema import Draft202012Validator
 from PIL import Image
 from referencing import Registry, Resource
 
-from contests import clarifications
+from contests.clarifications import questions as clarifications
 from contests.models import Participant, TeamProfile
 from tests import factories
 from tests.support.contest_api import DETAILS, Tool

@@ -7,9 +7,9 @@ from datetime import timedelta
 
 import pytest
 
-from contests.api.icpc.formats import abstime
+from config.shared.database import database_now
+from contests.contest_api.formats import abstime
 from judging.models import LedgerRecord, Submission
-from runners.database import database_now
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.contest_api import Tool, refusal
 from tests.support.contests import multipart

@@ -8,12 +8,12 @@ from uuid import UUID
 import pytest
 from django.db import connection, transaction
 
+from config.shared.database import Clock
 from contests.models import ContestOptions, ContestSubmission, ManualVerdict, Participant, SubmissionKind
 from contests.standings.points import Problem
 from contests.standings.published import subtasks_in
 from judging import queue, sql
 from judging.queue import Report, exclude
-from runners.database import Clock
 from tests import factories
 from tests.support.contests import send
 from tests.support.ledger import damage

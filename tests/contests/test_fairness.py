@@ -5,11 +5,11 @@ from collections import Counter
 import pytest
 from django.contrib.auth.models import User
 
+from config.shared.database import database_now
 from contests.models import Activity, Grain, Participant
 from judging import queue
 from judging.models import StoredFile, Submission
 from judging.queue import ClaimedJob, Report
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.support.contests import Contest, at_once, participant, program, send

@@ -1,4 +1,4 @@
-"""Whoever guesses passwords is slowed down, and the owner of the account gets in all the same (contests/accounts/guessing.py)."""
+"""Whoever guesses passwords is slowed down, and the owner of the account gets in all the same (config/shared/accounts/guessing.py)."""
 
 from unittest.mock import Mock
 
@@ -8,7 +8,7 @@ from django.test import Client
 from django_otp.oath import TOTP
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests.accounts import guessing, passwords
+from config.shared.accounts import guessing, passwords
 from tests.support.contests import API, PASSWORD, account
 
 pytestmark = pytest.mark.django_db(transaction=True)

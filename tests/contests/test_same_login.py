@@ -11,7 +11,8 @@ from django.core.cache import cache
 from django.core.management import CommandError, call_command
 from django.test import Client
 
-from contests.accounts import guessing, openid
+from config.shared.accounts import guessing
+from contests.accounts import openid
 from contests.importing.jury_accounts import import_jury
 from contests.models import ContestOptions
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, logged_in

@@ -4,9 +4,9 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.access import Phase, ended_now, has_ended, has_started, started_now, window_of
 from contests.models import Activity, Round
-from runners.database import database_now
 from tests.factories import ActivityFactory
 
 NOON = datetime(2030, 1, 1, 12, tzinfo=UTC)

@@ -10,7 +10,7 @@ from django.test import Client
 from psycopg.conninfo import make_conninfo
 
 from config import folders, launch
-from contests.accounts import demo_passwords
+from config.shared.accounts import demo_passwords
 from contests.demo import lakes, seed
 from judging.models import StoredFile
 from tests.factories import ActivityFactory, UserFactory

@@ -14,11 +14,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import DatabaseError, connection
 from django.test import Client
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Feedback
 from contests.accounts.reset_mail import send_links
+from contests.clarifications import questions as clarifications
 from contests.comments import changes
-from contests.comments.threads import Place
 from contests.models import Activity, ContestOptions, Operator, Participant, Publication, TeamProfile
 from contests.models.external_ids import GroupProfile
 from contests.models.logins import LoginAddress
@@ -28,13 +28,13 @@ from contests.standings import Scoring
 from contests.standings.__main__ import main as check
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant, finish_erasing, reset_rehearsal
+from contests.submissions.lines import Place
 from judging import queue
 from judging.files import open_file
 from judging.models import LedgerRecord, Result, StoredFile, Submission, SubmissionFile, Ticket
 from judging.queue.lock import lock_thread
 from judging.rules.states import RecordType
 from judging.transactions import one_transaction
-from runners.database import database_now
 from tests import factories
 from tests.factories import OrganizationFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support import marks

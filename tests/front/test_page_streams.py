@@ -16,8 +16,8 @@ from config.server import page_streams, watched_contest
 from config.server.mass_writing import Updates
 from config.server.page_streams import CROWD, MOST_OF_A_TEAM
 from config.server.server_sent import Connection, Update, Version
-from contests import clarifications
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
 from contests.site.live.rows import RowsState
 from contests.site.live.subscription import PageKind, Reader, Subscription

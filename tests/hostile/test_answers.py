@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from config import launch
-from contests.api.icpc.archives import unzipped
+from contests.contest_api.archives import unzipped
 from judging import queue
 from judging.errors import MalformedRequest, PayloadTooLarge
 from judging.models import Job

@@ -16,7 +16,7 @@ from django.utils import timezone
 
 from config.backup.archive import verified
 from config.launch import PROJECT
-from contests.api.icpc.archives import unzipped
+from contests.contest_api.archives import unzipped
 from contests.errors import PackageRefused
 from contests.importing import contest_package, import_contest, participant_import
 from contests.importing.contest_problems import prepare_problems

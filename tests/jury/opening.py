@@ -6,7 +6,7 @@ import re
 from django.core.files.uploadedfile import SimpleUploadedFile
 from django.test import Client
 
-from contests.api.icpc.keys import create_key
+from contests.contest_api.keys import create_key
 from contests.models import Activity
 from tests.jury import dialogs
 from tests.jury.dialogs import typed_moment

@@ -5,9 +5,9 @@ import re
 
 from django.contrib import admin
 
-from contests.admin.urls import urlpatterns
 from tests.jury import opening
 from tests.jury.steps import editing, judging, late_work, open_pages, parts, publishing, removing, rulings, times
+from tests.support.routes import jury_routes
 
 STEPS = {
     opening.prepare: ["contests_activity_add", "contests_activity_take_in", "jury_add"],
@@ -55,7 +55,7 @@ def _takes_post(view) -> bool:
 
 def post_routes(request) -> set[str]:
     """Return the names of the routes. An act on ticked rows is named as if it had a route. `request` is an administrator's."""
-    found = {route.name for route in urlpatterns if _takes_post(route.callback)}
+    found = {route.name for route in jury_routes() if _takes_post(route.callback)}
     for model, page in admin.site._registry.items():
         acts = [*page._extract_action_names([*page.actions_list, *page.actions_detail]), *(page.actions or ())]
         acts += ["add"] * page.has_add_permission(request) + ["change"] * page.has_change_permission(request)

@@ -9,10 +9,11 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.urls import resolve, reverse
 from django_otp.plugins.otp_totp.models import TOTPDevice
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.changes.secrets import openings
 from contests.changes.setup import read_setup
+from contests.clarifications import questions as clarifications
 from contests.importing.problems import prepare_one
 from contests.models import (
     Activity,
@@ -36,7 +37,6 @@ from judging import queue
 from judging.models import Job, Problem, Verification, present_version
 from judging.queue import Report
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.database import database_now
 from runners.models import Pool, Runner
 from tests import factories
 from tests.changes.scene import HOUR, echo_package, judged, typed

@@ -3,7 +3,6 @@
 import subprocess
 import sys
 from contextlib import ExitStack
-from dataclasses import replace
 from datetime import timedelta
 from itertools import pairwise
 
@@ -104,8 +103,8 @@ def verdicts(submission):
 
 
 @pytest.mark.parametrize("transport", ["rest", "channel"])
-def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, settings, *, transport):
-    settings.LIMITS = replace(settings.LIMITS, run_wait=timedelta(hours=1))
+def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monkeypatch, *, transport):
+    monkeypatch.setattr("contests.runs.limits.LIMITS.run_wait", timedelta(hours=1))
     teacher = factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
     drop(teacher, lesson.contest, other=standard() | {"files/gen.py": gates.before("generator", GENERATOR)})
     lacking = Assignment.objects.exclude(id=lesson.problem.id).get()

@@ -8,11 +8,11 @@ from collections.abc import Iterator
 from dataclasses import fields, is_dataclass
 from typing import Any
 
+from config.shared.database import prepared_cursor
 from judging.models import Job as JobRow
 from queue_contract.channel import Run
 from queue_contract.interface import Id, Job, Refused
 from queue_contract.model import ModelWithNeeds
-from runners.database import prepared_cursor
 from tests.contract.postgres import answer_of, snapshot
 from tests.contract.postgres_channel import kept_of, run_of
 from tests.contract.postgres_needs import PostgresNeedsStore

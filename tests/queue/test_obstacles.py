@@ -5,13 +5,13 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 
+from config.shared.database import database_now
 from judging import queue
 from judging.health import queries, waits
 from judging.health.place_in_queue import Waiting, waiting, waiting_of
 from judging.health.why_waiting import STEPPED_OVER, Obstacle
 from judging.models import Job, Lane, Maintenance
 from runners.agent import PRODUCT
-from runners.database import database_now
 from runners.models import Runner
 from tests.support.queue import OPERATOR, claimed, stored
 from tests.support.versions import next_version, other_problem, our_runner, written_in

@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from contests.site.runs.line_links import with_line_links
+from contests.runs.site.line_links import with_line_links
 
 
 @pytest.mark.parametrize(

@@ -2,7 +2,6 @@
 
 import io
 import json
-from dataclasses import replace
 from datetime import timedelta
 
 import pytest
@@ -11,12 +10,14 @@ from django.core.management import call_command
 from django.test import Client
 
 from config.server.app import may_wait
+from config.shared.database import database_now
 from contests.access import Window
 from contests.models import Activity, ContestOptions, Disqualification
 from contests.models.runs import Run, RunLane
 from contests.pools.routing import configure, pin, retag_activity
 from contests.problems import packages
 from contests.runs import upkeep
+from contests.runs.limits import LIMITS
 from contests.schedule import prepare
 from contests.schedule.parts import save_part, start_window
 from contests.submissions.erase import erase_participant, reset_rehearsal
@@ -26,7 +27,6 @@ from judging.models import Attachment, Job, Lane, Submission
 from judging.notify import Poll
 from judging.rules.states import Priority
 from runners.agent.packages import icpc
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemVersionFactory, UserFactory, logged_in
@@ -192,8 +192,9 @@ def test_interactive_problems_have_no_runs_and_one_without_samples_takes_own_inp
 
 
 @pytest.mark.slow
-def test_limits_of_size_and_rate_are_named(lesson, settings):
-    settings.LIMITS = replace(settings.LIMITS, runs_per_minute=2, runs_per_day=3)
+def test_limits_of_size_and_rate_are_named(lesson, monkeypatch):
+    monkeypatch.setattr(LIMITS, "runs_per_minute", 2)
+    monkeypatch.setattr(LIMITS, "runs_per_day", 3)
     assert_refused(lesson.post(own="é" * 32_001), "An input can have 64 kB.")
     assert_refused(lesson.post("#" * 256_001), "can have 256 kB")
     assert_refused(lesson.post(""), "Choose a file or")
@@ -257,7 +258,7 @@ def test_runs_follow_retags_versions_and_limits(lesson):
 
 
 @pytest.mark.slow
-def test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled(lesson, settings):
+def test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled(lesson, monkeypatch):
     address = lesson.start()
     queue.sweep()
     assert elements(lesson.read(address), "[data-again]")
@@ -270,7 +271,7 @@ def test_a_run_that_waits_too_long_or_in_a_paused_queue_is_cancelled(lesson, set
     queue.resume(lesson.problem.lane_id)
     address = lesson.start()
     submit(lesson.browser)
-    settings.LIMITS = replace(settings.LIMITS, run_wait=timedelta(0))
+    monkeypatch.setattr(LIMITS, "run_wait", timedelta(0))
     queue.sweep()
     assert "cancelled" in words(lesson.read(address))
     assert lesson.runner.claim()["problemType"] == icpc.TYPE

@@ -14,7 +14,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 from psycopg.conninfo import make_conninfo
 
-from contests.api.icpc.keys import create_key
+from contests.contest_api.keys import create_key
 from contests.models import Shadow, ShadowObject
 from judging import queue
 from judging.models import Submission

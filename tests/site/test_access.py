@@ -7,12 +7,11 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Feedback, Role, access_to, has_ended
-from contests.admin.urls import urlpatterns
+from contests.clarifications import questions as clarifications
 from contests.models import ContestOptions
 from contests.scoreboard import live
-from runners.database import database_now
 from tests import factories
 from tests.factories import StaffFactory, logged_in
 from tests.support.checker import publish
@@ -20,6 +19,7 @@ from tests.support.contest_api import Tool
 from tests.support.doors import first_events, jury_addresses, site_addresses
 from tests.support.ledger import damage
 from tests.support.reading import texts, words
+from tests.support.routes import jury_routes
 from tests.support.site import PHASES, judged_with
 
 PROBLEM_DOORS = [
@@ -195,7 +195,7 @@ def test_no_operators_page_tells_the_balloons_role_a_result_of_the_freeze(cup, p
     cup.at(phase)
     damage("UPDATE judging_submission SET created_at = %s", min(cup.activity.freeze_at, database_now()))
     client, _ = browser_of(cup, "balloons")
-    routes = [str(route.pattern).replace("<slug:slug>", "cup") for route in urlpatterns]
+    routes = [str(route.pattern).replace("<slug:slug>", "cup") for route in jury_routes()]
     addresses = ["/admin/", *(f"/admin/contest/{route}" for route in routes if "<" not in route)]
 
     accepted = [words(client.get(address, follow=True)) for address in addresses]

@@ -10,17 +10,17 @@ import pytest
 from django.test import Client
 from django.urls import reverse
 
+from config.shared.database import database_now
 from contests.access import Feedback, Role
 from contests.accounts.login_addresses import note_login
 from contests.comments import changes
-from contests.comments.threads import Place
 from contests.models import ContestOptions, ContestSubmission, EventFeed
 from contests.scoreboard import live
 from contests.similarity.reports import request_comparison
 from contests.standings import Scoring
+from contests.submissions.lines import Place
 from judging.models import Job, Problem, Submission, SubmissionFile
 from runners.agent.running import OUTPUT_ROLE, RAN
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemVersionFactory, StaffFactory, logged_in

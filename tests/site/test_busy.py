@@ -4,7 +4,8 @@ import pytest
 from django.db import OperationalError
 
 from contests.access import Role
-from contests.site import clarifications, contest
+from contests.clarifications import site as clarifications
+from contests.site import contest
 from judging.errors import StorageBusy, StorageUnavailable
 from tests.support.reading import texts, words
 from tests.support.runs import FETCH, lesson
@@ -35,7 +36,7 @@ def test_a_submission_is_refused_so_that_it_can_be_sent_again(cup, monkeypatch, 
 
 
 def test_a_run_is_refused_in_the_same_words(lesson, monkeypatch):
-    monkeypatch.setattr("contests.site.runs.form.RunForm.start", raising(StorageBusy))
+    monkeypatch.setattr("contests.runs.site.form.RunForm.start", raising(StorageBusy))
 
     answer = lesson.post()
 

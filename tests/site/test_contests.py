@@ -7,6 +7,7 @@ import pytest
 from django.db import connections
 from django.urls import reverse
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import Role
 from contests.models import Activity, Participant
@@ -14,7 +15,6 @@ from contests.publishing import Override, published
 from contests.publishing.standings import digest
 from contests.standings.compute import NO_TIME
 from judging.ledger.audit import audit
-from runners.database import database_now
 from tests.factories import ActivityFactory, ParticipantFactory
 from tests.support.reading import attributes, links, words
 from tests.support.site import HOUR

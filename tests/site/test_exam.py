@@ -7,6 +7,7 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 
+from config.shared.database import database_now
 from contests.access import Feedback, Role, Window
 from contests.errors import ExtraTimeRuns
 from contests.models import ContestOptions, Participant
@@ -18,7 +19,6 @@ from contests.schedule.store import change_times, preview, require_no_overtime
 from contests.standings import Scoring
 from contests.standings.late import LatePenalty
 from judging.models import Problem
-from runners.database import database_now
 from tests.factories import RoundFactory, logged_in
 from tests.support.checker import publish
 from tests.support.reading import texts, words

@@ -5,8 +5,8 @@ from datetime import timedelta
 
 import pytest
 
-from contests import clarifications
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, ContestOptions
 from tests.support.contest_api import Tool
 from tests.support.reading import texts, words

@@ -101,8 +101,8 @@ def test_every_word_of_the_site_is_translated(language):
         *(project / "contests/accounts").glob("*.py"),
         *(project / "contests/comments").glob("*.py"),
         *(project / "contests/runs").glob("*.py"),
-        project / "contests/clarifications.py",
-        project / "contests/login.py",
+        project / "contests/clarifications/questions.py",
+        project / "config/shared/accounts/login.py",
     ]
     words = {text for place in places for text in words_of(place) if text}
 

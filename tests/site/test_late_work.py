@@ -6,6 +6,7 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models import ContestOptions
 from contests.models.contests import LatePeriod
@@ -13,7 +14,6 @@ from contests.schedule.parts import give_extra_time
 from contests.standings import Scoring
 from judging.ledger.audit import audit
 from judging.queue.exclude import include
-from runners.database import database_now
 from tests.factories import RoundFactory
 from tests.jury import dialogs
 from tests.support.checker import checked, publish, publish_altered

@@ -8,6 +8,7 @@ import psycopg
 import pytest
 from django.db import OperationalError, connection, connections, transaction
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.models import Activity, ManualVerdict, Participant
 from contests.scoreboard import changes, live
@@ -18,7 +19,6 @@ from contests.standings.compute import MINUTE, Scoring
 from contests.standings.points import ReportedScore, identify_subtasks
 from judging.models import LedgerRecord, Problem, Result, Submission
 from judging.models.counting import Counting
-from runners.database import database_now
 from tests.factories import ActivityFactory
 from tests.support.changing_contest import ChangingContest
 from tests.support.ledger import damage

@@ -10,8 +10,9 @@ from django.db.models import F
 from django.http import QueryDict
 from django.test.utils import CaptureQueriesContext
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Feedback, Role
+from contests.clarifications import questions as clarifications
 from contests.models import Assignment, Clarification, ContestOptions, Disqualification, Participant, TeamProfile
 from contests.models.comments import LineComment
 from contests.schedule.parts import give_extra_time
@@ -23,7 +24,6 @@ from judging import queue
 from judging.models import Delivery
 from judging.queue import Report
 from judging.queue.tests_done import note_tests
-from runners.database import database_now
 from tests import factories
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.ledger import damage

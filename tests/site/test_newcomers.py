@@ -9,11 +9,11 @@ from django.test import Client, RequestFactory
 
 from config.server.clients import client_of
 from config.server.wsgi_request import Answer
-from contests import clarifications
+from config.shared.accounts import demo_passwords
+from config.shared.pages.blanks import Blank
 from contests.access import Role
-from contests.accounts import demo_passwords
+from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Disqualification, PersonalTime
-from contests.site.blanks import Blank
 from tests.support.shared_pages import shared, shared_page
 from tests.support.site import PHASES, pdf
 

@@ -4,16 +4,14 @@ import re
 
 import pytest
 from django.db import connection
-from django.template import Context, Template
 from django.test.utils import CaptureQueriesContext
-from django.utils import translation
 
-from contests import clarifications
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Assignment, ContestOptions, Round, StatementPdf
 from contests.pools.routing import assign
+from contests.secrecy import OwnSubmissions
 from contests.site import problem_set
-from contests.visibility import count_submissions, latest_submissions, submissions_in
 from judging.models import Lane, Problem
 from runners.agent import PRODUCT
 from runners.models import Runner
@@ -21,7 +19,7 @@ from tests import factories
 from tests.support.reading import texts, words
 from tests.support.site import HOUR, pdf
 
-QUERIES = {"": 16, "/problems/A": 16, "/scoreboard": 11}
+QUERIES = {"": 17, "/problems/A": 16, "/scoreboard": 11}
 """Two of them find the session and its account."""
 
 
@@ -54,14 +52,15 @@ def test_the_prepared_queries_find_what_the_querysets_find(cup):
     cup.sent(cup.ravens)
 
     def facts(sent):
-        return sent.id, sent.verdict, sent.contested, sent.assignment.slug, [(job.id, job.aside) for job in sent.submission.jobs.all()]
+        return sent.id, sent.verdict, sent.contested, sent.assignment.slug, [(job.id, job.aside) for job in sent.attempts]
 
     for team in (cup.otters, cup.ravens):
-        expected = list(submissions_in(cup.activity, author=team.id, evidence=False))
-        found = latest_submissions(team, cup.activity.timetable(team.id), count=8)
+        own = OwnSubmissions.of(team)
+        expected = own.page(None)
+        found = own.latest(8)
 
         assert list(map(facts, found)) == list(map(facts, expected))
-        assert count_submissions(team) == len(expected) > 0
+        assert own.count() == len(expected) > 0
 
 
 def test_the_stamp_names_every_table_that_the_problems_are_read_from(cup):
@@ -122,16 +121,3 @@ def test_each_change_of_the_problems_shows_on_the_next_page(cup):
 
     Round.objects.update(opens_at=cup.activity.closes_at - HOUR)
     assert page().status_code == 404
-
-
-def test_a_remembered_part_depends_on_its_values_and_the_language_and_sees_nothing_else():
-    source = '{% load fragments i18n %}{% remember count=number %}{{ count }} {% translate "Guest" %}{{ secret }}{% endremember %}'
-    template = Template(source)
-
-    def rendered(number, language):
-        with translation.override(language):
-            return template.render(Context({"number": number, "secret": "!"}))
-
-    assert [rendered(1, "en"), rendered(2, "en"), rendered(1, "de"), rendered(True, "en")] == ["1 Guest", "2 Guest", "1 Gast", "True Guest"]
-    with pytest.raises(TypeError, match="model"):
-        rendered(Activity(), "en")

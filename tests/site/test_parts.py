@@ -5,10 +5,10 @@ from datetime import timedelta
 import pytest
 from django.core.management import call_command
 
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, Assignment, Round
 from judging.ledger.audit import audit
-from runners.database import database_now
 from tests.factories import RoundFactory
 from tests.support.dropping import archive, drop, problem
 from tests.support.reading import attributes, texts, words

@@ -16,7 +16,7 @@ from django.test import Client
 from django.utils import timezone
 
 from config import account_settings
-from contests.accounts import guessing
+from config.shared.accounts import guessing
 from contests.tasks.attempts import ATTEMPTS
 from contests.tasks.status import failures
 from tests.factories import StaffFactory, UserFactory, logged_in

@@ -6,8 +6,9 @@ from datetime import timedelta
 import pytest
 
 from config.server.clients import newcomers
-from contests import clarifications, publishing
+from contests import publishing
 from contests.access import EVERYTHING, Role, is_frozen
+from contests.clarifications import questions as clarifications
 from contests.errors import ActivityClosed, ActivityOpen, ExtraTimeRuns, SentOutside
 from contests.models import Assignment, ContestOptions, PersonalTime
 from contests.schedule.clock_changes import Interrupt, TakeBack

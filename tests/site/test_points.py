@@ -10,6 +10,7 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.db import connection
 from django.test import Client
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection
@@ -29,7 +30,6 @@ from judging.files.facts import fill_missing_facts
 from judging.ledger.audit import audit
 from judging.models import AuditResult, FactsSupplement, Submission, VersionFacts
 from judging.queue import SourceFile
-from runners.database import database_now
 from tests import factories
 from tests.support.contests import logged_in
 from tests.support.dropping import archive, drop

@@ -5,13 +5,13 @@ from datetime import timedelta
 import pytest
 from django.test import Client
 
-from contests import clarifications
+from config.shared.database import database_now
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.models import Activity, Participant
 from contests.pools.routing import assign
 from judging import queue
 from judging.queue import Report
-from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
 from tests.support.ledger import damage

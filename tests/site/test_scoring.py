@@ -4,13 +4,13 @@ import re
 
 import pytest
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING, Role
 from contests.models import Activity, Assignment
 from contests.scoreboard.board import board_of
 from contests.scoreboard.submissions import points_of
 from contests.standings.compute import Scoring
 from judging.queue import exclude
-from runners.database import database_now
 from tests.support.ledger import damage
 from tests.support.reading import elements, links, texts, words
 

@@ -13,8 +13,8 @@ from django.test import Client
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
 
-from contests import clarifications
 from contests.access import Role
+from contests.clarifications import questions as clarifications
 from contests.demo.packages import package
 from contests.models import Activity, Assignment, Clarification
 from contests.pools.routing import assign

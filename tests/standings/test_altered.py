@@ -9,6 +9,7 @@ from unittest.mock import patch
 import pytest
 from django.db import connection, connections, transaction
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.models import Activity, Assignment, Override, Participant, Publication
 from contests.pools.routing import assign
@@ -23,7 +24,6 @@ from judging.ledger.replay.export_file import read_record, record_line
 from judging.models import Job, LedgerRecord, ProblemVersion, Submission, Thread, VersionFacts
 from judging.queue import NewSubmission, exclude
 from judging.text import instant
-from runners.database import database_now
 from tests import factories
 from tests.support.checker import PUBLISH, checked, publish, publish_altered
 

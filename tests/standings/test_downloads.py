@@ -13,6 +13,7 @@ from django.core.management import call_command
 from django.db import connection
 from django.test.utils import CaptureQueriesContext
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import Feedback, Role
 from contests.models import Activity, Assignment, ContestOptions, Override, PersonalTime, Publication
@@ -25,7 +26,6 @@ from judging import queue, rejudging
 from judging.ledger.replay import __main__ as replay
 from judging.models import Job, ProblemVersion, Submission, VersionFacts
 from judging.queue import NewSubmission
-from runners.database import database_now
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory, StaffFactory, UserFactory, logged_in
 from tests.support.checker import publish, publish_altered

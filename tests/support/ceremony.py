@@ -4,8 +4,8 @@ from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.models import Activity, Participant
-from runners.database import database_now
 
 CEREMONY = "/admin/contest/cup/ceremony/"
 

@@ -4,6 +4,7 @@ import json
 from contextlib import suppress
 from datetime import timedelta
 
+from config.shared.database import database_now
 from contests.models import Activity, Assignment, Disqualification, Interruption, ManualVerdict, Participant, PersonalTime, WindowLength
 from contests.pools.routing import assign
 from contests.standings.compute import MINUTE, Scoring
@@ -12,7 +13,6 @@ from judging import queue, rejudging
 from judging.errors import Refusal
 from judging.models import Job, Submission
 from judging.queue import exclude
-from runners.database import database_now
 from tests import factories
 
 SIGNED = {"by": "user:1", "reason": "The jury decided so."}

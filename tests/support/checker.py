@@ -2,7 +2,6 @@
 
 import io
 import json
-import sys
 from contextlib import redirect_stderr, redirect_stdout
 from datetime import datetime
 from unittest.mock import patch
@@ -10,11 +9,11 @@ from unittest.mock import patch
 from django.core.management import call_command
 
 from contests import publishing
+from contests.publishing import new_publication
 from contests.standings.__main__ import main
 from contests.standings.published import awards_of, table_of
 from judging.ledger.replay.export_file import LEDGER, SealedFile, read_sealed
 
-PUBLISH = sys.modules["contests.publishing.publish"]
 """The module. The package offers its function under the same name."""
 
 
@@ -26,8 +25,8 @@ def publish(activity) -> dict:
 
 def publish_altered(activity, change) -> dict:
     """Let the server itself publish an altered document, so that the ledger has its digest. Return the document."""
-    honest = PUBLISH._document
-    with patch.object(PUBLISH, "_document", lambda *given, **more: forged(honest(*given, **more), change)):
+    honest = new_publication._document
+    with patch.object(new_publication, "_document", lambda *given, **more: forged(honest(*given, **more), change)):
         return publish(activity)
 
 

@@ -6,8 +6,8 @@ from collections import defaultdict
 
 from django.test import Client
 
-from contests.accounts.passwords import hash_generated
-from contests.api.icpc.keys import create_key
+from config.shared.accounts.passwords import hash_generated
+from contests.contest_api.keys import create_key
 
 PASSWORD = "abcde-fghjk-mnpqr"
 REFERENCES = {

@@ -8,28 +8,30 @@ import zipfile
 from django.http import QueryDict
 from django.test import Client
 
-from contests.admin.urls import urlpatterns as jury_routes
-from contests.api.icpc.queries import TYPES
-from contests.api.urls import urlpatterns as api_routes
+from contests.contest_api.queries import TYPES
 from contests.site.live.subscription import READER, PageKind, Subscription
 from contests.site.live.watch import ContestWatch
-from contests.site.urls import OF_A_CONTEST
+from tests.support.routes import routes_below
 
 NAMES = {"slug": "cup", "letter": "A", "problem": "A", "number": 1, "comment": 1, "name": "a.png"}
 
 
 def site_addresses(sent, **ids) -> list[str]:
     """Return the addresses of the site and of both APIs. An id that is not given is the submission's."""
-    routes = [f"/contests/cup{route.pattern}" for route in OF_A_CONTEST]
-    routes += [f"/api/v1/{route.pattern}" for route in api_routes]
+    routes = [f"/contests/cup{route}" for route in routes_below("contests/<slug:slug>")]
+    routes += [f"/api/v1/{route}" for route, found in routes_below("api/v1/").items() if _is_of_contests(found)]
     kinds = (*TYPES, "scoreboard", "event-feed?stream=false", "problems/A/A.pdf")
     return ["/", *_filled(routes, sent, ids), *(f"/api/ccs/contests/cup/{kind}" for kind in kinds)]
 
 
 def jury_addresses(sent, **ids) -> list[str]:
     """Return the addresses of the operators' pages about the contest."""
-    routes = [f"/admin/contest/{route.pattern}" for route in jury_routes]
+    routes = [f"/admin/contest/{route}" for route in routes_below("admin/contest/")]
     return ["/admin/", "/admin/search/?s=zebra&extended=1", *_filled(routes, sent, ids)]
+
+
+def _is_of_contests(route) -> bool:
+    return route.callback.__module__.startswith("contests.")
 
 
 def _filled(routes: list[str], sent, ids: dict) -> list[str]:
@@ -50,7 +52,7 @@ def first_events(client: Client) -> dict[str, str]:
     scope: dict = {}
     if client.get("/contests/cup/events", **{"asgi.scope": scope}).status_code != 204:
         return {}
-    pages = [Subscription.of(scope[READER], QueryDict(f"kind={kind}&letter=A")) for kind in PageKind]
+    pages = [Subscription.of(scope[READER], QueryDict(f"kind={kind}&letter=A")) for kind in (*PageKind, "clarifications")]
     poll = ContestWatch("cup").poll(pages, urgent=pages, is_regular=True)
     assert poll.boards is not None
     assert poll.rows is not None
@@ -61,5 +63,5 @@ def first_events(client: Client) -> dict[str, str]:
         if page in poll.boards:
             states.append(poll.rows[poll.boards[page]])
         told = [state.whole() | {"clock": ""} for state in states if state]
-        events[f"stream of {page.kind}"] = json.dumps(told).replace('\\"', '"')
+        events[f"stream of {page.route or page.kind}"] = json.dumps(told).replace('\\"', '"')
     return events

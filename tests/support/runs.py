@@ -10,6 +10,7 @@ from pathlib import Path
 import pytest
 from django.test import Client
 
+from config.shared.database import database_now
 from contests.models import Activity, Assignment, ContestOptions, Participant
 from contests.pools.routing import assign
 from runners.agent.judging.language_table import languages
@@ -20,7 +21,6 @@ from runners.agent.running import OUTPUT_ROLE, RAN, RUN_TYPE
 from runners.agent.sandbox import BoxSettings, open_box
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import Workshop
-from runners.database import database_now
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, ProblemFactory, ProblemVersionFactory, RoundFactory, logged_in

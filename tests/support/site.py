@@ -10,6 +10,7 @@ import pytest
 from django.test import Client
 from pypdf import PdfWriter
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import Role, Window
 from contests.demo.packages import package
@@ -21,7 +22,6 @@ from contests.submissions.submit import submit
 from judging import queue
 from judging.models import Problem, Submission
 from judging.queue import Report, SourceFile
-from runners.database import database_now
 from tests import factories
 from tests.factories import (
     ActivityFactory,
@@ -174,3 +174,10 @@ def cup(transactional_db) -> Cup:
     assign(RoundFactory(activity=activity, title="First"), problem, slug="A")
     teams = [ParticipantFactory(activity=activity, user__username=name, name=name.title()) for name in ("otters", "ravens")]
     return Cup(activity, *teams)
+
+
+@pytest.fixture(autouse=True)
+def files_apart(settings, tmp_path):
+    settings.STORAGES = settings.STORAGES | {
+        "default": {"BACKEND": "django.core.files.storage.FileSystemStorage", "OPTIONS": {"location": tmp_path}}
+    }

@@ -3,12 +3,12 @@
 import json
 from uuid import UUID
 
+from config.shared.database import database_now
 from judging.models import Job, Lane, ProblemVersion, VersionFacts
 from judging.rules.states import Priority
 from runners.agent import PRODUCT
 from runners.agent.packages.features import FEATURES, TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
-from runners.database import database_now
 from tests.factories import STANDARD_IO, ProblemVersionFactory
 from tests.support.queue import Hall
 

@@ -6,6 +6,7 @@ import pytest
 from django.contrib.auth.models import User
 from django.core.management import call_command
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, Participant, Publication, VersionOrigin
@@ -14,7 +15,6 @@ from contests.standings import __main__ as standings
 from judging.files import open_file
 from judging.ledger.audit import audit
 from judging.models import AuditResult, StoredFile
-from runners.database import database_now
 from tests.support.contests import API, logged_in
 from tests.support.reading import elements, words
 from tests.support.releases import FOURTH, FOURTH_BACKUP

@@ -7,6 +7,7 @@ from django.contrib.auth.models import User
 from django.core.management import call_command
 from django.test import Client
 
+from config.shared.database import database_now
 from contests import publishing
 from contests.access import EVERYTHING
 from contests.models import Activity, Publication, VersionOrigin
@@ -14,7 +15,6 @@ from contests.scoreboard.board import board_of
 from contests.standings import __main__ as standings
 from judging.files import open_file
 from judging.models import StoredFile
-from runners.database import database_now
 from tests.support.contest_api import Tool
 from tests.support.contests import API, logged_in
 from tests.support.reading import words

@@ -1,54 +1,41 @@
 """Contests: their times, teams and results, and under Advanced the pools that judge them."""
 
 from datetime import datetime
-from functools import partial
 from typing import Any
 
 from django.contrib import admin, messages
 from django.core.exceptions import PermissionDenied
 from django.db.models import QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.urls import reverse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from unfold.enums import ActionVariant
 
-from contests import publishing
+from config.shared.admin import html
+from config.shared.admin.actions import Done, Said, act, actor
+from config.shared.admin.base import column
+from config.shared.admin.filters import SeenSelectFilter
+from config.shared.database import Clock, database_now
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
-from contests.admin.contest.copy_dialog import Copying
-from contests.admin.contest.importing import Importing
 from contests.admin.contest.interruptions import GoingOn, Interrupting, TakingBack
 from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundsOf, save_part
-from contests.admin.contest.source import ProblemSource, Source, takes_parts
 from contests.admin.contest.times import ByMinutes, CountingLate, Ending, Revealing, Starting, Times
-from contests.admin.results.publishing import Publishing, latest
 from contests.admin.runners.pool_fields import Routed, Settled, ability, following
 from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
-from contests.admin.shared import html
-from contests.admin.shared.actions import Done, Made, Said, act, actor
-from contests.admin.shared.base import column
-from contests.admin.shared.filters import SeenSelectFilter
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
 from contests.admin.teams.erasing import Erasing, Removing
-from contests.admin.teams.participant_import import Roster
-from contests.admin.teams.team_sheet import Renewing, after_import, renew_all
-from contests.importing import contest_copy, copying, import_contest, participant_import
-from contests.importing.drops import contest_reading
+from contests.admin.teams.team_sheet import Renewing, renew_all
 from contests.models import Activity
 from contests.models.contest_api import postponed
 from contests.pools import reservation, routing
 from contests.schedule import prepare, store
-from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
 from judging.models import Lane
 from judging.text import many
-from runners.database import Clock, database_now
 from runners.models import pools_of
-
-ADVANCED = {"retag", "reserve", "give_back", "publish", "reset"}
 
 
 def _state(row: Activity, *, at: datetime) -> tuple[str, str]:
@@ -99,7 +86,6 @@ class ActivityPages(Settled):
         ("pools", "runners"),
         ("priority", "grain"),
         "demo",
-        "published",
     ]
     settled = ("slug", "organization", "pools", "priority", "grain")
     inlines = [RoundsOf]
@@ -113,15 +99,9 @@ class ActivityPages(Settled):
         "go_on",
         "take_back",
         "count_late",
-        "import_package",
-        "take_in",
-        "copy_teams",
-        "copy_problems",
-        "copy_contest",
         "add_part",
         "print_passwords",
         "reveal",
-        "publish",
         "retag",
         "reserve",
         "give_back",
@@ -129,9 +109,12 @@ class ActivityPages(Settled):
         "remove",
     ]
 
-    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
+    def advanced(self) -> set[str]:
         """Return the acts that the contest's own pages do not offer."""
-        return [action for action in super().get_actions_detail(request, object_id) if action.method.__name__ in ADVANCED]
+        return {"retag", "reserve", "give_back", "reset"}
+
+    def get_actions_detail(self, request: HttpRequest, object_id: Any) -> list[Any]:
+        return [action for action in super().get_actions_detail(request, object_id) if action.method.__name__ in self.advanced()]
 
     def add_view(self, request: HttpRequest, form_url: str = "", extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Ask for the name and the times alone; the contest's own page then leads on."""
@@ -157,11 +140,6 @@ class ActivityPages(Settled):
         """Add the hidden mark of what was confirmed, which an account that can only read would see as a row."""
         fields = super().get_fields(request, obj)
         return [*fields, "seen"] if self.has_change_permission(request, obj) else fields
-
-    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        return [*super().get_readonly_fields(request, obj), "published"]
-
-    published = column("Final results", lambda row: latest(row) if row.pk else html.NOTHING)
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: Any) -> None:
         """Write the times by their plan, and of the rest what was edited."""
@@ -219,89 +197,6 @@ class ActivityPages(Settled):
     def give_back(self, request: HttpRequest, row: Activity, said: Said) -> str:
         pool = reservation.give_back(row.id)
         return f"The runners of {pool} are back in their pools."
-
-    @act(
-        "Add teams",
-        permission="contests.add_participant",
-        text="Paste a table or choose a file. Its first line names the columns: number, team, affiliation, login, password, seat, "
-        "group. Names alone will do, one in a line. Without a login or password, new ones are made. Nothing is saved before you have "
-        "seen every line.",
-        submit="Go on",
-        form=Roster,
-        icon="group_add",
-        is_long=True,
-    )
-    def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
-        words = f"{many(taken, worded('team', row))} joined {row.title}."
-        return after_import(request, row, words, lines=said["lines"], generated=generated)
-
-    @act(
-        "Import contest package",
-        permission="contests.add_activity",
-        text="The ZIP of another contest system: contest.json or contest.yaml with problems, teams, organizations and groups, and the "
-        "problems' packages beside them. Nothing is saved before you have seen what is in it.",
-        submit="Go on",
-        form=Importing,
-        icon="folder_zip",
-        fits=lambda row: not has_started(row, at=database_now()),
-        is_long=True,
-    )
-    def import_package(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        """Import a contest of another contest system."""
-        package, problems = said["reading"].package, said["reading"].problems
-        only = self.organization(request)
-        generated = import_contest.take_over(row, package, problems, said["lines"], only=only, past_start=said["past_start"])
-        contest_reading.finish(said["drop"])
-        row.refresh_from_db()
-        words = f"{row.title} has the times, problems and teams of the package."
-        return after_import(request, row, words, lines=said["lines"], generated=generated)
-
-    @act(
-        "Copy teams from another contest",
-        permission="contests.add_participant",
-        text="Its teams take part in this contest too, with their numbers, seats, logins and passwords.",
-        submit="Copy its teams",
-        form=Source,
-        icon="content_copy",
-    )
-    def copy_teams(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        """Let the teams of an earlier contest take part."""
-        joined = copying.copy_teams(row.id, source=said["source"])
-        return f"{many(joined, worded('team', row))} joined {row.title}."
-
-    @act(
-        "Copy problems from another contest",
-        permission="contests.add_assignment",
-        text="Its problems are used in this contest too, with their limits and colours.",
-        submit="Copy its problems",
-        form=ProblemSource,
-        icon="content_copy",
-    )
-    def copy_problems(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        """Use the problems of an earlier contest."""
-        if takes_parts(said):
-            copy = partial(copying.copy_parts, row.id, source=said["source"])
-        else:
-            copy = partial(copying.copy_problems, row.id, source=said["source"], part=said.get("part"))
-        saved: SavedChange = said["save"](copy)
-        added = len(saved.plan.after.problems) - len(saved.plan.before.problems)
-        return saved.message(f"{many(added, 'problem')} added to {row.title}.")
-
-    @act(
-        "Copy this contest",
-        permission="contests.add_activity",
-        text="The copy has the same settings, parts and problems, and its times count from its own start. "
-        "It has no teams and no submissions. A joining code is replaced by a new one.",
-        submit="Copy it",
-        form=Copying,
-        icon="content_copy",
-    )
-    def copy_contest(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        copy = contest_copy.copy_contest(row, title=said["title"], start=said["opens_at"], with_pools=said["with_pools"])
-        self.log_addition(request, copy, f"Copied from {row.title}")
-        words = f"{row.title} was copied as {copy.title}. Check the times of its parts."
-        return Made(words, reverse("jury_problems", args=[copy.slug]))
 
     @act(
         "Add a part",
@@ -460,22 +355,6 @@ class ActivityPages(Settled):
     def remove(self, request: HttpRequest, row: Activity, said: Said) -> str:
         prepare.remove(row.id)
         return f"{row.title} was deleted."
-
-    @act(
-        "Publish final results",
-        permission="contests.publish_results",
-        text="What counts now becomes a document that is never changed. Teams can read it unless the scoreboard is hidden or frozen.",
-        submit="Publish them",
-        form=Publishing,
-        icon="verified",
-        is_long=True,
-    )
-    def publish(self, request: HttpRequest, row: Activity, said: Said) -> str:
-        publishing.check_log(row.id)
-        made = publishing.publish(
-            row.id, by=actor(request), reason=said["reason"], seen=said["seen"], despite=said["despite"], medals=said["medals"]
-        )
-        return f"Results of {row.title} are published as number {made.number}."
 
     @act(
         "Delete all submissions",

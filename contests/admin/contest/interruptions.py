@@ -7,15 +7,15 @@ from django import forms
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said
+from config.shared.admin.time_fields import MomentField
+from config.shared.database import database_now
 from contests.access import has_ended
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said
 from contests.admin.shared.time_change import TimeChange, switch
-from contests.admin.shared.time_fields import MomentField
 from contests.models import Interruption
 from contests.schedule.clock_changes import GoOn, Interrupt, TakeBack
 from contests.schedule.values import Change
-from runners.database import database_now
 
 
 class Interrupting(TimeChange, Reason):

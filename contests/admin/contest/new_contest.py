@@ -12,13 +12,13 @@ from django.urls import reverse
 from django.utils import timezone
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
+from config.shared.admin.actions import actor
+from config.shared.signing import signed
 from contests.admin.contest.times import ContestTimes
-from contests.admin.shared.actions import actor
 from contests.models import Activity
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
-from judging.transactions import signed
 
 USUAL_LENGTH, USUAL_FREEZE = timedelta(hours=5), 60
 

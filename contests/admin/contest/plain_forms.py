@@ -5,10 +5,10 @@ from typing import Any
 from django import forms
 from django.http import HttpRequest
 
+from config.shared.admin.merging import refusal_of
 from contests.access import Window
 from contests.admin.runners.pool_fields import Pooled
 from contests.admin.shared.consequences import consequences_of, topics_of
-from contests.admin.shared.one_path import refusal_of
 from contests.admin.shared.time_change import NO_PLAN, refusal_text
 from contests.changes.path import current_attempt
 from contests.models import Activity

@@ -9,16 +9,16 @@ from unfold.admin import TabularInline
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin import html
+from config.shared.admin.actions import Note, Said, act
+from config.shared.admin.base import column
+from config.shared.admin.filters import SeenSelectFilter
+from config.shared.admin.merging import InlineForm
+from config.shared.admin.time_fields import LengthField, MomentField
 from contests.access import Window
 from contests.admin.contest.plain_forms import RoundForm
 from contests.admin.runners.pool_fields import Routed, Settled, ability
-from contests.admin.shared import html
-from contests.admin.shared.actions import Note, Said, act
-from contests.admin.shared.base import column
-from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.shared.merging import InlineForm
 from contests.admin.shared.time_change import SavedChange, TimeChange, switch
-from contests.admin.shared.time_fields import LengthField, MomentField
 from contests.models import Activity, Round, WindowLength
 from contests.pools import routing
 from contests.schedule import store

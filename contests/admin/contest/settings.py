@@ -1,5 +1,6 @@
 """The settings of a contest that its director decides. What judging needs besides is behind the link Advanced."""
 
+from functools import cache
 from typing import Any
 from zoneinfo import available_timezones
 
@@ -15,17 +16,18 @@ from unfold.widgets import (
     UnfoldBooleanSwitchWidget,
 )
 
-from contests.admin.contest.options import OPTIONS, OptionsForm
-from contests.admin.shared.actions import make_optional
-from contests.admin.shared.dialog_wording import word_fields
-from contests.admin.shared.merging import MergingForm
+from config.shared.admin.actions import make_optional
+from config.shared.admin.dialog_wording import word_fields
+from config.shared.admin.merging import MergingForm
+from config.shared.signing import REASON_LENGTH
+from contests.admin.contest.options import OptionsForm
 from contests.admin.shared.one_path import post_as_one_change
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity, options_of
 from contests.models.options import is_class
+from contests.registry import SETTINGS
 from contests.site.viewer import Viewer
 from contests.standings import Scoring
-from judging.text import REASON_LENGTH
 from judging.transactions import one_transaction
 
 CHANGE = "contests.change_activity"
@@ -60,7 +62,6 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         "enrolment_open",
         "joining_code",
         "feedback",
-        "runs",
         "simplified_verdicts",
     )
 
@@ -75,7 +76,6 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "penalty_minutes",
             "compile_errors_cost",
             "submissions_per_minute",
-            "printing",
             "time_zone",
         )
         labels = {
@@ -86,7 +86,6 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "penalty_minutes": "Minutes added for a rejected try",
             "compile_errors_cost": "A compilation error costs these minutes too",
             "submissions_per_minute": "Submissions of a team in a minute, at most",
-            "printing": "Teams can print",
         }
         help_texts = {
             "public": "Without logging in. Problems are shown from the start on.",
@@ -95,7 +94,6 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "penalty_minutes": "Only under ICPC rules, and only if the team solves the problem in the end.",
             "compile_errors_cost": "",
             "submissions_per_minute": "Empty: no limit.",
-            "printing": "What they send appears on the page Balloons and printing, for somebody to print and bring.",
         }
         widgets = {
             "title": UnfoldAdminTextInputWidget,
@@ -105,7 +103,6 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "penalty_minutes": UnfoldAdminIntegerFieldWidget,
             "compile_errors_cost": UnfoldBooleanSwitchWidget,
             "submissions_per_minute": UnfoldAdminIntegerFieldWidget,
-            "printing": UnfoldBooleanSwitchWidget,
         }
 
     def __init__(self, *given: Any, request: HttpRequest, has_started: bool, **more: Any) -> None:
@@ -116,13 +113,19 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             del self.fields["reason"]
         elif is_class(self.instance):
             make_optional(self.fields["reason"])
-        if is_class(self.instance):
-            self.fields["printing"].help_text = "What they send appears on the page Printing."
         word_fields(self, self.instance)
 
     def effects(self) -> tuple[str, ...]:
         """Return nothing: the form says all. The template of dialogs asks for it."""
         return ()
+
+
+@cache
+def _form_class() -> type[SettingsForm]:
+    """Return the form with the fields that the features add. Its reason comes last."""
+    form: Any = type("SettingsForm", (SettingsForm, *SETTINGS), {})
+    form.base_fields["reason"] = form.base_fields.pop("reason")
+    return form
 
 
 @contest_page("contests.view_activity")
@@ -138,7 +141,7 @@ def _show_or_save(request: HttpRequest, viewer: Viewer, *, may_change: bool) -> 
     # The form writes on its row even if it refuses: the page must show the contest as it is.
     row = Activity.objects.get(id=viewer.contest.id)
     # Its ids differ from those of the dialogs that this page opens.
-    form = SettingsForm(
+    form = _form_class()(
         request.POST or None,
         instance=row,
         auto_id="setting_%s",
@@ -149,7 +152,7 @@ def _show_or_save(request: HttpRequest, viewer: Viewer, *, may_change: bool) -> 
         return shown(request, "operators/contest/settings.html", viewer, "Settings", form=form, may_change=may_change)
     changed = [name for name in form.changed_data if name != "reason"]
     with one_transaction():
-        form.instance.save(update_fields=set(changed) - OPTIONS)
+        form.instance.save(update_fields=set(changed) - form.option_names)
         form.save_options()
     labels = ", ".join(str(form[name].label) for name in changed)
     if changed:

@@ -10,11 +10,12 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin import html
+from config.shared.admin.actions import Dialog, Reason, Said
+from config.shared.admin.time_fields import LengthField, MomentField
+from config.shared.database import database_now
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
-from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Reason, Said
 from contests.admin.shared.time_change import TimeChange, switch
-from contests.admin.shared.time_fields import LengthField, MomentField
 from contests.models import Activity, WindowLength, countdown_pause_of
 from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import KeepTimes
@@ -23,7 +24,6 @@ from contests.scoreboard.board import assignments_of
 from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from judging.text import many
-from runners.database import database_now
 
 MOST_MINUTES, MOST_ADDED, USUALLY_ADDED = 100_000, 1440, 15
 

@@ -1,53 +1,30 @@
 """What is missing before the start, and what is left to do after the end. Each line leads to its cure."""
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Iterator, Sequence
+from dataclasses import replace
 from typing import Any
 
 from django.urls import reverse
 from django.utils.html import format_html
 
+from config.shared.admin import html
 from contests.access import is_frozen, who_sees_the_scoreboard
-from contests.admin.problems.detail_view import CHANGE_PACKAGES
 from contests.admin.problems.rows import Row, tried, unused_points
-from contests.admin.shared import html
-from contests.admin.shared.html import page_of
 from contests.admin.submissions.downloads import READ_SOURCE
-from contests.models import Activity, Clarification, Participant, options_of
+from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
+from contests.models import Activity, Participant, options_of
 from contests.models.options import is_class
 from contests.problems.statements import State
-from contests.publishing import held_rejudgings, newest, readiness, superseded
+from contests.registry import FINAL_CHECKS
 from contests.schedule.plan import parts_outside
 from contests.schedule.store import schedule_of
 from contests.site.languages import missing
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
+from contests.submissions.rejudgings import held_rejudgings
 from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.text import many
-
-DONE, TO_DO, WRONG, BUSY, WARNING = "done", "to do", "wrong", "busy", "warning"
-ICONS = {WARNING: "warning", DONE: "check_circle", TO_DO: "radio_button_unchecked", WRONG: "error", BUSY: "sync"}
-
-
-@dataclass(frozen=True, slots=True)
-class Check:
-    """One line. `kind` says how its button works: as a link, as a dialog, or as a form that is sent.
-
-    Only accounts with the `permission` see the button.
-    """
-
-    state: str
-    words: str
-    button: str = ""
-    address: str = ""
-    kind: str = "link"
-    permission: str = ""
-
-    @property
-    def icon(self) -> str:
-        """Return the picture beside the words."""
-        return ICONS[self.state]
 
 
 def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
@@ -55,12 +32,12 @@ def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
     return [check if not check.permission or user.has_perm(check.permission) else replace(check, button="") for check in checks]
 
 
-def before_start(viewer: Viewer, rows: Sequence[Row], refused: Mapping[str, str]) -> list[Check]:
+def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
     """Return everything that a contest needs before it starts."""
     steps = reverse("jury_overview", args=[viewer.contest.slug])
     return [
         _times(viewer.contest),
-        *_problems(viewer.contest, rows, refused, steps),
+        *_problems(viewer.contest, rows, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
         *_teams(viewer.contest, steps),
@@ -77,10 +54,8 @@ def _times(contest: Activity) -> Check:
     return Check(WRONG, f"Outside the contest's times: {outside}", "Change the parts", parts)
 
 
-def _problems(contest: Activity, rows: Sequence[Row], refused: Mapping[str, str], steps: str) -> Iterator[Check]:
+def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Check]:
     show = ("Show", f"{steps}?step=problems")
-    for name in refused:
-        yield Check(WRONG, f"{name} cannot be used", *show)
     for row in rows:
         if row.fault:
             yield Check(WRONG, f"Problem {row.balloon.letter} {row.fault}", *show)
@@ -179,68 +154,39 @@ def _hidden(contest: Activity) -> str:
     return format_html("The results of the freeze are hidden{}", until)
 
 
-def _published(contest: Activity, results: str) -> Check:
-    """Say whether the results, known by their digest, are the published ones."""
-    publish = (reverse("admin:contests_activity_publish", args=[contest.id]), "dialog", "contests.publish_results")
-    published = newest(contest)
-    if published is None:
-        return Check(TO_DO, "Final results are not published", "Publish final results", *publish)
-    if published.results_sha256 != results and superseded(published):
-        return Check(
-            WRONG, f"The results have changed since they were published as number {published.number}", "Publish them anew", *publish
-        )
-    if published.despite:
-        return Check(TO_DO, f"The results were published as number {published.number}, but as not final", "Publish them anew", *publish)
-    return Check(DONE, f"Final results are published, number {published.number}", "Open", page_of(published))
-
-
-def _ceremony(viewer: Viewer) -> list[Check]:
-    """Offer the ceremony while the freeze still hides results."""
-    if is_class(viewer.contest):
-        return []
-    address = reverse("jury_ceremony", args=[viewer.contest.slug])
-    offer = Check(TO_DO, "Optional: show the results on a projector first", "Award ceremony", address, permission="judging.view_submission")
-    return [offer] if is_frozen(viewer.contest, at=viewer.now) else []
-
-
 def after_end(viewer: Viewer) -> list[Check]:
-    """Return everything that is left to do once the contest is over, in this order."""
+    """Return everything that is left to do once the contest is over, in its order."""
     contest = viewer.contest
-    ready = readiness(contest)
-    submissions = reverse("jury_submissions", args=[contest.slug])
-    questions = Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
+    checks = [_verdicts(contest), _rejudgings(contest), _scoreboard(viewer), _download(contest)]
+    checks += [check for find in FINAL_CHECKS for check in find(viewer)]
+    return sorted(checks, key=lambda check: check.order)
+
+
+def _verdicts(contest: Activity) -> Check:
+    unjudged = contest.submissions.counting().filter(verdict=None, team__disqualification=None).count()
+    if not unjudged:
+        return Check(DONE, "Every submission has a verdict", order=10)
+    address = reverse("jury_submissions", args=[contest.slug], query={"kind": "open"})
+    return Check(WRONG, f"{many(unjudged, 'submission')} without a verdict", "Show", address, order=10)
+
+
+def _rejudgings(contest: Activity) -> Check:
     on_hold = held_rejudgings(contest).count()
+    if not on_hold:
+        return Check(DONE, "No rejudging is on hold", order=20)
+    address = reverse("jury_rejudgings", args=[contest.slug])
+    return Check(TO_DO, f"{many(on_hold, 'rejudging')} on hold", "Show", address, order=20)
+
+
+def _scoreboard(viewer: Viewer) -> Check:
+    contest = viewer.contest
+    if not is_frozen(contest, at=viewer.now):
+        return Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest), order=50)
     reveal = reverse("admin:contests_activity_reveal", args=[contest.id])
-    return [
-        Check(WRONG, f"{many(ready.unjudged, 'submission')} without a verdict", "Show", f"{submissions}?kind=open")
-        if ready.unjudged
-        else Check(DONE, "Every submission has a verdict"),
-        Check(TO_DO, f"{many(on_hold, 'rejudging')} on hold", "Show", reverse("jury_rejudgings", args=[contest.slug]))
-        if on_hold
-        else Check(DONE, "No rejudging is on hold"),
-        Check(
-            TO_DO,
-            f"{many(len(questions), 'clarification')} without an answer",
-            "Answer",
-            reverse("admin:contests_clarification_answer", args=[questions[0].id]),
-            "dialog",
-            "contests.answer_clarification",
-        )
-        if questions
-        else Check(DONE, "No clarification is open"),
-        *_ceremony(viewer),
-        Check(TO_DO, _hidden(contest), "Reveal the scoreboard", reveal, "dialog", "contests.change_activity")
-        if is_frozen(contest, at=viewer.now)
-        else Check(DONE, worded(f"{who_sees_the_scoreboard(contest, at=viewer.now)} the final scoreboard", contest)),
-        _published(contest, ready.sum),
-        *_downloads(contest),
-    ]
+    return Check(TO_DO, _hidden(contest), "Reveal the scoreboard", reveal, "dialog", "contests.change_activity", order=50)
 
 
-def _downloads(contest: Activity) -> Iterator[Check]:
+def _download(contest: Activity) -> Check:
     everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
     words = worded("Sources, results, teams and clarifications as one ZIP", contest)
-    yield Check(DONE, words, "Download everything", everything, permission=READ_SOURCE)
-    package = reverse("jury_export", args=[contest.slug], query={"background": "start"})
-    words = worded("The contest for the ICPC tools or another system", contest)
-    yield Check(DONE, words, "Export contest package", package, permission=CHANGE_PACKAGES)
+    return Check(DONE, words, "Download everything", everything, permission=READ_SOURCE, order=70)

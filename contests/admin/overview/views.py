@@ -8,22 +8,20 @@ from typing import Any
 from django.db.models import F, Prefetch
 from django.http import HttpRequest, HttpResponse
 
+from config.shared.admin import html
 from contests.access import EVERYTHING, is_frozen
-from contests.admin.menu import CONTEST
-from contests.admin.overview.attention import LATELY, lines, serves
-from contests.admin.overview.checklist import DONE, WARNING, after_end, allowed, before_start
-from contests.admin.overview.conversions import conversion_matters
-from contests.admin.overview.drops import drop_checks
+from contests.admin.overview.attention import LATELY, lines, of_features, serves
+from contests.admin.overview.checklist import after_end, allowed, before_start
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
-from contests.admin.shared import html
 from contests.admin.shared.page import contest_page, shown
-from contests.admin.shared.taken import matter_of, takers
+from contests.admin.shared.taken import takers
 from contests.admin.submissions.rows import contest_time, rows_of
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
 from contests.admin.teams import progress
-from contests.models import Activity, Clarification, ContestSubmission, options_of
+from contests.matters import DONE, WARNING
+from contests.models import Activity, ContestSubmission, options_of
 from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of, board_of
 from contests.site.cells import jury_rows
@@ -41,7 +39,6 @@ from runners.models import Runner, RunnerState
 LATEST = 14
 TOP = 10
 MOST_PARTS = 3
-MOST_QUESTIONS = 5
 MOST_WAITS = 200
 
 
@@ -67,18 +64,17 @@ def _is_set_up(contest: Activity) -> bool:
 def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return the steps of a new contest; the first that is not done is open, unless the address names another."""
     found = problems.facts(request, viewer) | teams.facts(request, viewer)
-    open_drops = list(drop_checks(found["drops"]))
-    if open_drops or found["refused"] or not found["problems"]:
+    if found["incoming"] or not found["problems"]:
         todo = "problems"
     elif not found["teams"]:
         todo = "teams"
     else:
         todo = ""
-    checks = allowed([*open_drops, *before_start(viewer, found["problems"], found["refused"])], request.user)
+    checks = allowed([*found["incoming"], *before_start(viewer, found["problems"])], request.user)
     left = sum(check.state not in {DONE, WARNING} for check in checks)
     if viewer.phase == "before":
-        # The checks say the rest. A wrong conversion is best mended now.
-        matters = list(conversion_matters(viewer.contest, viewer.now))
+        # The checks say the rest.
+        matters = [matter for matter in of_features(viewer.contest, viewer.now) if matter.for_setup]
     else:
         matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now)
     taken = takers(viewer.contest, now=viewer.now) if matters else {}
@@ -86,7 +82,7 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
 
 
-@contest_page(*(page.permission for page in CONTEST))
+@contest_page()
 def colors(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Return the colours of the problems, for every account that may open a page of the contest."""
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
@@ -98,9 +94,8 @@ def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
     contest, now = viewer.contest, viewer.now
     board = board_of(contest, EVERYTHING, now=now)
     seen = board_for(viewer, public=True) if public else board
-    sent = submissions_in(contest, author=None, evidence=True)
+    sent = submissions_in(contest)
     taken, times = takers(contest, now=now), contest.timetable()
-    open_questions = Clarification.objects.filter(activity=contest, answered_at=None)
     tried = {balloon.id: board.rows.totals["tried", balloon.id] for balloon in board.balloons}
     return {
         "timeline": timeline_of(viewer),
@@ -118,11 +113,6 @@ def facts(viewer: Viewer, *, public: bool) -> dict[str, Any]:
         "public": public,
         "rows": rows_of(sent.newest(LATEST), board, now=now),
         "sent": sent.count(),
-        "open_questions": open_questions.count(),
-        "questions": [
-            (one, matter_of(one), taken.get(matter_of(one)))
-            for one in open_questions.select_related("team", "about").order_by("asked_at")[:MOST_QUESTIONS]
-        ],
         "machines": machines(viewer),
         "usual": usual_wait(contest, now=now),
     }

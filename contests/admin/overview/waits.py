@@ -8,11 +8,12 @@ from uuid import UUID
 from django.db.models import Exists, OuterRef, Q
 from django.urls import reverse
 
-from contests.admin.overview.matter import Line
-from contests.admin.queue.side_work import troubles
 from contests.admin.submissions.verdicts import length
 from contests.admin.submissions.waiting import Cure, cause_of, cures_of
+from contests.matters import Matter, Trouble
 from contests.models import Activity, Assignment
+from contests.registry import TROUBLES
+from judging.health.alerts import Alarm
 from judging.health.waits import Heap, Work, explain
 from judging.health.why_waiting import STEPPED_OVER, URGENT, WAITS_FOR, Obstacle, Wait, WaitsFor
 from judging.models import Delivery, Job
@@ -24,7 +25,7 @@ HELD_TOO_LONG = timedelta(seconds=90)
 """A runner that gives way does so sooner: a program of the jury's runs for a minute at most."""
 
 
-def blocked_matters(tasks: list[Assignment], waiting: list[Heap], *, is_running: bool) -> Iterator[Line]:
+def blocked_matters(tasks: list[Assignment], waiting: list[Heap], *, is_running: bool) -> Iterator[Matter]:
     """Yield the problems that no runner can judge. Those with one cause and one cure share a line.
 
     While the contest runs, a lack of runners is told before the first submission meets it.
@@ -41,13 +42,13 @@ def blocked_matters(tasks: list[Assignment], waiting: list[Heap], *, is_running:
     for (obstacle, remedy, cure), alike in stuck.items():
         letters = list(dict.fromkeys(task.slug for task, _, _ in alike))
         if remedy:
-            yield Line(f"unfit {remedy[:40]}", f"Submissions to {', '.join(letters)} wait.", remedy, cure.words, cure.address)
+            yield Matter(f"unfit {remedy[:40]}", f"Submissions to {', '.join(letters)} wait.", remedy, cure.words, cure.address)
             continue
         cause = cause_of(obstacle, *letters, paused=min(wait.able.paused for _, wait, _ in alike))
         rest = _how_many_wait(sum(depth for _, _, depth in alike))
         if new := min(wait.able.pending for _, wait, _ in alike):
             rest += f" {many(new, 'new runner')} could judge {'it' if len(letters) == 1 else 'them'}."
-        yield Line(f"waiting {alike[0][0].id}", cause, rest, cure.words, cure.address)
+        yield Matter(f"waiting {alike[0][0].id}", cause, rest, cure.words, cure.address)
 
 
 def _without_runner(lanes: set[UUID]) -> Iterator[tuple[UUID, Wait]]:
@@ -62,7 +63,7 @@ def _how_many_wait(count: int) -> str:
     return f"{count} {'submission waits' if count == 1 else 'submissions wait'}."
 
 
-def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Line]:
+def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Matter]:
     """Yield the runners that keep submissions waiting with a long job of the jury's. Older ones and other makers' do not give way."""
     since = now - HELD_TOO_LONG
     held_up = [heap for heap in waiting if heap.oldest < since and heap.wait.first.obstacle is Obstacle.ALL_BUSY]
@@ -77,10 +78,21 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Line]:
         assert job.claimed_at is not None
         bold = f"{job.runner.name} has been busy with one long job for {length(now - job.claimed_at)}."
         rest = "Submissions wait for it. Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way."
-        yield Line(f"holding {job.id}", bold, rest, "Open the job", reverse("admin:judging_job_change", args=[job.id]), job.claimed_at)
+        yield Matter(f"holding {job.id}", bold, rest, "Open the job", reverse("admin:judging_job_change", args=[job.id]), job.claimed_at)
 
 
-def side_matters(contest: Activity, now: datetime) -> Iterator[Line]:
-    """Yield what goes wrong with generating tests and with runs."""
-    for trouble in troubles(contest, now=now):
-        yield Line(trouble.matter, trouble.bold, trouble.rest, f"Open {trouble.mend.page}", trouble.address, red=trouble.red)
+def side_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+    """Yield what goes wrong with the features' own jobs."""
+    for trouble in _troubles(contest, now):
+        yield Matter(trouble.matter, trouble.bold, trouble.rest, f"Open {trouble.mend.page}", trouble.address, red=trouble.red)
+
+
+def alarms_of_contests(now: datetime) -> Iterator[tuple[Alarm, str]]:
+    """Yield the same of all contests, for Health."""
+    for trouble in _troubles(None, now):
+        where = f"{trouble.where}: " if trouble.where else ""
+        yield Alarm(f"{where}{trouble.bold} {trouble.rest}", trouble.mend, trouble.red), trouble.address
+
+
+def _troubles(contest: Activity | None, now: datetime) -> list[Trouble]:
+    return [trouble for find in TROUBLES for trouble in find(contest, now)]

@@ -8,26 +8,24 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import (
     UnfoldAdminDecimalFieldWidget,
-    UnfoldAdminFileFieldWidget,
     UnfoldAdminIntegerFieldWidget,
     UnfoldAdminTextInputWidget,
 )
 
+from config.shared.admin.actions import Dialog, Reason
+from config.shared.admin.merging import FORM_TOKEN
+from config.shared.database import database_now
 from contests.access import has_started
 from contests.admin.problems.rows import rows_of
-from contests.admin.shared.actions import Dialog, Reason
-from contests.admin.shared.one_path import FORM_TOKEN
 from contests.models import HEX, Assignment, Round
 from contests.models.options import is_class
 from contests.problems.limits import limits_of
 from contests.problems.packages import MAX_SECONDS, time_limit, with_letter
-from contests.problems.sharing import contests_with
 from contests.problems.statements import statement_of
 from contests.problems.trials import USUAL_SECONDS
 from contests.scoreboard.board import COLORS, POINTS, assignments_of
 from contests.scoreboard.facts import version_points
 from judging.models import ProblemVersion, present_version
-from runners.database import database_now
 
 
 def already(letter: str, part: Round, *, but: UUID) -> str:
@@ -128,17 +126,3 @@ class Adjusting(Reason):
         if taken := already(letter, self.row.round, but=self.row.id):
             raise forms.ValidationError(taken)
         return letter
-
-
-class Replacing(Reason):
-    """Another package for a problem. The page sends `background`; without it, the request waits until the package is read."""
-
-    package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
-    background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
-    field_order = ("package", "reason")
-
-    def effects(self) -> Iterable[object]:
-        """Yield the other contests that have this problem."""
-        for other in contests_with(self.row.problem_id):
-            if other.id != self.row.round.activity_id:
-                yield f"{other.title} keeps the old package. To change both, publish a new version in the library."

@@ -10,26 +10,22 @@ from django.urls import reverse
 from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
-from contests.admin.problems.adjusting import Adjusting, FirstLimitForm, Replacing, already
-from contests.admin.problems.converting_again import ConvertAgainForm, offer_rejudging
+from config.shared.admin import html
+from config.shared.admin.actions import Note, Said, act
+from config.shared.admin.base import column
+from config.shared.admin.filters import SeenSelectFilter
+from contests.admin.problems.adjusting import Adjusting, FirstLimitForm, already
 from contests.admin.problems.moving import MoveForm
-from contests.admin.problems.replacing import replace_package
 from contests.admin.problems.statement_pdf import StatementPdfForm, save_pdf
 from contests.admin.runners.pool_fields import ability
-from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Note, Said, act, actor
-from contests.admin.shared.base import WithJuryPage, column
-from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.shared.json_preview import JsonField
-from contests.admin.shared.one_path import asking_in
-from contests.importing.generating import jobs as generating
-from contests.importing.problems import converting_again
+from contests.admin.shared.with_jury_page import WithJuryPage
 from contests.models import Assignment
 from contests.pools import routing
 from contests.problems import hidden_output
 from contests.problems import packages as problem_packages
 from contests.problems.limits import limits_of
 from judging.health import queries
+from judging.markup.json_preview import JsonField
 from judging.models import ProblemVersion, present_version
 from judging.transactions import one_transaction
 
@@ -89,9 +85,6 @@ class AssignmentPages(WithJuryPage):
         "adjust",
         "set_limit",
         "move",
-        "replace",
-        "convert_again",
-        "generate_again",
         "upload_pdf",
         "hide_output",
         "show_output",
@@ -195,47 +188,6 @@ class AssignmentPages(WithJuryPage):
         saved = said["save"]()
         message: str = saved.message(f"Problem {row.slug} is in {said['part'].title} now.")
         return message
-
-    @act(
-        "Replace ZIP",
-        permission="judging.add_problemversion",
-        text="Once the new package is read, it judges what teams send. Earlier verdicts stay until you rejudge the problem.",
-        submit="Replace it",
-        form=Replacing,
-        icon="upload",
-        is_long=True,
-    )
-    def replace(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        return replace_package(request, row, said["package"], in_background=said["background"])
-
-    @act(
-        "Convert again",
-        permission="judging.add_problemversion",
-        text="The kept original becomes a new version, which judges what teams send from now on. Earlier verdicts stay until you rejudge.",
-        submit="Convert it again",
-        form=ConvertAgainForm,
-        icon="sync",
-        fits=lambda row: converting_again.wrong_conversion(row) is not None,
-        is_long=True,
-    )
-    def convert_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        with asking_in(request) as confirmed:
-            converting_again.convert_again(row, confirmed=confirmed)
-        offer_rejudging(request, row)
-        return f"Problem {row.slug} was converted again."
-
-    @act(
-        "Generate again",
-        permission="judging.add_problemversion",
-        text="A new job generates the tests and answers from the same package.",
-        submit="Generate again",
-        form=Dialog,
-        icon="sync",
-        fits=generating.has_failed,
-    )
-    def generate_again(self, request: HttpRequest, row: Assignment, said: Said) -> str:
-        generating.generate_again(row, by=actor(request))
-        return f"The tests of problem {row.slug} are generated again."
 
     @act(
         "Upload statement",

@@ -8,9 +8,7 @@ from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 
 from contests.access import EVERYTHING
 from contests.admin.problems import rows as problems
-from contests.admin.problems.drop_reports import refusals_of, reports_of
 from contests.admin.runners.pool_fields import ability
-from contests.admin.shared.json_preview import document
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import rows_of
 from contests.models import Assignment, ContestSubmission
@@ -19,10 +17,10 @@ from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.hidden_output import hides_output
 from contests.scoreboard.board import board_of
 from contests.site.viewer import Viewer
-from contests.tasks import why_tasks_wait
 from contests.visibility import submissions_in
 from judging.files.file_responses import saved
 from judging.json_documents import read_object
+from judging.markup.json_preview import document
 from judging.models import Lane, ProblemVersion, present_versions
 
 CHANGE_PACKAGES = "judging.add_problemversion"
@@ -34,21 +32,19 @@ MOST_VERSIONS = 20
 def page(request: HttpRequest, viewer: Viewer, letter: str) -> HttpResponse:
     """Show a problem of this contest."""
     task = Assignment.objects.filter(named(letter), round__activity=viewer.contest).first()
-    # The drops come first. If one ended after the row was read, the page would stop refreshing with the old package.
-    drops = reports_of(viewer, request.user, replacing=task.id) if task else []
+    if task is None:
+        raise Http404
+    incoming = problems.incoming_of(request, viewer, replacing=task.id)
     row = next((row for row in problems.rows_of(viewer.contest) if row.task == task), None)
     if row is None:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
-    sent = submissions_in(viewer.contest, author=None, evidence=True).filter(lane=row.task.lane_id)
+    sent = submissions_in(viewer.contest).filter(lane=row.task.lane_id)
     cells = [line.cells[row.balloon.id] for line in board.table.rows]
     judged, failing = failing_tests(row.task.lane_id)
-    is_importing = any(report.is_in_progress for report in drops)
     facts = {
-        "drops": drops,
-        "refused": refusals_of(viewer.contest, replacing=row.task.id),
-        "is_importing": is_importing,
-        "why_waiting": why_tasks_wait() if is_importing else "",
+        **incoming.facts,
+        "is_changing": incoming.is_busy,
         "row": row,
         "hides_output": hides_output(row.task.id, row.version),
         "problem": board.problems[row.balloon.id] if board.has_points else None,

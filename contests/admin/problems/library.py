@@ -15,12 +15,11 @@ from unfold.decorators import display
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
+from config.shared.admin import html
+from config.shared.admin.actions import Note, Reason, Said, Secret, act, actor
+from config.shared.admin.base import Page, Watched, column
+from config.shared.admin.filters import SeenSelectFilter
 from contests.admin.problems.verifications import TONES, Verifying
-from contests.admin.shared import html
-from contests.admin.shared.actions import Note, Reason, Said, Secret, act, actor
-from contests.admin.shared.base import Page, Watched, column
-from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.shared.json_preview import JsonField, document
 from contests.admin.shared.one_path import change_from
 from contests.admin.shared.row_contest import contests_changed_by
 from contests.problems.sharing import contests_with
@@ -30,6 +29,7 @@ from judging.files import problem_versions, store
 from judging.files.facts import read_facts, read_facts_after_commit
 from judging.files.images import IMAGE_TYPE, archive
 from judging.files.package_check import faults
+from judging.markup.json_preview import JsonField, document
 from judging.models import Lane, Problem, ProblemVersion, VerificationState, VersionFacts
 from judging.transactions import remove_unused
 from runners.agent.packages.facts import PackageFacts

@@ -4,7 +4,6 @@ from collections.abc import Callable
 from typing import Any
 from uuid import UUID
 
-from django.conf import settings
 from django.contrib import messages
 from django.core.exceptions import BadRequest, PermissionDenied
 from django.db.models import Count
@@ -13,30 +12,27 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from contests.admin.problems.drop_reports import refusals_of, reports_of
-from contests.admin.problems.rows import Row, rows_of, unused_points
-from contests.admin.shared.actions import actor
+from config.shared.admin.actions import actor
+from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_points
 from contests.admin.shared.page import contest_page, note, shown
 from contests.problems import packages as problem_packages
 from contests.problems import trials
 from contests.problems.review import mark_checked
 from contests.site.viewer import Viewer
-from contests.tasks import why_tasks_wait
 from judging.errors import Refusal
 from judging.models import PromiseState
 from judging.text import many
 from judging.transactions import one_transaction
-from runners.agent.packages.sizes import max_package_bytes
 
 ADD, ORDER, TRY = "contests.add_assignment", "contests.change_assignment", "judging.verify_problemversion"
 SECONDS_BETWEEN_LOOKS = 4
 ROWS_A_SECOND = 20
-"""While a drop runs, a longer list is fetched less often, so that the server's work for one problem stays the same."""
+"""While problems come in, a longer list is fetched less often, so that the server's work for one problem stays the same."""
 
 
 @contest_page("contests.view_assignment")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
-    """Show the problems with the place to drop more."""
+    """Show the problems, and the ways to add more."""
     return shown(request, "operators/problems/list.html", viewer, "Problems", **facts(request, viewer))
 
 
@@ -50,16 +46,14 @@ def polled(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     """Return what the list of problems shows, here and among the steps of a new contest."""
-    # The drops come first. If one ended after the rows were read, the list would stop refreshing without its last problem.
-    drops = reports_of(viewer, request.user)
+    incoming = incoming_of(request, viewer)
     rows = rows_of(viewer.contest)
     without_limit = [row for row in rows if row.needs_limit]
     parts = viewer.contest.rounds.select_related("window_length").annotate(started=Count("personal_times__started_at")).order_by("position")
-    is_importing = any(report.is_in_progress for report in drops)
     return {
-        "drops": drops,
-        "why_waiting": why_tasks_wait() if is_importing else "",
-        "poll_seconds": _poll_seconds(rows, is_importing=is_importing),
+        **incoming.facts,
+        "incoming": incoming.checks,
+        "poll_seconds": _poll_seconds(rows, is_busy=incoming.is_busy),
         "problems": rows,
         "parts": parts,
         "unused_points": unused_points(viewer.contest, rows),
@@ -67,17 +61,14 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "proposals": sum(bool(row.proposal.seconds) for row in without_limit),
         "can_measure": any(row.can_measure for row in without_limit),
         "can_try": request.user.has_perm(TRY) and any(not _is_tried(row) for row in rows),
-        "max_bytes": max_package_bytes(),
-        "refused": refusals_of(viewer.contest),
-        "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
         "may_add": request.user.has_perm(ADD),
         "may_order": request.user.has_perm(ORDER) and viewer.phase == "before" and len(parts) < 2,
     }
 
 
-def _poll_seconds(rows: list[Row], *, is_importing: bool) -> int:
+def _poll_seconds(rows: list[Row], *, is_busy: bool) -> int:
     """Return after how many seconds the list is fetched again; 0 if nothing in it changes by itself."""
-    if is_importing:
+    if is_busy:
         return 1 + len(rows) // ROWS_A_SECOND
     return SECONDS_BETWEEN_LOOKS if any(row.is_busy for row in rows) else 0
 

@@ -2,7 +2,7 @@
 
 from typing import Any
 
-from contests.admin.shared.actions import Said
+from config.shared.admin.actions import Said
 from contests.admin.shared.part_field import PartField
 from contests.admin.shared.time_change import TimeChange
 from contests.models import Activity

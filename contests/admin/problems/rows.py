@@ -6,16 +6,19 @@ from dataclasses import dataclass, replace
 from functools import cached_property
 from uuid import UUID
 
-from contests.importing.generating.status import Generating, generating_of
+from django.http import HttpRequest
+
 from contests.models import Activity, Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems import trials
+from contests.problems.generating import Generating
 from contests.problems.review import WARNING, digest_of, notes_on, warnings_of_trial
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
 from contests.problems.statements.translations import translations_of
+from contests.registry import GENERATING, INCOMING, IncomingProblems
 from contests.scoreboard.board import POINTS, Balloon, assignments_of, balloon
-from contests.writing.opening import can_edit
+from contests.site.viewer import Viewer
 from judging import verification
 from judging.models import ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.text import many
@@ -55,10 +58,6 @@ class Row:
     @property
     def needs_limit(self) -> bool:
         return self.statement.needs_limit
-
-    @property
-    def can_edit(self) -> bool:
-        return can_edit(self.version)
 
     @property
     def fault(self) -> str:
@@ -205,7 +204,9 @@ def rows_of(contest: Activity) -> list[Row]:
     batches = list(Verification.objects.filter(version__in=set().union(*alike.values())).select_related("lane"))
     tallies = verification.tallies(batches)
     batches = [one for one in batches if not _is_void(one, tallies[one.id])]
-    generating = generating_of(versions.values())
+    generating: dict[UUID, Generating] = {}
+    for find in GENERATING:
+        generating.update(find(versions.values()))
     checked = dict(CheckedWarnings.objects.filter(assignment__in=tasks).values_list("assignment", "digests"))
     items: defaultdict[UUID, list[VerificationItem]] = defaultdict(list)
     for item in VerificationItem.objects.filter(verification__in=batches).order_by("id"):
@@ -224,6 +225,17 @@ def rows_of(contest: Activity) -> list[Row]:
         row = Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own)
         rows.append(replace(row, checked=checked.get(task.id, ()), items=items[newest.id] if newest else ()))
     return rows
+
+
+def incoming_of(request: HttpRequest, viewer: Viewer, *, replacing: UUID | None = None) -> IncomingProblems:
+    """Return what is on its way into the contest, or into one of its problems.
+
+    Call it before `rows_of`. If an import ended after the rows were read, the page would stop refreshing without its result.
+    """
+    found = [find(request, viewer, replacing) for find in INCOMING]
+    facts = {name: value for one in found for name, value in one.facts.items()}
+    checks = [check for one in found for check in one.checks]
+    return IncomingProblems(facts, checks, is_busy=any(one.is_busy for one in found))
 
 
 def _is_void(batch: Verification, tally: Tally) -> bool:

@@ -6,7 +6,7 @@ from django import forms
 from django.core.files.uploadedfile import UploadedFile
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanWidget
 
-from contests.admin.shared.actions import Dialog, Said
+from config.shared.admin.actions import Dialog, Said
 from contests.models import Assignment
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.sources import MAX_FILE_MB

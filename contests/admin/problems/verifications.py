@@ -11,22 +11,23 @@ from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldBooleanSwitchWidget
 
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act, actor
-from contests.admin.shared.actors import actors
-from contests.admin.shared.base import FoundById, column
-from contests.admin.shared.filters import SeenSelectFilter
-from contests.admin.shared.json_preview import JsonField
-from contests.admin.shared.pool_choice import PoolChoice
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said, act, actor
+from config.shared.admin.base import FoundById, column
+from config.shared.admin.filters import SeenSelectFilter
+from config.shared.signing import REASON_LENGTH
 from contests.problems.limits import limits_of
 from judging import verification
+from judging.admin.actors import actors
 from judging.errors import Refusal
 from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.json_documents import compact
+from judging.markup.json_preview import JsonField
 from judging.models import Lane, ProblemVersion, PromiseState, Verification, VerificationState
-from judging.text import REASON_LENGTH, many
+from judging.text import many
 from judging.verification import Preview, Wanted
+from runners.admin.pool_choice import PoolChoice
 from runners.agent.packages.formats import KINDS
 from runners.models import DEFAULT_POOL
 

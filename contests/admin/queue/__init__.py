@@ -1,1 +1,1 @@
-"""Pages about the queue and its ledger."""
+"""What contests add to the pages about the queue."""

@@ -11,12 +11,13 @@ from django.urls import reverse
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said, act, actor
+from config.shared.admin.base import FoundById, column
+from config.shared.admin.confirmation import Seen
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act, actor
-from contests.admin.shared.base import FoundById, WithJuryPage, column
-from contests.admin.shared.confirmation import Seen
+from contests.admin.shared.with_jury_page import WithJuryPage
 from judging import rejudging
 from judging.models import Rejudging, RejudgingState
 from judging.text import many

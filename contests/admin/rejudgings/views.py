@@ -15,10 +15,9 @@ from django.template.response import TemplateResponse
 from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
+from config.shared.admin.actions import Reason, actor, go
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
-from contests.admin.shared.actions import Reason, actor, go
-from contests.admin.shared.actors import actors
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among
@@ -32,6 +31,7 @@ from contests.site.viewer import Viewer
 from contests.standings.compute import Row, Scoring, Standings
 from contests.visibility import organization_of
 from judging import rejudging
+from judging.admin.actors import actors
 from judging.errors import Refusal
 from judging.health.waits import obstacles_of_rejudging
 from judging.models import ItemState, Rejudging, RejudgingState, Result, Submission

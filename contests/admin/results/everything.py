@@ -1,15 +1,14 @@
 """A contest as one ZIP: its results, submissions, teams and clarifications as tables, and every program."""
 
-import io
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Iterable, Mapping
 from itertools import chain
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING, Role
-from contests.admin.results.exports import mark_of, reports_json, results_tsv
 from contests.admin.results.tables import results_csv
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import Answer, contest_page
@@ -18,15 +17,13 @@ from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, Member, sa
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.rows import Row, rows_of
 from contests.admin.teams.team_sheet import teams_of
-from contests.models import AFTER_THE_END, Clarification, Publication, SubmissionKind, TeamProfile
-from contests.publishing import checker, newest, proof, ranking_of, superseded
+from contests.models import AFTER_THE_END, SubmissionKind, TeamProfile
+from contests.registry import EXPORTED
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE
 from contests.visibility import submissions_in
 from judging.files import open_file
-from judging.text import instant
-from runners.database import database_now
 
 
 @contest_page("judging.view_submission")
@@ -39,7 +36,7 @@ def download(request: HttpRequest, viewer: Viewer) -> Answer:
         name=contest.slug,
         members=members,
         arguments={"contest_id": str(contest.id)},
-        submissions=submissions_in(contest, author=None, evidence=True).count(),
+        submissions=submissions_in(contest).count(),
     )
     return answer(request, export, step=request.GET.get(STEP))
 
@@ -50,32 +47,20 @@ def members(contest_id: str) -> Iterable[Member]:
     now = database_now()
     viewer = Viewer(contest, Role.JURY, None, EVERYTHING, now, contest.interruption_at(now))
     board = board_of(contest, EVERYTHING, now=viewer.now)
-    sent = submissions_in(contest, author=None, evidence=True)[:MOST_SUBMISSIONS]
+    sent = submissions_in(contest)[:MOST_SUBMISSIONS]
     rows = rows_of(sent, board, now=viewer.now)
     folders = {row.submission.id: safe_name(f"{row.name}-{row.balloon.letter}-{row.team.removeprefix('#')}") for row in rows}
-    published = newest(contest)
     texts: dict[str, str | bytes] = {
         "scoreboard.csv": _scoreboard(board),
         "submissions.csv": _submissions(board, rows, folders),
         "results.csv": results_csv(viewer),
         "teams.csv": _teams(viewer),
-        "clarifications.csv": csv_table(("asked", "team", "question", "answer"), _clarifications(viewer)),
-        **(_published(published) if published else {}),
         **dict(_logos(viewer)),
     }
+    for files_of in EXPORTED:
+        texts.update(files_of(contest))
     written = [(path, [text.encode() if isinstance(text, str) else text]) for path, text in texts.items()]
     return chain(written, sources(folders))
-
-
-def _published(publication: Publication) -> dict[str, str | bytes]:
-    """Return a publication with its proof. The tables beside it have the present results, so its names say if it is outdated."""
-    ledger = io.StringIO()
-    proof.write_ledger(publication, ledger, with_reports=True)
-    files = {"results.json": publication.document, "results.anchor": publication.anchor, "ledger.jsonl": ledger.getvalue()}
-    if ranking_of(publication.id).is_published:
-        files |= {"results.tsv": results_tsv(publication), "reports.json": reports_json(publication)}
-    mark = mark_of(superseded(publication))
-    return {**{f"{mark}{name}": content for name, content in files.items()}, checker.NAME: checker.checker_file()}
 
 
 def _scoreboard(board: Board) -> str:
@@ -131,8 +116,3 @@ def _logos(viewer: Viewer) -> Iterable[tuple[str, bytes]]:
         if profile.logo:
             with open_file(profile.logo) as content:
                 yield f"logos/{profile.team.number or profile.team_id}.png", content.read()
-
-
-def _clarifications(viewer: Viewer) -> Iterable[Sequence[object]]:
-    found = Clarification.objects.filter(activity=viewer.contest).select_related("team").order_by("asked_at")
-    return ((instant(one.asked_at), one.team.name if one.team else "The jury, to all", one.question, one.answer) for one in found)

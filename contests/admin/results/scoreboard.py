@@ -4,14 +4,13 @@ from collections.abc import Iterable
 
 from django.http import HttpRequest, HttpResponse
 
-from contests import publishing
 from contests.access import EVERYTHING, Role, access_to
 from contests.admin.shared.page import contest_page, shown
 from contests.problems.same_judging import outdated_cells
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.board_pages import group_of, page_of, query_for
 from contests.site.cells import jury_rows
-from contests.site.scoreboard import is_provisional
+from contests.site.scoreboard import confirmed, is_provisional
 from contests.site.viewer import Viewer
 
 
@@ -25,7 +24,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     facts = {"board": board, "paging": paging, "lines": jury_rows(viewer.contest, board, paging.positions), "public": public}
     facts |= {"group": group, "group_query": query_for(group)}
     is_frozen = public and access_to(viewer.contest, Role.TEAM, at=viewer.now).frozen_since
-    final = publishing.confirmed(viewer.contest, facts=board.facts) if viewer.phase == "ended" and not is_frozen else None
+    final = confirmed(viewer.contest, board) if viewer.phase == "ended" and not is_frozen else None
     facts["is_provisional"] = is_provisional(viewer, final)
     facts["outdated"] = _outdated(viewer, board, paging.positions)
     return shown(request, "operators/results/scoreboard.html", viewer, "Scoreboard", **facts)

@@ -15,9 +15,9 @@ from contests.admin.shared.page import contest_page
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
 from contests.problems.same_judging import outdated_cells
-from contests.publishing.ranking import clock
 from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
+from contests.site.cells import clock
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Row, Scoring
 from contests.standings.points import format_points

@@ -1,1 +1,1 @@
-"""Pages about runners and pools."""
+"""Which runners judge a contest."""

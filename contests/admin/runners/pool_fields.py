@@ -1,7 +1,6 @@
 """The part that contests and their parts share: which pools judge them, and what stays once queues were made."""
 
-from collections import Counter
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Iterable, Sequence
 from typing import Any
 
 from django import forms
@@ -10,16 +9,16 @@ from django.http import HttpRequest
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
-from contests.admin.shared import html
-from contests.admin.shared.actions import Note
-from contests.admin.shared.base import Page
-from contests.admin.shared.pool_choice import PoolChoice, pool_names
+from config.shared.admin import html
+from config.shared.admin.actions import Note
+from config.shared.admin.base import Page
 from contests.models import Activity, Round
 from judging.health import queries
 from judging.health.why_waiting import Need, Squad, stranded, strength
 from judging.models import Lane
 from judging.text import many
-from runners.models import Runner, pools_of
+from runners.admin.pool_choice import PoolChoice, pool_names
+from runners.models import pools_of
 from runners.registration import note_pools
 
 
@@ -104,13 +103,3 @@ class Settled(Page):
             obj.organization_id = organization
         super().save_model(request, obj, form, change)
         note_pools(obj.pools)
-
-
-def runner_choices(runners: Collection[Runner]) -> list[tuple[str, str]]:
-    """Return each runner's id, with its name and pools. Runners of one name also show the beginning of their fingerprints."""
-    names = Counter(runner.name for runner in runners)
-    choices = []
-    for runner in runners:
-        name = runner.name if names[runner.name] == 1 else str(runner)
-        choices.append((str(runner.id), f"{name}: {', '.join(sorted(runner.pools))}"))
-    return choices

@@ -1,35 +1,23 @@
-"""Pools: which runners serve each, what is judged there, and giving one another name."""
+"""What contests add to the pages of pools: which are judged in each, and renaming one everywhere."""
 
 from collections.abc import Iterable
 from typing import Any
 
 from django import forms
-from django.contrib import admin
-from django.http import HttpRequest, HttpResponse
-from django.template.response import TemplateResponse
-from django.utils.safestring import SafeString
-from unfold.decorators import display
+from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminTextInputWidget
 
-from contests.admin.runners.pool_members import Members
-from contests.admin.shared import html
-from contests.admin.shared.actions import Note, Said, act
-from contests.admin.shared.base import Page, column
-from contests.admin.shared.pool_choice import pool_name
-from contests.models import Activity, Reservation, Round
+from config.shared.admin.actions import Note, Said, act
+from config.shared.admin.base import column
+from config.shared.admin.extending import extend
+from contests.models import Activity, Reservation, ReservedRunner, Round
 from contests.pools import usage
-from judging import queue
-from judging.health import queries, waits
-from judging.health.why_waiting import URGENT
-from judging.models import Job
-from judging.rules.states import JobState
 from judging.text import many
-from runners.database import database_now
-from runners.models import DEFAULT_POOL, Pool, Runner, RunnerState, pools_of
+from runners.admin.pool_choice import pool_name
+from runners.admin.pools import PoolPages
+from runners.models import DEFAULT_POOL, Pool, Runner
 
 MOST_LISTED = 100
-MOST_WAITING = 20
-HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
 
 
 class NewName(Note):
@@ -49,96 +37,34 @@ class NewName(Note):
             yield f"It is the room reserved for {room.activity}, which keeps it under the new name; that must be nobody else's."
 
 
-class PoolForm(forms.ModelForm):
-    """A pool. Its name is kept as tags are compared."""
-
-    def clean_name(self) -> str:
-        """Return the name in lower case. One that could not be typed as a tag is refused."""
-        return pool_name(self.cleaned_data["name"])
-
-
-@admin.register(Pool)
-class PoolPages(Page):
-    """Every pool that a runner, a round or an activity has named."""
-
-    form = PoolForm
-    list_before_template = "operators/runners/pools_intro.html"
+@extend(Pool)
+class PoolsOfContests(PoolPages):
     list_display: Any = ["pool", "runners", "waiting", "oldest", "contests", "description"]
-    search_fields = ("name", "description")
-    fieldsets: Any = [
-        (None, {"fields": ["name", "description"]}),
-        (
-            "Hardware for a run on the channel",
-            {"fields": HARDWARE, "description": "Clients that run container images give each run this much."},
-        ),
-    ]
-    when_empty = "A pool is made when a runner, a part or a contest first names it."
-    actions_detail = ["retag_runners", "rename"]
+    actions_detail = ["rename"]
 
-    def complete(self, rows: list[Any]) -> None:
-        used = usage.use()
-        backlogs = usage.backlogs()
-        now = database_now()
-        for row in rows:
-            row.use = used.get(row.name, usage.Use())
-            row.backlog = backlogs.get(row.name, usage.Backlog())
-            row.oldest_wait = html.span(row.backlog.since, now)
-
-    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
-        """Work and runners carry the name: it changes by its own dialog, everywhere at once."""
-        return ["name"] if obj else []
-
-    pool = column("Pool", lambda row: html.named(row.name))
-    waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
-    oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
     contests = column("Contests", lambda row: f"{many(row.use.activities, 'contest')}, {many(row.use.rounds, 'part')}")
 
-    @display(description="Runners")
-    def runners(self, row: Any) -> SafeString:
-        """Return how many serve it, in red if there is work but no runner."""
-        is_needed = row.use.rounds or row.use.activities or row.backlog.jobs
-        return html.badge(row.use.runners, "bad" if is_needed and not row.use.runners else "off")
+    def complete(self, rows: list[Any]) -> None:
+        super().complete(rows)
+        used = usage.use()
+        for row in rows:
+            row.use = used.get(row.name, usage.Use())
+            row.is_needed = row.is_needed or row.use.rounds or row.use.activities
 
-    def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
-        """Show the pool's runners and work. Its form opens with `?edit`."""
-        response = super().change_view(request, object_id, form_url, extra_context)
-        wants_form = request.method == "POST" or request.GET.keys() & {"edit", "_popup"}
-        if isinstance(response, TemplateResponse) and not wants_form:
-            context: Any = response.context_data
-            context.update(self._shown(context["original"]))
-            response.template_name = "operators/runners/pool.html"
-        return response
-
-    def _shown(self, pool: Any) -> dict[str, Any]:
-        self.complete([pool])
-        members = Runner.objects.filter(usage.serves(pool.name)).exclude(state=RunnerState.REVOKED).order_by("name", "id")
-        runners = [(runner, queries.answers(runner)) for runner in queries.with_contact(members)]
-        waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
-        jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
-        why = waits.why(jobs)
-        return {
-            "title": f"Pool {pool.name}",
-            "pool": pool,
-            "runners": runners,
-            "waiting": [(job, why[job.id][0]) for job in jobs],
-            "urgent": URGENT,
+    def shown(self, pool: Any) -> dict[str, Any]:
+        return super().shown(pool) | {
             "contests": Activity.objects.filter(usage.judged_in(pool.name)).order_by("-created_at")[:MOST_LISTED],
             "parts": Round.objects.filter(pools__contains=[pool.name]).select_related("activity")[:MOST_LISTED],
         }
 
-    @act(
-        "Retag runners",
-        permission="runners.retag_runner",
-        text="The ticked runners serve this pool from their next job on. Each keeps its other pools; one without any serves default.",
-        submit="Retag these runners",
-        form=Members,
-        icon="sell",
-    )
-    def retag_runners(self, request: HttpRequest, row: Pool, said: Said) -> str:
-        for runner, tags in said["changes"]:
-            queue.retag(runner.id, tags=tags)
-            self.log_change(request, runner, f"{runner.name} serves {', '.join(pools_of(tags))} now. {said['reason']}".strip())
-        return f"{row.name} has {many(len(said['runners']), 'runner')} now."
+    def notes_on(self, pool: str) -> list[str]:
+        effects = []
+        if reservation := Reservation.objects.filter(pool=pool).select_related("activity").first():
+            effects.append(f"This pool is reserved for {reservation.activity}.")
+        elsewhere = ReservedRunner.objects.exclude(reservation__pool=pool).values("runner")
+        if names := ", ".join(Runner.objects.filter(id__in=elsewhere).order_by("name").values_list("name", flat=True)):
+            effects.append(f"Reserved for a contest in another pool: {names}.")
+        return effects
 
     @act(
         "Rename or merge",

@@ -7,15 +7,14 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
-from contests.admin.runners.pool_fields import runner_choices
-from contests.admin.runners.runner_dialogs import alone
-from contests.admin.shared.actions import Note
-from contests.admin.shared.pool_choice import pool_name
+from config.shared.admin.actions import Note
 from contests.models import Activity, Reservation, ReservedRunner
 from contests.visibility import not_over
 from judging.health import queries
 from judging.health.why_waiting import Need, stranded, strength, without
 from judging.models import Lane
+from runners.admin.pool_choice import pool_name, runner_choices
+from runners.admin.runner_dialogs import alone
 from runners.models import Runner, RunnerState, pools_of
 
 MOST_MACHINES = 500

@@ -5,8 +5,8 @@ from datetime import datetime
 
 from django.utils.html import format_html, format_html_join
 
+from config.shared.admin import html
 from contests.access import clock_start, has_ended, has_started
-from contests.admin.shared import html
 from contests.admin.shared.late_work import effects_on_results, terms_of_late_work
 from contests.changes.effects import Topic
 from contests.models import Activity, Participant

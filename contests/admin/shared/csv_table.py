@@ -4,7 +4,7 @@ import csv
 import io
 from collections.abc import Iterable, Sequence
 
-from contests.importing.teams.lines import FORMULA
+from judging.text import FORMULA
 
 
 def csv_table(heading: Sequence[str], rows: Iterable[Sequence[object]]) -> str:

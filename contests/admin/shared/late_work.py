@@ -4,7 +4,7 @@ from collections.abc import Iterator
 
 from django.utils.html import format_html
 
-from contests.admin.shared import html
+from config.shared.admin import html
 from contests.schedule.consequences import PartChange
 from contests.schedule.plan import Plan
 from judging.text import many

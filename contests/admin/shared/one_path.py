@@ -10,14 +10,13 @@ from uuid import UUID
 from django.contrib import messages
 from django.http import HttpRequest
 
+from config.shared.admin.merging import FORM_TOKEN
 from contests.changes.effects import Effects, mark_of
 from contests.changes.path import EffectsUnconfirmed, make_change
 from contests.changes.sentences import sentences_of
 from judging.errors import Refusal
 
 T = TypeVar("T")
-FORM_TOKEN = "form_token"
-"""Every form of ours posts this. A program does not, so it is asked nothing, as in earlier releases."""
 EFFECTS_SEEN = "effects_seen"
 
 
@@ -43,11 +42,6 @@ class Question:
 def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:
     """Let this request's form show these effects: operators/shared/question.html."""
     request.question = Question(request, effects)  # type: ignore[attr-defined]
-
-
-def refusal_of(request: HttpRequest) -> Refusal | None:
-    """Return why this request's form must be shown again, and must save nothing."""
-    return getattr(request, "refusal", None)
 
 
 @contextmanager

@@ -9,12 +9,13 @@ from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
 from django.template.response import TemplateResponse
 
+from config.shared.admin.actions import actor
+from config.shared.database import database_now
+from config.shared.signing import signed
 from contests.access import EVERYTHING, Role
-from contests.admin.shared.actions import actor
 from contests.models import Activity
+from contests.registry import CONTEST_MENU
 from contests.site.viewer import Viewer
-from judging.transactions import signed
-from runners.database import database_now
 
 P = ParamSpec("P")
 LAST = "contest"
@@ -25,12 +26,16 @@ Answer = HttpResponse | StreamingHttpResponse
 
 
 def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpRequest, Viewer, P], Answer]], Callable[..., Answer]]:
-    """Let a view be opened by operators with one of these permissions, and hand it the contest of its address."""
+    """Let a view be opened by operators with one of these permissions, and hand it the contest of its address.
+
+    Without any, it is for all who may open some page of a contest's menu.
+    """
 
     def decorate(view: Callable[Concatenate[HttpRequest, Viewer, P], Answer]) -> Callable[..., Answer]:
         @wraps(view)
         def opened(request: HttpRequest, slug: str, *args: P.args, **kwargs: P.kwargs) -> Answer:
-            if not any(request.user.has_perm(permission) for permission in permissions):
+            needed = permissions or [page.permission for page in CONTEST_MENU]
+            if not any(request.user.has_perm(permission) for permission in needed):
                 raise PermissionDenied
             contest = contests_of(request).select_related("options").filter(slug=slug).first()
             if contest is None:

@@ -7,21 +7,16 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.views.decorators.http import require_POST
 
-from contests.admin.shared.actions import actor
-from contests.admin.shared.actors import actors
+from config.shared.admin.actions import actor
 from contests.admin.shared.page import contest_page
-from contests.models import Activity, Clarification, TakenMatter
+from contests.models import Activity, TakenMatter
+from contests.registry import CONTEST_MENU
 from contests.site.viewer import Viewer
+from judging.admin.actors import actors
 from judging.transactions import one_transaction
 
 LASTS = timedelta(minutes=15)
 """After this long others can take a matter again: its taker may have gone to lunch."""
-PAGES = ("jury_overview", "jury_clarifications")
-
-
-def matter_of(question: Clarification) -> str:
-    """Return the name under which a question is taken."""
-    return f"question {question.id}"
 
 
 def takers(contest: Activity, *, now: datetime) -> Mapping[str, str]:
@@ -43,4 +38,5 @@ def take(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         elif matter:
             said = {"by": actor(request), "at": viewer.now}
             TakenMatter.objects.update_or_create(activity=viewer.contest, matter=matter, defaults=said)
-    return redirect(page if page in PAGES else PAGES[0], viewer.contest.slug)
+    is_known = any(entry.route == page for entry in CONTEST_MENU)
+    return redirect(page if is_known else "jury_overview", viewer.contest.slug)

@@ -5,7 +5,7 @@ from uuid import UUID
 
 from django import forms
 
-from contests.accounts.logins import key_of
+from config.shared.accounts.login_keys import key_of
 from contests.models import Activity, Participant
 
 

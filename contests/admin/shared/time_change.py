@@ -11,10 +11,10 @@ from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
-from contests.admin.shared import html
-from contests.admin.shared.actions import Dialog, Said, actor
+from config.shared.admin import html
+from config.shared.admin.actions import Dialog, Said, actor
+from config.shared.admin.merging import refusal_of
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
-from contests.admin.shared.one_path import refusal_of
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
 from contests.models import Activity

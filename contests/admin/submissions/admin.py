@@ -11,28 +11,30 @@ from django.urls import reverse
 from django.utils.html import format_html
 from unfold.enums import ActionVariant
 
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said, act, actor
+from config.shared.admin.base import column
+from config.shared.admin.bulk_actions import ask_about_all, in_words, joint_act, listed, mark_of, reading_act
+from config.shared.admin.filters import MomentFilter, SeenSelectFilter
 from contests.access import clock_start
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act, actor
-from contests.admin.shared.base import WithJuryPage, column
-from contests.admin.shared.bulk_actions import ask_about_all, joint_act, listed, mark_of, reading_act
-from contests.admin.shared.filters import MomentFilter, SeenSelectFilter
 from contests.admin.shared.senders import ACTIVITY, in_contest, sender
+from contests.admin.shared.with_jury_page import WithJuryPage
 from contests.admin.submissions import detail_view
 from contests.admin.submissions.download_zip import zipped
 from contests.admin.submissions.downloads import READ_SOURCE, Downloads
 from contests.admin.submissions.manual_verdict import SetVerdict, can_be_overruled
-from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin, in_words
-from contests.admin.submissions.submission_filters import ByParticipant, Counted, JudgedBy, LanguageWord, State, VerdictWord
+from contests.admin.submissions.rejudge_dialogs import EACH_AGAIN, REJUDGE, Rejudge, RejudgeMany, begin
+from contests.admin.submissions.submission_filters import ByParticipant, Counted, LanguageWord, State, VerdictWord
 from contests.models import ContestSubmission, manual_verdict_of
 from contests.scoreboard.board import rules_of
 from contests.scoreboard.outside_time import outside_time
 from contests.submissions import rulings
 from judging import queue, rejudging
+from judging.admin.filters import JudgedBy
 from judging.errors import Refusal
 from judging.models import Submission
+from judging.models.submissions import is_private
 from judging.queue import exclude
-from runners.agent.running import RUN_TYPE
 
 
 class LeavingOut(Reason):
@@ -78,7 +80,7 @@ class SubmissionPages(WithJuryPage, Downloads):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Submission]:
         found: QuerySet[Submission] = super().get_queryset(request).select_related("lane__problem", "version", f"lane__{ACTIVITY}")
         # Only its team reads a run.
-        found = found.exclude(lane__problem_type=RUN_TYPE)
+        found = found.exclude(is_private("lane"))
         judged = JSONObject(**{name: name for name in ("verdict", "by_hand", "state", "attempt", "voided")})
         return found.select_related("manual_verdict").annotate(judged=in_contest(judged), sender=sender("id"))
 

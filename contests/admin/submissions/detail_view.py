@@ -1,6 +1,6 @@
 """One submission with its evidence: verdict, tests, program, judgings, and the team's other tries at the problem."""
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from typing import Any
@@ -11,10 +11,9 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Prefetch, Q, QuerySet, prefetch_related_objects
 from django.http import Http404, HttpRequest, HttpResponse
 
+from config.shared.admin.html import spoken
+from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.admin.comments.views import comment_facts
-from contests.admin.shared.actors import actors
-from contests.admin.shared.html import spoken
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
@@ -24,9 +23,9 @@ from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import history, why
-from contests.comments.threads import Discussion, discussion_of
 from contests.models import ContestSubmission, SubmissionKind
 from contests.problems.same_judging import versions_alike
+from contests.registry import JURY_LINE_NOTES
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
@@ -36,26 +35,26 @@ from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
+from contests.submissions.lines import Place, notes_on
 from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, one_of, submissions_in
+from judging.admin.actors import actors
 from judging.files.file_responses import saved_text
 from judging.models import Attachment, Job, ProblemVersion, RejudgingItem, RejudgingState, Submission, present_version
 from judging.models.carried import was_carried_over
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import SKIPPED
-from runners.database import database_now
 
 MOST_TRIES = 20
 MOST_ATTACHMENTS = 100
 MOST_TABLES = 3
 ON_HOLD = ("on hold", "info")
-NO_COMMENTS = Discussion([], newest=0)
 
 
 @contest_page("judging.view_submission")
 def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse:
     """Show one submission. `j` and `k` lead on in the list that the reader came from, which the address names."""
-    existing = submissions_in(viewer.contest, author=None, evidence=True)
+    existing = submissions_in(viewer.contest)
     related = ("submission__manual_verdict", "submission__lane__problem", "manual_verdict", "team__disqualification")
     found = one_of(viewer.contest.submissions.select_related(*related), submission)
     _load_judgings(found)
@@ -66,10 +65,10 @@ def page(request: HttpRequest, viewer: Viewer, submission: UUID) -> HttpResponse
     other = existing.filter(number=int(number[1])).exclude(id=found.id).first() if number else None
     earlier = next((one.submission for one in tries if one.created_at < found.created_at), None)
     problem = board.problems[row.balloon.id] if board.has_points else None
-    discussion = discussion_of(found.id) if request.user.has_perm(READ_SOURCE) else NO_COMMENTS
+    notes = notes_on(request, found, JURY_LINE_NOTES if request.user.has_perm(READ_SOURCE) else ())
     compared = other.submission if other else None
-    facts = facts_of(request, found, problem=problem, earlier=earlier, other=compared, discussion=discussion) | {
-        **comment_facts(request, found, discussion),
+    facts = facts_of(request, found, problem=problem, earlier=earlier, other=compared, noted=notes.places) | {
+        **notes.facts,
         "row": row,
         "query": urlencode(filters(request)),
         "chosen": filters(request),
@@ -94,7 +93,7 @@ def facts_of(
     problem: Problem | None = None,
     earlier: Submission | None = None,
     other: Submission | None = None,
-    discussion: Discussion = NO_COMMENTS,
+    noted: Collection[Place] = (),
 ) -> dict[str, Any]:
     """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
     _load_judgings(sent)
@@ -119,7 +118,7 @@ def facts_of(
         return facts
     tables = [(one, details_of(one.file)) for one in [one for one in attachments if one.name == ROLE][:MOST_TABLES]]
     program = program_of(found, other or earlier, with_gone=other is not None)
-    files = listed_files(found, program, discussion, query=urlencode(filters(request)))
+    files = listed_files(found, program, noted, query=urlencode(filters(request)))
     return facts | _tests(job, request) | {"tables": tables, "files": files, "earlier": earlier, "other": other}
 
 
@@ -136,7 +135,7 @@ def download(request: HttpRequest, viewer: Viewer, submission: UUID, number: int
     """Return one text of a failed test as a file, as far as the judging machine sent it."""
     if not request.user.has_perm("judging.view_submission"):
         raise PermissionDenied
-    job = counting_job(one_of(submissions_in(viewer.contest, author=None, evidence=True), submission))
+    job = counting_job(one_of(submissions_in(viewer.contest), submission))
     test = failed_tests(job).get(number) if job else None
     found = next((each for each in test.parts if each.key == part), None) if test else None
     if found is None:

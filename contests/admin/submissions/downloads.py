@@ -7,12 +7,12 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Q, QuerySet
 from django.http import FileResponse, Http404, HttpRequest
 
-from contests.admin.shared.actors import is_uuid
-from contests.admin.shared.base import FoundById
-from contests.admin.shared.bulk_actions import listed
+from config.shared.admin.base import FoundById
+from config.shared.admin.bulk_actions import listed
 from contests.admin.shared.page import Answer
 from contests.admin.submissions.background_export import STEP, Export, answer
 from contests.admin.submissions.download_zip import MOST_SUBMISSIONS, listed_sources
+from judging.admin.actors import is_uuid
 from judging.files.file_responses import saved
 from judging.models import Attachment, SubmissionFile
 

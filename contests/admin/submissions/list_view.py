@@ -76,7 +76,7 @@ def filters(request: HttpRequest) -> dict[str, str]:
 
 def narrowed(viewer: Viewer, request: HttpRequest) -> ContestSubmissionQuerySet:
     """Return the submissions that the address asks for, newest first."""
-    found, chosen = submissions_in(viewer.contest, author=None, evidence=True), filters(request)
+    found, chosen = submissions_in(viewer.contest), filters(request)
     if problem := chosen.get("problem"):
         found = found.filter(lane__in=Assignment.objects.filter(named(problem), round__activity=viewer.contest).values("lane"))
     if words := chosen.get("q"):

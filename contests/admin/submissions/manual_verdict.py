@@ -9,8 +9,9 @@ from uuid import UUID
 from django import forms
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin.actions import Reason
+from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.admin.shared.actions import Reason
 from contests.models import ContestSubmission
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import present_points, version_points
@@ -20,7 +21,6 @@ from contests.standings.compute import ACCEPTED, FREE, Scoring
 from contests.standings.points import PASS_FAIL, format_points
 from judging.models import Result, Submission
 from runners.agent.judging.verdicts import SKIPPED
-from runners.database import database_now
 
 PARTIAL = "Partial"
 _NUMBER = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")

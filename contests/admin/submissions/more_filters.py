@@ -5,8 +5,8 @@ from collections.abc import Iterator, Mapping
 from django import forms
 from django.db.models import Q
 
+from config.shared.admin.time_fields import MomentField
 from contests.admin.shared.teams_field import TeamsField
-from contests.admin.shared.time_fields import MomentField
 from contests.models import Activity
 from contests.site.languages import name_of
 from contests.site.wording import worded

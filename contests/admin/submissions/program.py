@@ -11,10 +11,10 @@ from django.utils.safestring import SafeString, mark_safe
 from pygments.lexers import find_lexer_class_for_filename
 from pygments.lexers.special import TextLexer
 
-from contests.admin.shared.html import with_warnings
 from contests.admin.submissions import highlighter
 from judging.files.file_responses import Shown, shown
 from judging.files.source_text import Legible
+from judging.markup.pieces import with_warnings
 from judging.models import Submission
 
 MOST_COLORED = 32 * 1024

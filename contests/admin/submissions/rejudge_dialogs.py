@@ -14,7 +14,7 @@ from unfold.widgets import (
     UnfoldBooleanSwitchWidget,
 )
 
-from contests.admin.shared.actions import Reason, actor
+from config.shared.admin.actions import Reason, actor
 from contests.models import ContestSubmission
 from judging import rejudging
 from judging.models import Rejudging
@@ -121,16 +121,6 @@ def wanted_by(said: Any, *, chosen: str, organization: UUID | None) -> Wanted:
         repeats=said["repeats"],
         organization=organization,
     )
-
-
-def in_words(asked: Sequence[tuple[str, str]]) -> str:
-    """A filter's address as a note of what was chosen."""
-    return ", ".join(f"{_plain(name)} = {value}" for name, value in asked if value) or "all"
-
-
-def _plain(name: str) -> str:
-    """Return what a filter's parameter is called: its last word, without how it compares."""
-    return name.removesuffix("__exact").removesuffix("__id").rpartition("__")[2] or name
 
 
 def manual_verdicts_among(submissions: Sequence[UUID]) -> Iterator[str]:

@@ -2,19 +2,17 @@
 
 from typing import Any
 
-from django.db.models import Exists, OuterRef, Q, QuerySet
+from django.db.models import Q, QuerySet
 from django.db.models.lookups import Exact
 from django.http import HttpRequest
 from unfold.contrib.filters.admin import DropdownFilter, FieldTextFilter, TextFilter
 
-from contests.admin.shared.actors import is_uuid
-from contests.admin.shared.base import FEW
-from contests.admin.shared.filters import SeenSelectFilter
+from config.shared.admin.base import FEW
 from contests.admin.shared.senders import in_contest
 from contests.models import ManualVerdict, Participant
-from judging.models import Delivery, Job, Result
+from judging.models import Job, Result
+from judging.models.submissions import is_private
 from judging.rules.states import OPEN, JobState
-from runners.agent.running import RUN_TYPE
 
 
 class State(DropdownFilter):
@@ -61,7 +59,7 @@ class VerdictWord(DropdownFilter):
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
         organization = model_admin.organization(request)
         seen = Job.objects.filter(finished_at__isnull=False, **({"thread__organization": organization} if organization else {}))
-        seen = seen.exclude(lane__problem_type=RUN_TYPE)
+        seen = seen.exclude(is_private("lane"))
         lately = seen.order_by("-finished_at").values_list("result__verdict", flat=True)[:1000]
         return [(word, word) for word in sorted({word for word in lately if word})[: self.most_words]]
 
@@ -74,35 +72,6 @@ class VerdictWord(DropdownFilter):
         either = reported.order_by().union(manual, all=True)
         first = list(either[: FEW + 1])
         return queryset.filter(Exact(in_contest("verdict"), word), id__in=first if len(first) <= FEW else either)
-
-
-class JudgedBy(SeenSelectFilter):
-    """Submissions of which a runner holds or has held an attempt."""
-
-    path = "job__submission"
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        """By the deliveries, so that finished ones and those without a result are found too.
-
-        A machine's few are looked up first: behind those of all the others they may never come. Of a machine with many
-        the newest are soon found, from its own last delivery backwards.
-        """
-        runner = self.value()
-        if not runner:
-            return queryset
-        if not is_uuid(runner):
-            return queryset.none()
-        lately = list(Delivery.objects.filter(runner=runner).order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
-        if len(lately) <= FEW:
-            return queryset.filter(id__in={id_ for id_, _ in lately})
-        held = Exists(Delivery.objects.filter(**{self.path: OuterRef("id")}, runner=runner))
-        return queryset.filter(held, created_at__lte=lately[0][1])
-
-
-class HeldBy(JudgedBy):
-    """Jobs that a runner holds or has held."""
-
-    path = "job"
 
 
 class Counted(DropdownFilter):

@@ -10,7 +10,7 @@ from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.translation import override
 
-from contests.admin.shared import html
+from config.shared.admin import html
 from contests.admin.submissions.verdicts import length
 from judging.health import queries
 from judging.health.place_in_queue import waiting

@@ -9,13 +9,12 @@ from django.http import HttpRequest
 from django.urls import reverse
 from unfold.enums import ActionVariant
 
-from contests import clarifications
+from config.shared.admin import html
+from config.shared.admin.actions import Done, Reason, Said, act, actor
+from config.shared.admin.base import column
+from config.shared.admin.filters import SeenSelectFilter
 from contests.accounts import team_passwords
-from contests.admin.clarifications.admin import Message
-from contests.admin.shared import html
-from contests.admin.shared.actions import Done, Reason, Said, act, actor
-from contests.admin.shared.base import WithJuryPage, column
-from contests.admin.shared.filters import SeenSelectFilter
+from contests.admin.shared.with_jury_page import WithJuryPage
 from contests.admin.teams.changing_team import PROFILE_FIELDS, Changing, refuse_control_characters
 from contests.admin.teams.erasing import ERASED, ErasingTeam
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
@@ -73,7 +72,7 @@ class ParticipantPages(WithJuryPage):
     ]
     ordering = [F("number").asc(nulls_last=True), "name"]
     when_empty = "Teams are added from a table on the contest's page Teams."
-    actions_detail = ["message", "adjust", "extra_time", "new_password", "disqualify", "reinstate", "remove", "erase"]
+    actions_detail = ["adjust", "extra_time", "new_password", "disqualify", "reinstate", "remove", "erase"]
 
     def jury_page(self, row: Participant) -> str:
         return reverse("jury_team", args=[row.activity.slug, row.id])
@@ -134,20 +133,6 @@ class ParticipantPages(WithJuryPage):
         return sheet(request, row.activity, f"{row.name} has a new password.", {row: made[row.id]})
 
     @act(
-        "Message this team",
-        permission="contests.answer_clarification",
-        text="This team alone sees it, at once, among its clarifications.",
-        submit="Send",
-        form=Message,
-        icon="chat",
-        variant=ActionVariant.PRIMARY,
-    )
-    def message(self, request: HttpRequest, row: Participant, said: Said) -> str:
-        """Tell one team something."""
-        clarifications.message(row, said["text"], by=actor(request))
-        return f"{row.called} sees your message."
-
-    @act(
         "Disqualify",
         permission="contests.change_participant",
         text="The team leaves every scoreboard at once, gets no award and can no longer submit. Its submissions and verdicts are kept, "
@@ -193,8 +178,7 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Erase",
         permission="contests.delete_participant",
-        text="The team's name, programs, runs, comments, questions and printouts are deleted for ever, also what arrives at this moment. "
-        "This cannot be undone.",
+        text="The team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
         submit="Erase the team",
         form=ErasingTeam,
         icon="person_remove",

@@ -5,12 +5,12 @@ from typing import Any
 from django import forms
 from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
+from config.shared.admin.actions import Reason
+from config.shared.database import database_now
 from contests.access import has_started
-from contests.admin.shared.actions import Reason
-from contests.importing.teams.lines import has_control_character
 from contests.models import Participant
 from contests.scoreboard.board import POINTS
-from runners.database import database_now
+from judging.text import has_control_character
 
 MOST_MINUTES = 10_000
 PROFILE_FIELDS = ("label", "icpc_id", "country")

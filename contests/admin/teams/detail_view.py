@@ -27,7 +27,7 @@ def page(request: HttpRequest, viewer: Viewer, team: UUID) -> HttpResponse:
         raise Http404
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     position = board.rows.position_of(str(found.id))
-    sent = submissions_in(viewer.contest, author=found.id, evidence=True).newest(MOST_SENT)
+    sent = submissions_in(viewer.contest).filter(team=found.id).newest(MOST_SENT)
     times = viewer.contest.timetable(found.id)
     parts = [part_view(times, part, str(found.id), at=viewer.now) for part in times.parts]
     facts: dict[str, object] = {

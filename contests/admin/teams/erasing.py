@@ -8,11 +8,11 @@ from django.contrib import admin
 from django.db.models import Count
 from unfold.widgets import UnfoldBooleanWidget
 
-from contests import publishing
+from config.shared.admin.actions import Reason
+from config.shared.admin.confirmation import Sworn
 from contests.accounts.erasing import why_account_stays
-from contests.admin.shared.actions import Reason
-from contests.admin.shared.confirmation import Sworn
-from contests.models import Activity, Clarification
+from contests.models import Activity
+from contests.registry import ERASING
 from contests.site.wording import worded
 from contests.submissions.erase import with_practice
 from contests.submissions.remains import Remains, remains_of
@@ -31,7 +31,8 @@ class Erasing(Sworn):
         yield f"{many(count, 'submission')} {'is' if count == 1 else 'are'} deleted, {judged} of them with a verdict."
         if isinstance(self.row, Activity) and self.row.personal_times.filter(started_at__isnull=False).exists():
             yield worded("All teams can start their windows again.", self.row)
-        published = publishing.newest(self.row if isinstance(self.row, Activity) else self.row.activity)
+        contest = self.row if isinstance(self.row, Activity) else self.row.activity
+        published = contest.publications.filter(withdrawal=None).only("activity", "number").first()
         if published is not None and count:
             yield f"The final results, number {published.number}, are superseded by this."
 
@@ -54,11 +55,12 @@ class ErasingTeam(Erasing):
 
     def effects(self) -> Iterator[object]:
         yield from super().effects()
+        deleted = ["name", "programs", *(feature.what for feature in ERASING if feature.what)]
+        yield f"What goes: its {', '.join(deleted[:-1])} and {deleted[-1]}."
         if self.account_stays:
             yield f"The account {self.row.user.get_username()} stays, because {self.account_stays}."
-        if answers := Clarification.objects.filter(team__in=self.teams, to_all=True).count():
-            yield f"What stays: {many(answers, 'answer')} to everybody, without the question."
-        for remainder in _in_words(remains_of(list(self.teams))):
+        stays = [words for feature in ERASING for words in feature.stays(self.teams)]
+        for remainder in (*stays, *_in_words(remains_of(list(self.teams)))):
             yield f"What stays: {remainder}."
 
 
@@ -72,8 +74,6 @@ def _in_words(remains: Remains) -> Iterator[str]:
         yield f"in the audit log, the file names of {sent} from before Assize 0.4.0, and digests that confirm a guess at the content"
     if remains.has_old_name:
         yield "in the audit log, digests from before Assize 0.4.0 that confirm a guess at the name, affiliation, seat or a penalty's reason"
-    if remains.has_feed:
-        yield "in event feeds, the ids of the team and its affiliation, which can contain their names"
     if remains.reasons:
         yield f"in the audit log, {many(remains.reasons, 'reason')} that operators or runners gave about its submissions"
     yield "its times and verdicts in the audit log, under numbers, and all that is in earlier backups and downloads"

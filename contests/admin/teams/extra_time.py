@@ -7,8 +7,9 @@ from django import forms
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminIntegerFieldWidget
 
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said
+from config.shared.database import database_now
 from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.admin.shared.time_change import TimeChange, switch
 from contests.models import Activity, Participant
@@ -18,7 +19,6 @@ from contests.schedule.values import Change
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Part
 from judging.text import many
-from runners.database import database_now
 
 
 class ExtraTimeForm(TimeChange, Reason):

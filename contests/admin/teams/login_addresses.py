@@ -8,10 +8,10 @@ from django import forms
 from django.db.models import Count, Max, Min, QuerySet
 from django.http import HttpRequest, HttpResponse
 
+from config.shared.admin import html
+from config.shared.admin.time_fields import MomentField
 from contests.accounts.login_addresses import KEPT_FOR, logins_in
-from contests.admin.shared import html
 from contests.admin.shared.page import contest_page, shown
-from contests.admin.shared.time_fields import MomentField
 from contests.models import Participant
 from contests.models.logins import LoginAddress
 from contests.site.viewer import Viewer

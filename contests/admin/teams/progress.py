@@ -16,7 +16,6 @@ from django.http import HttpRequest, HttpResponse
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
-from contests.comments.threads import unread_answers
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
 from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.same_judging import outdated_among
@@ -153,7 +152,6 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "rows": rows,
         "obstacles": obstacles_of(rows),
         "outdated": [balloon for place, balloon in enumerate(balloons) if any(row.cells[place].is_outdated for row in rows)],
-        "answered": _with_unread_answers(contest),
         "pupils": pupils,
         "parts": parts,
         "part": part,
@@ -167,12 +165,6 @@ def first_rows(viewer: Viewer, count: int) -> list[ProgressRow]:
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     pupils = list(_pupils(viewer.contest, None)[:count])
     return progress_rows(viewer.contest, board, pupils, board.balloons)
-
-
-def _with_unread_answers(contest: Activity) -> list[ContestSubmission]:
-    """Return the submissions whose authors have answered a comment, until the teacher reads that."""
-    found = contest.submissions.filter(id__in=[one.submission for one in unread_answers(contest)])
-    return list(found.select_related("team", "assignment").only("contest", "team", "assignment").order_by("created_at"))
 
 
 def _pupils(contest: Activity, group: str | None) -> QuerySet[Participant]:

@@ -9,12 +9,10 @@ from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.html import format_html
 
+from config.shared.admin.actions import Reason, Secret
 from contests.accounts.ownership import protected
 from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
-from contests.admin.shared.actions import Done, Reason, Secret
 from contests.admin.shared.csv_table import csv_table
-from contests.importing.participant_import import FOUND_LATE, found_late
-from contests.importing.teams.lines import Line
 from contests.models import Activity, Participant
 from judging.text import many
 
@@ -63,21 +61,12 @@ def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     words = f"{many(len(made), 'team')} of {contest.title} {got}."
     kept = [team.user.username for team in teams if team.id not in made]
     if kept:
-        words += f" Unchanged: {_listed(kept)}."
+        words += f" Unchanged: {listed_logins(kept)}."
     passwords = {team: made[team.id] for team in teams if team.id in made}
     return sheet(request, contest, words, passwords)
 
 
-def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> Done:
-    """Return what an import of teams did, with the sheet of its generated passwords if there are any."""
-    if strangers := found_late(lines):
-        words += f" {_listed(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."
-    if not generated:
-        return words
-    return sheet(request, contest, words, {team: generated[team.user.username] for team in teams_of(contest, logins=generated)})
-
-
-def _listed(logins: list[str]) -> str:
+def listed_logins(logins: list[str]) -> str:
     named = ", ".join(logins[:MOST_NAMED])
     return f"{named} and {len(logins) - MOST_NAMED} more" if len(logins) > MOST_NAMED else named
 

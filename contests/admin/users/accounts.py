@@ -18,11 +18,11 @@ from unfold.enums import ActionVariant
 from unfold.forms import AdminPasswordChangeForm, UserChangeForm, UserCreationForm
 from unfold.widgets import UnfoldAdminCheckboxSelectMultipleWidget
 
+from config.shared.admin import html
+from config.shared.admin.actions import Reason, Said, act
+from config.shared.admin.base import Page, Watched, column
+from config.shared.admin.bulk_actions import joint_act
 from contests.accounts import logins, ownership, registration
-from contests.admin.shared import html
-from contests.admin.shared.actions import Reason, Said, act
-from contests.admin.shared.base import Page, Watched, column
-from contests.admin.shared.bulk_actions import joint_act
 from contests.admin.users.organizations import OwnerDialog
 from contests.admin.users.registration import DecisionDialog, RegistrationDialog, RegistrationFilter
 from contests.models import Registration

@@ -7,9 +7,9 @@ from django.contrib import admin
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminSelectWidget
 
-from contests.admin.shared.actions import Reason
-from contests.admin.shared.base import Page
-from contests.admin.shared.filters import SeenSelectFilter
+from config.shared.admin.actions import Reason
+from config.shared.admin.base import Page
+from config.shared.admin.filters import SeenSelectFilter
 from contests.models import Operator, Organization
 
 

@@ -11,8 +11,8 @@ from django.db.models import QuerySet
 from django.http import HttpRequest
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
+from config.shared.admin.actions import Dialog
 from contests.accounts.registration import policy
-from contests.admin.shared.actions import Dialog
 from contests.models import RegistrationMode
 
 

@@ -9,6 +9,8 @@ from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth.models import User
 from django.db.models import F
 
+from config.shared.database import database_now
+from config.shared.signing import sign
 from contests.access import has_started
 from contests.changes.effects import Topic
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
@@ -36,8 +38,7 @@ from contests.visibility import organization_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.models import present_version
 from judging.text import storable
-from judging.transactions import one_transaction, sign
-from runners.database import database_now
+from judging.transactions import one_transaction
 
 CANDIDATE_STATES = {
     State.ADDED: CandidateState.ADDED,

@@ -10,6 +10,7 @@ from itertools import count
 from pathlib import PurePosixPath
 from typing import IO
 
+from config.shared.database import database_now
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.running import STALLED_AFTER, import_drops, resume_if_stalled
@@ -21,7 +22,6 @@ from judging.files import clean_name
 from judging.models import StoredFile
 from judging.transactions import one_transaction
 from runners.agent.packages.zip_reader import is_archive
-from runners.database import database_now
 
 ARCHIVE_SUFFIXES = {".zip", ".7z", ".rar", ".tar", ".gz", ".tgz", ".bz2", ".xz", ".zst"}
 OFFICE_SUFFIXES = {".docx", ".odt", ".xlsx", ".ods", ".pptx"}

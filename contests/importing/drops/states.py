@@ -9,6 +9,7 @@ from django.conf import settings
 from django.contrib.auth.models import User
 from django.db.models import F, Max, QuerySet
 
+from config.shared.database import Clock, database_now
 from contests.errors import DropDecided, PackageRefused
 from contests.models import CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
@@ -17,7 +18,6 @@ from contests.tasks import Queue, task
 from judging.files import remove_unattached
 from judging.text import storable
 from judging.transactions import one_transaction
-from runners.database import Clock, database_now
 
 KEPT_FOR = timedelta(days=30)
 UNDECIDED = (CandidateState.UNCONFIRMED, CandidateState.WAITING)

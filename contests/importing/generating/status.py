@@ -1,11 +1,12 @@
 """Tell the director how far the tests of a problem are."""
 
 from collections.abc import Iterable
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from uuid import UUID
 
 from contests.importing.generating.runs import wanted_versions
 from contests.models.problems import GeneratorRun, GeneratorState
+from contests.problems.generating import FAILED, Generating
 from contests.problems.statements import statement_of
 from contests.tasks import why_tasks_wait
 from judging.health import waits
@@ -15,33 +16,9 @@ from judging.models.facts import lacks_tests
 from judging.queue.tests_done import at_test
 from judging.rules.states import JobState
 
-WAITING, GENERATING, FAILED = "waits for a runner", "is being generated", "failed to generate"
+WAITING, GENERATING = "waits for a runner", "is being generated"
 NO_CAPABLE_RUNNER = "No approved runner can generate tests. Approve or upgrade one: generating then begins by itself."
 NOT_NEWEST = "The contest is pinned to an old version that has no tests. Pin another version, or choose Replace ZIP."
-
-
-@dataclass(frozen=True, slots=True)
-class Generating:
-    """`label` is for a badge, and `text` says more. `output` is the message of a failure, which can have many lines.
-
-    A job that waits is left out, so that the list can name all problems that wait for the same reason in one line.
-    """
-
-    label: str
-    text: str
-    output: str = ""
-    job: Job | None = None
-    can_try_again: bool = False
-    is_blocked: bool = False
-
-    @property
-    def has_failed(self) -> bool:
-        return self.label == FAILED
-
-    @property
-    def needs_person(self) -> bool:
-        """Return True if the tests will not come by themselves."""
-        return self.has_failed or self.is_blocked
 
 
 def generating_of(versions: Iterable[ProblemVersion]) -> dict[UUID, Generating]:

@@ -7,6 +7,7 @@ from enum import StrEnum
 
 from django.db import IntegrityError
 
+from config.shared.database import database_now
 from contests.access import has_started
 from contests.changes.path import find_effects, make_change
 from contests.changes.sentences import sentences_of
@@ -25,7 +26,6 @@ from judging.errors import Refusal
 from judging.models import StoredFile, present_version
 from judging.text import many
 from judging.transactions import one_transaction
-from runners.database import database_now
 
 ONLY_PROBLEMS = (
     "Only problems were taken, no times, rules or teams. For those, choose Import contest package on the contest's page "

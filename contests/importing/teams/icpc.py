@@ -9,10 +9,10 @@ from contests.errors import PackageRefused
 from contests.importing.documents import Record, is_set, parse, records, text_of
 from contests.importing.teams import tsv
 from contests.importing.teams.columns import TITLES
-from contests.importing.teams.lines import FORMULA, NUMBER
+from contests.importing.teams.lines import NUMBER
 from contests.importing.teams.table import MAX_COLUMNS, MAX_TEAMS, TOO_LONG, TOO_WIDE, as_text
 from contests.models.external_ids import MAIN_GROUP_ID
-from judging.text import many
+from judging.text import FORMULA, many
 
 DOCUMENT_START = re.compile(r'[\[{]\s*([{"\]]|$)|---$|-$|- +\{?"?[\w-]+"?:(\s|$)|(teams|accounts|users):$')
 NOT_KEPT = ("members", "photo", "video", "ip", "email")

@@ -10,15 +10,12 @@ from contests.errors import PackageRefused
 from contests.importing.teams import spreadsheet_errors
 from contests.importing.teams.columns import API_TITLES, NAME_PARTS, NAMING, REPEATABLE, TITLES, has_last_name_first
 from contests.importing.teams.table import UNNAMED, Row, Table
+from judging.text import FORMULA, has_control_character
 
 MAX_LENGTHS = {"name": 200, "affiliation": 200, "group": 200, "seat": 64, "label": 64, "icpc_id": 64, "country": 64}
 MAX_LENGTHS |= {"external_id": 200, "affiliation_id": 200, "short_affiliation": 200}
 NUMBER = re.compile(r"#?0*([1-9][0-9]{0,4})(?:[.,]0{0,2})?")
-FORMULA = re.compile(r"'*[-=+@\t\r]")
-"""Exports put an apostrophe before such a cell, so that no spreadsheet runs it."""
 YES, NO = {"yes", "y", "true", "x", "1"}, {"no", "n", "false", "0", ""}
-REORDERING = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069\u200e\u200f\u061c")
-"""Characters that would move the text beside a name."""
 
 
 @dataclass(slots=True)
@@ -72,10 +69,6 @@ def lines_of(table: Table) -> list[Line]:
     lines = [_line(row, table, name_parts) for row in table.teams]
     _mark_repeats(lines)
     return lines
-
-
-def has_control_character(text: str) -> bool:
-    return any(unicodedata.category(character) in {"Cc", "Cs"} or character in REORDERING for character in text)
 
 
 def _line(row: Row, table: Table, name_parts: list[str]) -> Line:

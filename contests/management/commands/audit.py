@@ -5,8 +5,7 @@ from collections.abc import Mapping
 from typing import Any
 
 from contests.audited import ever_audited_of
-from contests.models import Activity, Publication
-from contests.publishing.anchor import export_head
+from contests.models import Activity
 from judging.ledger.audit import Scope
 from judging.ledger.audit.explain import Unknown
 from judging.management.commands.audit import Command as Audit
@@ -31,12 +30,3 @@ class Command(Audit):
         if activity is None:
             raise Unknown(f"There is no activity {slug!r}.")
         return Scope(AuditScope.LANES, lanes=tuple(ever_audited_of(activity.id)))
-
-    def export_head(self, options: Mapping[str, Any]) -> Mapping[str, object]:
-        """Return what the checker needs to find the anchors of the exported contests' publications."""
-        if options["lane"] or options["thread"] or options["since_mark"]:
-            return {}
-        publications = Publication.objects.defer("document")
-        if options["activity"] is not None:
-            publications = publications.filter(activity__slug=options["activity"])
-        return export_head(publications)

@@ -5,7 +5,6 @@ from typing import Any
 from django.conf import settings
 from django.core.management import CommandError
 
-from contests.publishing.corrections import compare_points
 from contests.submissions.retention import restore_pruned
 from contests.upgrade import bridge
 from judging.files.facts import fill_missing_facts
@@ -16,17 +15,17 @@ class Command(migrate.Command):
     """Runs the bridge before the migrations, in their transaction."""
 
     def handle(self, *args: Any, **options: Any) -> None:
-        """Migrate. When all tables are current, bring back pruned jobs of contests, and read the facts of stored packages."""
+        """Migrate, and go on if all tables are current then."""
         super().handle(*args, **options)
-        if any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
-            return
+        if not any(options[name] for name in ("app_label", "plan", "check_unapplied", "fake", "prune")):
+            self.after_migrating(options)
+
+    def after_migrating(self, options: dict[str, Any]) -> None:
+        """Bring back pruned jobs of contests, and read the facts of stored packages."""
         if (restored := restore_pruned()) and options["verbosity"]:
             self.stdout.write(f"{restored} pruned jobs restored from the audit log")
         if (filled := fill_missing_facts()) and options["verbosity"]:
             self.stdout.write(f"{filled} versions of problems were read for their limits and subtasks")
-        for contest in compare_points():
-            if options["verbosity"]:
-                self.stdout.write(f"Points changed in {contest.slug}: its overview names them")
 
     def migrate(self, options: dict[str, Any]) -> None:
         """Upgrade data of format 1, then apply the migrations. Raises CommandError."""

@@ -69,6 +69,16 @@ def pages_of(statement: Statement, *, wait: bool = True) -> Pages | None:
     return result.pages if result else None
 
 
+def ask_for_pages(statement: Statement) -> None:
+    """Have a worker make the pages, unless they are there. It never converts by itself, also in a command."""
+    if statement.sources is None:
+        return
+    folder = pages_folder(statement.sources)
+    result = _result_in(folder)
+    if result is None or not result.is_current:
+        _request(folder, statement)
+
+
 def convert_again(statement: Statement) -> None:
     """Restore pictures that the storage has lost."""
     if statement.sources:

@@ -5,7 +5,7 @@ import structlog
 from contests.access import ended_now
 from contests.models import Assignment
 from contests.problems.statements import cache
-from contests.problems.statements.background import pages_of
+from contests.problems.statements.background import ask_for_pages
 from contests.problems.statements.contents import KEPT, Statement, contents_folder, statement_of
 from contests.problems.statements.conversion import pages_folder
 from judging.files.facts import fill_missing_facts
@@ -23,7 +23,7 @@ def prepare_statements() -> None:
     let_go()
     for version in versions:
         try:
-            pages_of(statement_of(version), wait=False)
+            ask_for_pages(statement_of(version))
         except OSError as error:
             log.warning("statement_not_prepared", version=str(version.id), error=str(error))
 

@@ -13,7 +13,8 @@ from django.utils.translation import gettext_lazy as _
 from django.views.decorators.cache import never_cache
 from django.views.generic import FormView
 
-from contests.accounts import demo_passwords, rate_limits
+from config.shared.accounts import demo_passwords
+from contests.accounts import rate_limits
 
 PASSWORD_HELP = _("At least 8 characters, and hard to guess.")
 

@@ -7,7 +7,7 @@ may learn: otherwise the moment of an event would give a hidden result away.
 from collections import defaultdict
 from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass
-from functools import wraps
+from functools import cache, wraps
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -16,12 +16,12 @@ from django.http import HttpRequest
 from django.http.response import HttpResponseBase
 from django.utils.crypto import salted_hmac
 
-from contests.access import Role, feedback_for
+from config.shared.database import prepared_cursor
 from contests.models import AFTER_THE_END
+from contests.registry import STALE
+from contests.secrecy import Sight
 from contests.site.viewer import Viewer
-from contests.visibility import contested_lanes
 from judging.ledger.restarts import SERVER_RUN
-from runners.database import prepared_cursor
 
 STORED = "assize.stored"
 """The key of a request's META under which `fingerprinted` leaves what it has read."""
@@ -40,16 +40,14 @@ WITH contest AS MATERIALIZED (
                 FROM contests_round r JOIN contests_assignment task ON task.round_id = r.id JOIN judging_problem p ON p.id = task.problem_id
                 WHERE r.activity_id = a.id))) AS setup
     FROM contests_activity a WHERE a.slug = %(slug)s)
-SELECT contest.setup, team.user_id, sent.* FROM contest
+SELECT contest.setup, team.user_id, concat_ws('/', ''{{of_features}}), sent.* FROM contest
     LEFT JOIN contests_participant team
         ON team.activity_id = contest.id AND team.user_id = ANY (string_to_array(%(accounts)s, ',')::integer[])
     LEFT JOIN LATERAL (
         SELECT s.part_id::text,
             CASE WHEN s.kind = ANY (%(after_the_end)s) THEN s.lane_id END AS late_lane,
             bool_or(s.state IN ('queued', 'running')),
-            string_agg(concat_ws('/', s.id, s.kind), ',' ORDER BY s.id)
-                || (SELECT concat_ws('/', '', count(*), max(c.id), count(*) FILTER (WHERE c.is_read AND c."by" <> ''))
-                    FROM contests_linecomment c WHERE c.team_id = team.id),
+            string_agg(concat_ws('/', s.id, s.kind), ',' ORDER BY s.id),
             string_agg(concat_ws('/', s.state, s.attempt), ',' ORDER BY s.id),
             string_agg(concat_ws('/', s.verdict, s.score, s.voided, s.manual_verdict_id), ',' ORDER BY s.id),
             string_agg(CASE WHEN s.state = 'running' THEN (
@@ -61,7 +59,7 @@ SELECT contest.setup, team.user_id, sent.* FROM contest
 
 
 class Sent(NamedTuple):
-    """A team's submissions in one part, as texts that change with them. `identities` also changes with the comments on them.
+    """A team's submissions in one part, as texts that change with them.
 
     Those that came after the team's end stand apart for each problem, which is their `late_lane`.
     """
@@ -75,12 +73,24 @@ class Sent(NamedTuple):
     progress: str | None
 
 
+class Own(NamedTuple):
+    """What one team has sent, and a text that changes with the features' rows about it."""
+
+    sent: Sequence[Sent] = ()
+    of_features: str = ""
+
+
 @dataclass(frozen=True, slots=True)
 class Stored:
-    """A text that changes with a contest's settings and problems, and what some accounts have sent. `setup` is empty without a contest."""
+    """A text that changes with a contest's settings and problems, and what some accounts have. `setup` is empty without a contest."""
 
     setup: str
-    sent: dict[int, list[Sent]]
+    own: dict[int, Own]
+
+
+@cache
+def _statement() -> str:
+    return _STORED.replace("{of_features}", "".join(f", ({query})" for query in STALE))
 
 
 def read_stored(slug: str, accounts: Collection[int]) -> Stored:
@@ -88,13 +98,16 @@ def read_stored(slug: str, accounts: Collection[int]) -> Stored:
     after_the_end = [kind.value for kind in AFTER_THE_END]
     values: dict[str, Any] = {"slug": slug, "accounts": ",".join(map(str, accounts)), "after_the_end": after_the_end}
     with prepared_cursor() as cursor:
-        cursor.execute(_STORED, values)
+        cursor.execute(_statement(), values)
         rows = cursor.fetchall()
     sent = defaultdict(list)
-    for _, account, part, *texts in rows:
+    of_features = {}
+    for _, account, text, part, *texts in rows:
+        of_features[account] = text
         if part is not None:
             sent[account].append(Sent(part, *texts))
-    return Stored(rows[0][0] if rows else "", dict(sent))
+    own = {account: Own(sent[account], text) for account, text in of_features.items() if account}
+    return Stored(rows[0][0] if rows else "", own)
 
 
 def fingerprinted(view: Callable[..., HttpResponseBase]) -> Callable[..., HttpResponseBase]:
@@ -117,20 +130,19 @@ def setup_fingerprint(viewer: Viewer, setup: str) -> str:
     return _digest([setup, viewer.stage, viewer.parts, viewer.access, finished, viewer.stopped is None])
 
 
-def own_fingerprint(viewer: Viewer, sent: Sequence[Sent]) -> str:
-    """Return what changes with a team's own submissions, as far as the level of feedback shows them."""
-    shows_progress = feedback_for(viewer.contest.feedback_level, Role.TEAM).first_failed
-    has_late = any(in_part.late_lane for in_part in sent)
-    contested = contested_lanes(viewer.contest, viewer.timetable) if has_late else ()
-    known: list[str | None] = []
-    for in_part in sent:
+def own_fingerprint(viewer: Viewer, own: Own) -> str:
+    """Return what changes with a team's own rows, as far as it may see them."""
+    secrecy = viewer.secrecy
+    known: list[str | None] = [own.of_features]
+    for in_part in own.sent:
+        sight = secrecy.sight(in_part.part, late_lane=in_part.late_lane)
         known.append(in_part.identities)
-        if in_part.late_lane in contested:
-            continue  # The duration of its judging would tell how many tests it passes.
-        known.append(in_part.states)
-        if viewer.access.shows_results(in_part.part):
+        # The duration of judging would tell how many tests a program passes.
+        if sight is not Sight.ARRIVAL:
+            known.append(in_part.states)
+        if sight is Sight.RESULT:
             known.append(in_part.results)
-            known.append(in_part.progress if shows_progress else None)
+            known.append(in_part.progress if secrecy.feedback.first_failed else None)
     return _digest(known)
 
 

@@ -1,29 +1,26 @@
 """The parts of an open page that its stream carries, except the rows of a scoreboard. The page's own templates render them."""
 
-from collections.abc import Callable, Hashable, Sequence
+from collections.abc import Callable, Hashable, Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from typing import Any
 
 from django.template.loader import render_to_string
 
-from contests.models import Clarification, Participant, Publication
-from contests.models.letters import is_named
+from contests.models import Participant, Publication
+from contests.registry import LivePart
 from contests.scoreboard.board import Board
 from contests.site import scoreboard
 from contests.site.board_pages import BoardPage, HallPage, hall_page, page_for
 from contests.site.board_rows import affiliations_at, own_results
 from contests.site.cells import decimals_at, rank_cells, reached, row_key
-from contests.site.contest import SHOWN, solvers_html, tasks
-from contests.site.live.fingerprints import Sent, own_fingerprint
+from contests.site.contest import Task, tasks
+from contests.site.live.fingerprints import Own, own_fingerprint
 from contests.site.live.memo import Memo
 from contests.site.live.snapshot import Audience, Snapshot
 from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.timeline import timeline_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import Row
-
-TOKEN = "of-the-page"
-"""It stands in a form for the token, which live.js takes from the page."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -54,13 +51,11 @@ class PageState:
 
 @dataclass(frozen=True, slots=True)
 class OwnFacts:
-    """The rows that were read of one team. `news_version` changes with the texts of its clarifications."""
+    """The rows that were read of one team. Each of `news` makes a feature's parts for one of its pages."""
 
     team: Participant
-    sent: list[Sent]
-    clarifications: list[Clarification]
-    unread: list[Clarification]
-    news_version: Hashable
+    rows: Own
+    news: Sequence[Callable[[Subscription, Viewer, Participant], Iterable[LivePart]]]
 
 
 class PageRenderer:
@@ -89,7 +84,7 @@ class PageRenderer:
             self._add_own(self._own)
         if self._own and self._wanted.kind is PageKind.SCOREBOARD:
             # The page has nothing to fetch again, but it tells of a verdict that the team waits for.
-            self._facts["sent"] = own_fingerprint(self._viewer, self._own.sent)
+            self._facts["sent"] = own_fingerprint(self._viewer, self._own.rows)
         clock_key = self._audience.fingerprint, self._final and self._final.id
         clock = self._shared(clock_key, lambda: self._render("site/clock.html", final=self._final))
         return PageState(self._parts, self._facts, clock_key, clock)
@@ -141,34 +136,27 @@ class PageRenderer:
 
     def _add_news(self, own: OwnFacts) -> None:
         disqualification = getattr(own.team, "disqualification", None)
-        key = own.news_version, _identities(own.unread, own.team), disqualification and disqualification.reason
-        self._parts["news"] = self._part("site/news.html", key, {"unread": own.unread, "csrf_token": TOKEN})
+        self._parts["standing"] = self._part("site/standing.html", disqualification and (disqualification.reason,), {})
+        for parts_of in own.news:
+            for part in parts_of(self._wanted, self._audience.viewer, own.team):
+                self._parts[part.id] = self._part(part.template, part.key, part.facts)
 
     def _add_own(self, own: OwnFacts) -> None:
         board = self._snapshot.board(self._viewer.access)
         first = board.first_solves.get(self._wanted.reader.team, ())
         self._facts["fingerprints"] = {
             "setup": self._audience.fingerprint,
-            "own": own_fingerprint(self._viewer, own.sent),
+            "own": own_fingerprint(self._viewer, own.rows),
             # Another team's verdict can decide that this team was the first to solve.
             "first": ",".join(sorted(first)),
         }
         kind = self._wanted.kind
         if kind is PageKind.CONTEST:
-            self._add_clarifications(own, own.clarifications[:SHOWN])
             self._add_timeline(None, None)
             self._add_place(own, board)
             self._parts |= self._shared("solvers", lambda: self._solvers(board))
         elif kind is PageKind.PROBLEM:
-            about = [row for row in own.clarifications if row.about and is_named(row.about, self._wanted.problem)]
-            self._add_clarifications(own, about[:SHOWN])
             self._add_solved_by(board)
-        elif kind is PageKind.CLARIFICATIONS:
-            self._add_clarifications(own, own.clarifications)
-
-    def _add_clarifications(self, own: OwnFacts, rows: list[Clarification]) -> None:
-        key = own.news_version, _identities(rows, own.team)
-        self._parts["clarification-rows"] = self._part("site/clarification_rows.html", key, {"clarifications": rows})
 
     def _add_timeline(self, board: Board | None, group: str | None) -> None:
         def render() -> str:
@@ -186,16 +174,21 @@ class PageRenderer:
         row = board.row_of(self._wanted.reader.team) if board.has_results else None
         known = row if row and self._viewer.access.ranking else self._own_row()
         words = reached(known, board) if known else ""
-        key = row is None, row and row.rank, board.teams, words, bool(own.sent)
-        context = {"row": row, "board": board, "reached": words, "sent": bool(own.sent)}
+        key = row is None, row and row.rank, board.teams, words, bool(own.rows.sent)
+        context = {"row": row, "board": board, "reached": words, "sent": bool(own.rows.sent)}
         self._parts["place"] = self._part("site/own_result.html", key, context)
 
     def _solvers(self, board: Board) -> dict[str, str]:
-        return {f"solvers-{task.balloon.id}": solvers_html(task, board, self._viewer, self._wanted.language) for task in tasks(board, None)}
+        known = [task for task in tasks(board, None) if task.solvers is not None]
+        return {f"solvers-{task.balloon.id}": self._solvers_of(task, board) for task in known}
+
+    def _solvers_of(self, task: Task, board: Board) -> str:
+        key = task.balloon.id, task.solvers, board.teams
+        return self._part("site/solvers.html", key, {"task": task, "board": board})
 
     def _add_solved_by(self, board: Board) -> None:
         for balloon, solvers in board.head:
-            if self._wanted.problem in (balloon.id, balloon.letter):
+            if self._wanted.problem in (balloon.id, balloon.letter) and solvers is not None:
                 context = {"solvers": solvers, "teams": board.teams}
                 self._parts["solved-by"] = self._part("site/solved_by.html", (solvers, board.teams), context)
 
@@ -218,8 +211,3 @@ class PageRenderer:
 
     def _render(self, template: str, **context: Any) -> str:
         return render_to_string(template, {"viewer": self._viewer, "contest": self._snapshot.contest, **context})
-
-
-def _identities(rows: list[Clarification], team: Participant) -> Hashable:
-    """A team reads the answer to its own question under another heading than the other teams."""
-    return tuple((row.id, row.team_id == team.id) for row in rows)

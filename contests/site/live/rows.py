@@ -12,7 +12,7 @@ from contests.models import Activity
 from contests.models.options import is_class
 from contests.scoreboard.board import Board
 from contests.scoreboard.ranking import Entry
-from contests.site.board_rows import RenderedResults, affiliations_at, looks_of
+from contests.site.board_rows import affiliations_at, looks_of, results_at
 from contests.site.cells import decimals_in, rank_cells
 
 AFFILIATION_SECONDS = 45
@@ -51,7 +51,6 @@ class RenderedRows:
     """The watched pages of one scoreboard in one language, which must be the active one."""
 
     def __init__(self) -> None:
-        self._rendered = RenderedResults()
         self._head_key: object = None
         self._head = ""
         self._looks: object = None
@@ -73,7 +72,7 @@ class RenderedRows:
 
     def _results_in(self, contest: Activity, board: Board, pages: Sequence[Sequence[int]]) -> list[str]:
         looks, now = looks_of(board), time.monotonic()
-        if looks is not self._looks or now - self._read_at > AFFILIATION_SECONDS:
+        if looks != self._looks or now - self._read_at > AFFILIATION_SECONDS:
             self._looks, self._read_at = looks, now
             self._results, self._entries = {}, []
         positions = list(chain.from_iterable(pages))
@@ -84,7 +83,7 @@ class RenderedRows:
         new = [place for place, key in enumerate(keys) if key not in self._results]
         if new:
             new_positions = [positions[place] for place in new]
-            rendered = self._rendered.at(board, new_positions, affiliations_at(contest, board, new_positions))
+            rendered = results_at(board, new_positions, affiliations_at(contest, board, new_positions))
             self._results.update(zip((keys[place] for place in new), rendered, strict=True))
             self._entries += [entries[place] for place in new]
         return list(map(self._results.__getitem__, keys))

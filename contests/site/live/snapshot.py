@@ -4,13 +4,13 @@ from dataclasses import dataclass
 from functools import cached_property
 from uuid import UUID
 
+from config.shared.database import database_now
 from contests.access import Access, Role, access_to
 from contests.models import Activity, Participant
 from contests.scoreboard.board import Board, board_of
 from contests.site.live.fingerprints import setup_fingerprint
 from contests.site.live.subscription import Reader
 from contests.site.viewer import Viewer, interruptions_of
-from runners.database import database_now
 
 
 @dataclass(frozen=True, eq=False)

@@ -23,7 +23,6 @@ class PageKind(StrEnum):
 
     CONTEST = "contest"
     PROBLEM = "problem"
-    CLARIFICATIONS = "clarifications"
     SCOREBOARD = "scoreboard"
     HALL = "hall"
     OTHER = "other"
@@ -47,7 +46,10 @@ class Reader(NamedTuple):
 
 
 class Subscription(NamedTuple):
-    """An open page. `part` is the one whose clock it shows, `problem` an id or a letter. `query` chooses a scoreboard's rows."""
+    """An open page. `part` is the one whose clock it shows, `problem` an id or a letter. `query` chooses a scoreboard's rows.
+
+    `route` is the name of a page of the kind OTHER, by which a feature knows its own.
+    """
 
     reader: Reader
     kind: PageKind
@@ -55,6 +57,7 @@ class Subscription(NamedTuple):
     part: str = ""
     problem: str = ""
     query: str = ""
+    route: str = ""
 
     @classmethod
     def of(cls, reader: Reader, parameters: QueryDict) -> Self:
@@ -67,7 +70,8 @@ class Subscription(NamedTuple):
             return cls(reader, kind, language, query=urlencode(board_parameters(parameters)))
         # The pages of earlier releases send a letter.
         problem = parameters.get("problem") or parameters.get("letter", "")
-        return cls(reader, kind, language, part=parameters.get("part", ""), problem=problem)
+        route = parameters.get("kind", "") if kind is PageKind.OTHER else ""
+        return cls(reader, kind, language, part=parameters.get("part", ""), problem=problem, route=route)
 
 
 @lru_cache(maxsize=1000)

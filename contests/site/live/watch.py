@@ -4,7 +4,7 @@ import random
 import re
 import time
 from collections import defaultdict
-from collections.abc import Collection, Hashable, Iterable, Sequence
+from collections.abc import Collection, Hashable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
@@ -14,18 +14,18 @@ from django.db.models import F, QuerySet
 from django.http import Http404
 from django.utils.translation import override
 
+from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Access, Role
 from contests.models import Activity, Participant
+from contests.registry import NEWS
 from contests.site.board_pages import HALL_COLUMN, hall_page, page_for
-from contests.site.live.fingerprints import read_stored
+from contests.site.live.fingerprints import Own, read_stored
 from contests.site.live.memo import Memo
-from contests.site.live.news import News, news_versions
 from contests.site.live.page import OwnFacts, PageRenderer, PageState
 from contests.site.live.rows import RenderedRows, RowsState
 from contests.site.live.snapshot import Snapshot
 from contests.site.live.subscription import PageKind, Subscription, parsed
 from contests.site.scoreboard import has_table
-from runners.prepared import InArray, Parameter, prepared
 
 TEAMS_A_SECOND = 50
 """So many teams' pages are checked in turn, for changes without an announcement: a place, or a ruling of the jury."""
@@ -75,7 +75,8 @@ class ContestWatch:
         self._memo = Memo()
         self._checked: dict[Subscription, _Checked] = {}
         self._rendered: dict[tuple[Access, str | None, str], RenderedRows] = {}
-        self._news: dict[str, str] = {}
+        self._news: list[Mapping[str, str]] = []
+        """The versions of each of NEWS."""
 
     def poll(
         self,
@@ -104,7 +105,7 @@ class ContestWatch:
         if found.refused:
             allowed = [wanted for wanted in looked_at if wanted not in found.refused]
         if len(shared) < len(looked_at):
-            self._news = news_versions(contest)
+            self._news = [news.versions(contest) for news in NEWS]
         if is_regular and len(self._checked) > len(looked_at) - len(shared):
             self._checked = {wanted: self._checked[wanted] for wanted in allowed if wanted in self._checked}
         due = self._due(allowed, urgent, snapshot, most_teams)
@@ -169,7 +170,8 @@ class ContestWatch:
         return shared + sorted(due_at, key=due_at.__getitem__)[:most_teams]
 
     def _version(self, wanted: Subscription, snapshot: Snapshot) -> Hashable:
-        return snapshot.audience(wanted.reader, wanted.part).fingerprint, self._news[""], self._news.get(wanted.reader.team)
+        news = tuple((versions[""], versions.get(wanted.reader.team)) for versions in self._news)
+        return snapshot.audience(wanted.reader, wanted.part).fingerprint, news
 
     def _add_pages(self, found: Poll, due: list[Subscription], teams: dict[Subscription, OwnFacts], snapshot: Snapshot) -> None:
         once: dict[Hashable, Any] = {}
@@ -190,7 +192,7 @@ class ContestWatch:
         """Return the seconds until a team's page is checked again."""
         shortest, longest = CHECK_SECONDS
         seconds = min(max(shortest, len(self._checked) / TEAMS_A_SECOND), longest)
-        if any(in_part.is_waiting for in_part in own.sent):
+        if any(in_part.is_waiting for in_part in own.rows.sent):
             return max(1, seconds / WAITING_SPEEDUP)
         if len(self._checked) >= MANY_TEAMS:
             seconds = longest
@@ -204,14 +206,12 @@ class ContestWatch:
         readers = {wanted.reader.team: wanted.reader.account for wanted in subscriptions}
         stored = read_stored(self._slug, readers.values())
         teams = {str(team.id): team for team in _teams(snapshot.contest.id, [UUID(team) for team in readers])}
-        news = News(snapshot.contest, teams, with_own=teams.keys() & self._news.keys())
+        news = [one.read(snapshot.contest, teams, versions) for one, versions in zip(NEWS, self._news, strict=True)]
         found = {}
         for wanted in subscriptions:
             _, team, account = wanted.reader
             if team in teams and teams[team].user_id == account:
-                seen = news.seen_by(team, snapshot.audience(wanted.reader))
-                version = self._news[""], self._news.get(team)
-                found[wanted] = OwnFacts(teams[team], stored.sent.get(account, []), seen, news.unread(team, seen), version)
+                found[wanted] = OwnFacts(teams[team], stored.own.get(account, Own()), news)
         return found
 
 

@@ -175,7 +175,7 @@
     const notice = document.getElementById("notice");
     if (!notice) return;
     for (const id of untold.keys()) if (!document.hidden && isInView(shownHere(id) ?? document.getElementById(id))) untold.delete(id);
-    const messages = [...document.querySelectorAll("#news [data-id],#commented [data-id]")];
+    const messages = [...document.querySelectorAll("[data-messages] [data-id]")];
     const message = messages.find((node) => !closed.has(node.dataset.id) && !isInView(node));
     const [id, words] = message ? [message.dataset.id, briefly(message)] : ([...untold].at(-1) ?? []);
     notice.hidden = !id;
@@ -187,8 +187,11 @@
     else link.href = document.getElementById(id) ? `#${id}` : `${notice.dataset.contest}/submissions/${id}`;
   }
   function addressOf(message) {
-    if (message.closest("#commented")) return message.querySelector("a").href;
-    return message.closest("[hidden]") ? `${document.getElementById("notice").dataset.contest}/clarifications` : "#news";
+    // A message leads where its link does. One without a link is read in its list, or on its list's own page.
+    const list = message.closest("[data-messages]");
+    const link = message.querySelector("a");
+    if (link) return link.href;
+    return message.closest("[hidden]") ? list.dataset.messages : `#${list.id}`;
   }
   document.addEventListener("scroll", remind, { passive: true });
   document.querySelector("#notice button")?.addEventListener("click", ({ target: button }) => {
@@ -233,9 +236,9 @@
   let title = document.title;
   const told = new Set([...document.querySelectorAll("#news [data-id]")].map((node) => node.dataset.id));
   function news() {
-    const part = document.getElementById("news");
-    if (!part) return;
-    const count = Number(part.dataset.unread);
+    if (!document.getElementById("standing")) return;
+    const unread = document.querySelectorAll("#news [data-id]");
+    const count = unread.length;
     remind();
     const all = count + fresh.length;
     document.title = `${all ? `(${all}) ` : ""}${fresh.at(-1) ?? title}`;
@@ -243,7 +246,7 @@
       badge.textContent = count;
       badge.hidden = !count;
     }
-    for (const node of part.querySelectorAll("[data-id]")) {
+    for (const node of unread) {
       if (told.has(node.dataset.id)) continue;
       told.add(node.dataset.id);
       const message = node.querySelector("p").textContent.replace(/\s+/g, " ").trim();

@@ -6,9 +6,11 @@ from typing import Any
 from django.core.management.base import BaseCommand, CommandError
 from django.db import DatabaseError, InterfaceError
 
+from config.shared.registry import Every
 from judging import queue
 from judging.errors import Refusal
 from judging.files import collect_unattached
+from judging.queue.periodic import run_periodic
 from judging.queue.reap import note_reap_command
 from judging.text import many
 
@@ -29,6 +31,7 @@ class Command(BaseCommand):
             swept = queue.sweep()
             note_reap_command()
             collected = collect_unattached(looking_back=COLLECTED_WITHIN)
+            run_periodic(Every.MINUTE)
         except (Refusal, DatabaseError, InterfaceError) as error:
             raise CommandError(f"The reaper could not run: {error}") from error
         removed = f"{many(collected, 'unused upload')} removed" if collected else ""

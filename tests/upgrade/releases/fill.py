@@ -15,6 +15,7 @@ import django
 django.setup()
 
 # ruff: noqa: E402 - the models need Django set up
+from contests.api.icpc.keys import create_key
 from django.conf import settings
 from django.contrib.auth.models import Group, User
 from django.core.management import call_command
@@ -23,7 +24,6 @@ from django.db import connection
 from contests import clarifications, publishing
 from contests.access import Window
 from contests.accounts import openid
-from contests.api.icpc.keys import create_key
 from contests.comments import changes as comments
 from contests.comments.threads import Place
 from contests.importing import participant_import

@@ -1,0 +1,15 @@
+"""The features of contests. Each is an app, and this list is all that the rest of Assize knows of them."""
+
+FEATURES = [
+    "contests.clarifications",
+    "contests.comments",
+    "contests.runs",
+    "contests.onsite",
+    "contests.similarity",
+    "contests.writing",
+    "contests.importing",
+    "contests.publishing",
+    "contests.contest_api",
+    "contests.shadow",
+]
+"""Panels at one place of a page stand in this order."""

@@ -1,0 +1,1 @@
+"""What the three apps share. It imports none of them."""

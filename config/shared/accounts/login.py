@@ -1,0 +1,112 @@
+"""Log in by name and password, with one policy for every page and API."""
+
+from collections.abc import Callable
+from typing import Any
+
+from django.conf import settings
+from django.contrib.auth.backends import ModelBackend
+from django.contrib.auth.hashers import make_password
+from django.contrib.auth.models import AnonymousUser, User
+from django.core.exceptions import ValidationError
+from django.http import HttpRequest, HttpResponse
+from django.utils.functional import SimpleLazyObject
+from django.utils.translation import gettext
+from django_otp import devices_for_user
+from django_otp.models import Device
+from django_otp.oath import TOTP
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from config.shared.accounts import demo_passwords
+from config.shared.accounts.guessing import Guesser, remember_browser
+from config.shared.accounts.passwords import is_generated
+from config.shared.contests import contests
+
+TOTP_DIGITS = 6
+
+
+class NameAndPassword(ModelBackend):
+    """Django's authentication by name and password, with a limit on guesses."""
+
+    def authenticate(
+        self, request: HttpRequest | None, username: str | None = None, password: str | None = None, otp_token: str = "", **_: Any
+    ) -> User | None:
+        """Return the account that this password opens, if any. Raises ValidationError, which forms show, after too many wrong ones."""
+        if username is None or password is None:
+            return None
+        if password in demo_passwords.PUBLISHED.values() and request is not None and not demo_passwords.is_local(request):
+            return None
+        request = request or HttpRequest()
+        account: Any = contests().account_named(username)
+        if not _is_right(request, username, account, password, otp_token):
+            return None
+        if not self.user_can_authenticate(account):
+            if contests().awaits_approval(account):
+                raise ValidationError(gettext("Your account waits for approval by the organisers. Log in later."), code="inactive")
+            return None
+        request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
+        return account
+
+
+class LoginPolicy:
+    """Middleware: an operator stays logged in for a shift, the account knows the browser from now on, and its address is noted."""
+
+    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
+        self._get_response = get_response
+
+    def __call__(self, request: HttpRequest) -> HttpResponse:
+        """Pass the request on. Apply the policy if any view logged a person in."""
+        user = request.user
+        request.user = SimpleLazyObject(lambda: unless_published(user, request))  # type: ignore[assignment]
+        response = self._get_response(request)
+        account = getattr(request, "opened", None)
+        if account is not None and request.session.modified and request.user == account:
+            if account.is_staff:
+                request.session.set_expiry(settings.OPERATOR_SESSION)
+            remember_browser(response, account)
+            contests().note_login(request, account)
+        return response
+
+
+def unless_published(user: User | AnonymousUser, request: HttpRequest) -> User | AnonymousUser:
+    """Return the session's account, or nobody if another machine shows a session that the demo's password opened."""
+    if user.is_authenticated and not demo_passwords.is_local(request) and demo_passwords.has_published_password(user):
+        return AnonymousUser()
+    return user
+
+
+def device_for(account: User, otp_token: str) -> Device | None:
+    """Return, locked, the device whose code this would be: the app's for six digits, else the recovery codes'.
+
+    Trying both would count a failure against each.
+    """
+    of_the_app = otp_token.isdecimal() and len(otp_token) == TOTP_DIGITS
+    return max(devices_for_user(account, for_verify=True), key=lambda device: isinstance(device, TOTPDevice) == of_the_app, default=None)
+
+
+def _is_right(request: HttpRequest, username: str, account: User | None, password: str, otp_token: str) -> bool:
+    """Return True if this is the account's password. Raises ValidationError after too many wrong ones.
+
+    Nobody's guesses stand in the way of a generated password, which cannot be guessed, or of an operator who shows the one-time
+    code of this moment.
+    """
+    if account is not None and is_generated(account.password) and account.check_password(password):
+        return True
+    guesser = Guesser.of(request, username, account)
+    if guesser.has_tried(password):
+        return False
+    if (refusal := guesser.refusal()) and not _is_shown_now(account, otp_token):
+        raise ValidationError(gettext(refusal))
+    if account is None or is_generated(account.password):
+        make_password(password)  # takes as long as checking one, so that time does not tell which accounts there are
+    elif account.check_password(password):
+        return True
+    guesser.note_wrong(password)
+    return False
+
+
+def _is_shown_now(account: User | None, otp_token: str) -> bool:
+    """Return True if the account's authenticator app shows this code now. It is neither used up nor counted as wrong."""
+    return otp_token.isdecimal() and any(
+        TOTP(device.bin_key, device.step, device.t0, device.digits, device.drift).verify(int(otp_token), device.tolerance)
+        for device in TOTPDevice.objects.filter(user=account, confirmed=True)
+    )

@@ -1,0 +1,83 @@
+"""What the operators' pages and the login ask about contests, and the answers of a site that has none."""
+
+from collections.abc import Callable
+from typing import Any, TypeVar
+from uuid import UUID
+
+from django.contrib.auth import get_user_model
+from django.http import HttpRequest
+from unfold.dataclasses import SearchResult
+
+from config.shared.hooks import Hook
+
+T = TypeVar("T")
+MenuGroup = dict[str, Any]
+"""A part of the side bar, in Unfold's terms."""
+
+
+class Contests:
+    """The answers without contests. The app `contests` adds a subclass to `ANSWERS`."""
+
+    def organization_of(self, user: Any) -> UUID | None:
+        """Return the only organization that this account may see; None if it may see all."""
+        return None
+
+    def home(self, request: HttpRequest) -> str | None:
+        """Return the address to which a login leads; None for the health of judging."""
+        return None
+
+    def first_page(self) -> str:
+        """Return the route at which the first administrator begins."""
+        return "admin:index"
+
+    def side_bar(self, request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
+        """Return the groups of the side bar above Advanced, with these two among them."""
+        return [judging, outside]
+
+    def find(self, request: HttpRequest, words: str) -> list[SearchResult]:
+        """Return the pages that fit a search."""
+        return []
+
+    def contest_of(self, row: Any) -> Any:
+        """Return the one contest that a row, or a list of rows, belongs to."""
+        return None
+
+    def worded(self, text: str, contest: Any) -> str:
+        """Return a text of our source in the words of this contest."""
+        return text
+
+    def is_class(self, contest: Any) -> bool:
+        return False
+
+    def changed_by(self, row: Any) -> list[UUID]:
+        """Return every contest that an act on a row, or on a list of rows, can change."""
+        return []
+
+    def named_in(self, request: HttpRequest) -> list[Any]:
+        """Return the contest or part that a posted form names as its row's place."""
+        return []
+
+    def post_as_one_change(self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
+        """Call a view as one change of these contests."""
+        return view()
+
+    def preview(self, request: HttpRequest, changed: list[UUID], change: Callable[[], object]) -> None:
+        """Let the request's form show what a change would do to these contests."""
+
+    def account_named(self, login: str) -> Any:
+        """Return the account that this login means, if there is one."""
+        return get_user_model()._default_manager.filter(username=login.replace("\x00", "")).first()
+
+    def awaits_approval(self, account: Any) -> bool:
+        return False
+
+    def note_login(self, request: HttpRequest, account: Any) -> None:
+        """Take note that somebody has logged in."""
+
+
+ANSWERS = Hook[Contests]()
+
+
+def contests() -> Contests:
+    """Return the answers of this site."""
+    return next(iter(ANSWERS), Contests())

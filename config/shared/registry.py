@@ -1,0 +1,89 @@
+"""What an app can add to the site as a whole. `contests/registry.py` has what it can add to contests."""
+
+from collections.abc import Callable, Mapping
+from dataclasses import dataclass
+from enum import Enum, auto
+from typing import Any, Protocol
+
+from django.http import HttpRequest
+from django.template import Context
+from prometheus_client.registry import Collector
+
+from config.shared.hooks import Hook
+
+
+@dataclass(frozen=True, slots=True)
+class Panel:
+    """A template that is included wherever a page says `{% panels "PLACE" %}`.
+
+    It sees that page's variables, and those that `facts` returns for them.
+    """
+
+    place: str
+    template: str
+    facts: Callable[[Context], Mapping[str, Any]] | None = None
+
+
+PANELS = Hook[Panel]()
+
+
+class Every(Enum):
+    """How often periodic work runs."""
+
+    SWEEP = auto()
+    """Every few seconds in a server, and with `reap`. It must be short, because the next sweep waits for it."""
+    MINUTE = auto()
+    """Every minute in a server, and with `reap`."""
+    DAY = auto()
+    """With `prune`."""
+
+
+@dataclass(frozen=True, slots=True)
+class Periodic:
+    """Work that must be safe to run in several processes at once. If it returns a sentence, `prune` prints that."""
+
+    every: Every
+    work: Callable[[], object]
+
+    def __str__(self) -> str:
+        return f"{self.work.__module__}.{self.work.__name__}"
+
+
+PERIODIC = Hook[Periodic]()
+"""The one table of periodic work. Servers and cron both follow it."""
+
+
+@dataclass(frozen=True, slots=True)
+class Uploader:
+    """Addresses with credentials of their own. The server must know the sender before it takes a long body.
+
+    `identify` returns a name for the sender and the most bytes that it may send; None without good credentials.
+    """
+
+    prefixes: tuple[str, ...]
+    identify: Callable[[HttpRequest], tuple[str, int] | None]
+
+
+UPLOADERS = Hook[Uploader]()
+
+
+class Companion(Protocol):
+    """Something that runs for as long as a server process does."""
+
+    def start(self) -> None:
+        """Begin, unless it runs already."""
+
+    def stop(self) -> None: ...
+
+
+COMPANIONS = Hook[Companion]()
+
+METRICS = Hook[Collector]()
+"""Further figures for /metrics."""
+
+HELD_ANSWER = "assize.subscriptions"
+"""The key of a list in a request's scope, if the server can keep an answer open. A view appends a subscription to it.
+
+The server makes one `subscription.holder(hub, call)` for each process, where `call` runs a function in a thread. Its method
+`serve(subscription, start, send, line=line)` then sends the answer, beginning with the ASGI message `start`.
+"""

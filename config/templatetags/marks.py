@@ -1,0 +1,64 @@
+"""The operators' pieces of HTML, for templates."""
+
+from typing import Any
+
+from django import template
+from django.conf import settings
+from django.contrib import admin
+from django.db.models import Model
+from django.utils.safestring import SafeString
+
+from config.shared.admin import html
+from config.shared.contests import contests
+from judging.files.file_responses import shown
+from judging.markup import pieces
+from judging.markup.json_preview import document
+from judging.rules.wording import reworded
+
+register = template.Library()
+
+for piece in (html.badge, pieces.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.link, html.pools):
+    register.simple_tag(piece)
+for tag in (html.minute, html.fingerprint, html.need, pieces.job_link, pieces.runner_link, pieces.lease_outcome, html.copyable):
+    register.simple_tag(tag)
+for change in (html.spoken, html.page_of, pieces.with_warnings, document, shown, reworded):
+    register.filter(change)
+
+
+@register.simple_tag
+def command() -> str:
+    """Return what this program is called here: `assize` or `manage.py`."""
+    return settings.COMMAND
+
+
+@register.simple_tag(takes_context=True)
+def ask(context: template.Context, text: str, address: str, style: str = "button", label: str = "") -> SafeString:
+    """Show a link that opens a dialog. A text written in the template gets the contest's words; a variable may hold a user's."""
+    if isinstance(text, SafeString):
+        text = SafeString(contests().worded(text, _contest_in(context)))
+    return html.ask(text, address, style, label)
+
+
+@register.inclusion_tag("operators/shared/acts.html", takes_context=True)
+def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str, Any]:
+    """Show the buttons that this account may press for a row: those named, or all of `actions_detail` and the history."""
+    page: Any = admin.site.get_model_admin(type(row))
+    contest = _contest_in(context)
+    buttons = [(act, contests().worded(act.description, contest)) for act in page.buttons(context.request, row, names)]
+    return {"row": row, "opts": page.opts, "acts": buttons, "with_history": not names}
+
+
+def _contest_in(context: template.Context) -> Any:
+    return context.get("contest") or getattr(context.get("viewer"), "contest", None)
+
+
+@register.inclusion_tag("operators/shared/headings.html")
+def headings(*titles: str) -> dict[str, Any]:
+    """Show the head of a table."""
+    return {"titles": titles}
+
+
+@register.simple_tag(takes_context=True)
+def search_hint(context: template.Context) -> str:
+    """Return what the side bar's search finds."""
+    return contests().worded("Team, problem or s1042", _contest_in(context))

@@ -1,0 +1,80 @@
+"""What the shared pages and the login learn about contests."""
+
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, TypeVar
+from uuid import UUID
+
+from django import forms
+from django.core.exceptions import ValidationError
+from django.http import HttpRequest
+from unfold.dataclasses import SearchResult
+
+from config.shared.contests import Contests, MenuGroup
+from contests.accounts import logins
+from contests.accounts.login_addresses import note_login
+from contests.accounts.registration import awaiting_approval
+from contests.admin import menu, search
+from contests.admin.shared import one_path, row_contest
+from contests.changes.path import find_effects
+from contests.models import Activity, Round
+from contests.models.options import is_class
+from contests.site.wording import worded
+from contests.visibility import organization_of
+
+T = TypeVar("T")
+
+
+class WithContests(Contests):
+    """The answers of a site with contests."""
+
+    def organization_of(self, user: Any) -> UUID | None:
+        return organization_of(user)
+
+    def home(self, request: HttpRequest) -> str | None:
+        return menu.home(request)
+
+    def first_page(self) -> str:
+        return "admin:index" if Activity.objects.exists() else "admin:contests_activity_add"
+
+    def side_bar(self, request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
+        return menu.side_bar(request, judging, outside)
+
+    def find(self, request: HttpRequest, words: str) -> list[SearchResult]:
+        return search.find(request, words)
+
+    def contest_of(self, row: Any) -> Activity | None:
+        return row_contest.contest_of(row)
+
+    def worded(self, text: str, contest: Any) -> str:
+        # A template's variable of that name can be anything.
+        return worded(text, contest if isinstance(contest, Activity) else None)
+
+    def is_class(self, contest: Any) -> bool:
+        return is_class(contest)
+
+    def changed_by(self, row: Any) -> list[UUID]:
+        return row_contest.contests_changed_by(row)
+
+    def named_in(self, request: HttpRequest) -> list[Any]:
+        rows: list[Any] = []
+        for name, model in (("activity", Activity), ("round", Round)):
+            with suppress(ValidationError):
+                rows += model._default_manager.filter(id=forms.UUIDField().clean(request.POST.get(name)))
+        return rows
+
+    def post_as_one_change(self, request: HttpRequest, changed: list[UUID], view: Callable[[], T]) -> T:
+        return one_path.post_as_one_change(request, changed, view)
+
+    def preview(self, request: HttpRequest, changed: list[UUID], change: Callable[[], object]) -> None:
+        effects = find_effects(changed, lambda: one_path.with_messages_held(request, change))
+        one_path.show_effects(request, effects)
+
+    def account_named(self, login: str) -> Any:
+        return logins.account_named(login)
+
+    def awaits_approval(self, account: Any) -> bool:
+        return awaiting_approval().filter(pk=account.pk).exists()
+
+    def note_login(self, request: HttpRequest, account: Any) -> None:
+        note_login(request, account)

@@ -1,1 +1,0 @@
-"""Pages about questions and announcements."""

@@ -1,0 +1,1 @@
+"""Clarifications: questions of teams, and the jury's answers and announcements."""

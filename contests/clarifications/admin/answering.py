@@ -1,0 +1,231 @@
+"""Clarifications: what teams ask, the jury's answers, and announcements."""
+
+from collections.abc import Iterable
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.core.validators import MaxLengthValidator
+from django.http import HttpRequest
+from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget, UnfoldBooleanWidget
+
+from config.shared.admin import html
+from config.shared.admin.actions import Dialog, Said, act, actor
+from config.shared.admin.base import Watched, column
+from config.shared.admin.filters import SeenSelectFilter
+from contests.access import started_now
+from contests.admin.menu import current_contest
+from contests.admin.shared.with_jury_page import WithJuryPage
+from contests.clarifications import questions as clarifications
+from contests.clarifications.site import topics_in
+from contests.models import Activity, Clarification, WindowLength
+from contests.models.letters import letters_of, present_letters
+from contests.scoreboard.board import assignments_of
+from contests.site.wording import worded
+from contests.visibility import JURY, may, not_over
+from judging.text import many, trimmed
+
+READY = [("", "None"), *((text, text) for text in clarifications.READY)]
+
+
+class TypedText(forms.CharField):
+    """A text for teams. Its first line keeps its indentation, and one that is too long is refused."""
+
+    def __init__(self, **options: Any) -> None:
+        widget = UnfoldAdminTextareaWidget({"rows": 3, "dir": "auto", "autofocus": True})
+        super().__init__(strip=False, validators=[MaxLengthValidator(clarifications.MOST_CHARACTERS)], widget=widget, **options)
+
+    def to_python(self, value: Any) -> str:
+        return trimmed(super().to_python(value) or "")
+
+
+def _typed(text: str) -> SafeString:
+    return format_html('<p class="az-words" dir="auto">{}</p>', text)
+
+
+def _before_start_field() -> forms.BooleanField:
+    return forms.BooleanField(
+        required=False,
+        label="Also show it to teams that have not started their windows",
+        help_text="Only if it gives away nothing about the problems.",
+        widget=UnfoldBooleanWidget,
+    )
+
+
+def _who_waits(count: int) -> str:
+    """Return the sentence about teams that read a text for all only later."""
+    if count == 1:
+        return "1 team has not started its window, and will read it only when it starts."
+    return f"{many(count, 'team')} have not started their windows, and will read it only when they start."
+
+
+class Answer(Dialog):
+    """A ready answer or one's own words, to the team that asked or to all."""
+
+    ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
+    text = TypedText(required=False, label="Or in your own words")
+    to_all = forms.BooleanField(required=False, label="Show question and answer to all teams", widget=UnfoldBooleanWidget)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self.waiting = clarifications.teams_yet_to_start(self.row.activity)
+        if self.waiting and self.row.about is None:
+            self.fields["before_start"] = _before_start_field()
+
+    def clean(self) -> dict[str, Any]:
+        """One of the two must say something."""
+        given = super().clean() or {}
+        given["said"] = given.get("text") or given.get("ready") or ""
+        if not given["said"].strip():
+            raise forms.ValidationError("Choose a ready answer or write one.")
+        return given
+
+    def effects(self) -> Iterable[object]:
+        """Yield the question, with who asks it about what, and who would read an answer to all only later."""
+        asker = self.row.team.called if self.row.team else "The jury"
+        about = f" about {self.row.about.slug}" if self.row.about else ""
+        yield format_html('<bdi class="az-team-name">{}</bdi>{}: {}', asker, about, _typed(self.row.question))
+        if self.waiting and self.row.about:
+            yield "If you answer to all, a team reads it only once it can see this problem."
+        elif self.waiting:
+            yield f"If you answer to all: {_who_waits(self.waiting)}"
+
+
+class ChangeCategory(Dialog):
+    """Another category or problem for a clarification."""
+
+    category = forms.ChoiceField(widget=UnfoldAdminSelectWidget)
+    letters = forms.CharField(widget=forms.HiddenInput, required=False)
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        problems = list(assignments_of(self.row.activity))
+        self.topics = topics_in(self.row.activity, problems)
+        self.initial["letters"] = letters_of(problems)
+        if self.is_bound:
+            chosen = self.data.get("category", "")
+            present = present_letters(self.data.get("letters", ""), problems).get(chosen, chosen)
+            if present is None:
+                self.fields["category"].error_messages["required"] = "That problem is no longer there."
+            self.data = self.data.copy()
+            self.data.update({"category": present or "", "letters": self.initial["letters"]})
+        reads_titles = may(self.request.user, JURY)
+        choices = [(value, topic.label if reads_titles else topic.short_label) for value, topic in self.topics.items()]
+        self.fields["category"].choices = choices  # type: ignore[attr-defined]
+        self.initial["category"] = self.row.about.slug if self.row.about else f".{self.row.category}"
+
+    def clean_category(self) -> clarifications.Topic:
+        return self.topics[self.cleaned_data["category"]]
+
+
+class Message(Dialog):
+    """A message that the jury sends without having been asked."""
+
+    text = TypedText(label="Message")
+
+
+class Announcement(Dialog):
+    """The text of an announcement to every team."""
+
+    contest = forms.ModelChoiceField(Activity.objects.none(), label="Contest", widget=UnfoldAdminSelectWidget)
+    text = TypedText(label="Announcement")
+
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        page: Any = admin.site.get_model_admin(Activity)
+        contests = page.get_queryset(self.request).order_by("-opens_at")
+        self.fields["contest"].queryset = contests  # type: ignore[attr-defined]
+        self.initial["contest"] = current_contest(self.request)
+        # Any of them can be chosen in the dialog.
+        begun = contests.filter(started_now(), id__in=WindowLength.objects.values("activity"))
+        with_windows = begun.filter(id__in=not_over(begun))
+        counts = {contest: clarifications.teams_yet_to_start(contest) for contest in with_windows}
+        self.waiting = {contest: count for contest, count in counts.items() if count}
+        if self.waiting:
+            self.fields["before_start"] = _before_start_field()
+
+    @cached_property
+    def own_contest(self) -> Activity | None:
+        """Return the contest on whose page the dialog opened."""
+        return current_contest(self.request)
+
+    def effects(self) -> Iterable[object]:
+        """Yield who reads it when."""
+        if not self.waiting:
+            yield worded("Every team of the contest sees this at once.", self.own_contest)
+            return
+        yield worded("Teams see this at once, except those that have yet to start a personal window.", self.own_contest)
+        for contest, count in self.waiting.items():
+            yield f"{contest.title}: {_who_waits(count)}"
+
+
+@admin.register(Clarification)
+class ClarificationPages(WithJuryPage, Watched):
+    """Questions, those without an answer first."""
+
+    organization_path = "activity__organization"
+    list_display: Any = ["says", "sender", "subject_of", "asked", "answered"]
+    list_filter: Any = [("activity", SeenSelectFilter)]
+    list_filter_submit = True
+    list_select_related = ["activity", "about", "team"]
+    ordering = ["answered_at", "-asked_at"]
+    actions_list: Any = ["announce"]
+    actions_detail: Any = ["answer", "change_category"]
+    actions_row: Any = ["answer"]
+    when_empty = "Nobody has asked anything yet."
+
+    def jury_page(self, row: Clarification) -> str:
+        return reverse("jury_clarifications", args=[row.activity.slug], query={"all": 1}, fragment=f"question-{row.id}")
+
+    @act(
+        "Answer",
+        permission="contests.answer_clarification",
+        text="The team sees the answer at once. It cannot be changed afterwards.",
+        submit="Answer",
+        form=Answer,
+        icon="reply",
+        fits=lambda row: row.answered_at is None,
+        then="changelist",
+    )
+    def answer(self, request: HttpRequest, row: Clarification, said: Said) -> str:
+        clarifications.answer(row.id, said["said"], by=actor(request), to_all=said["to_all"], before_start=said.get("before_start", False))
+        return "Answered."
+
+    @act(
+        "Change category",
+        permission="contests.answer_clarification",
+        text="Teams see the change. An answer to all about a problem is hidden from teams that cannot see the problem yet.",
+        submit="Change category",
+        form=ChangeCategory,
+        icon="label",
+        then="changelist",
+    )
+    def change_category(self, request: HttpRequest, row: Clarification, said: Said) -> str:
+        clarifications.change_topic(row.id, said["category"])
+        # This sentence stays in the question's history, which helpers read too.
+        return f"The category is now {said['category'].short_label}."
+
+    @act(
+        "Announce",
+        permission="contests.answer_clarification",
+        text="A message to the teams of a contest. It cannot be changed afterwards.",
+        submit="Announce",
+        form=Announcement,
+        icon="campaign",
+        then="changelist",
+    )
+    def announce(self, request: HttpRequest, row: None, said: Said) -> str:
+        before_start = said.get("before_start", False)
+        clarifications.announce(said["contest"], said["text"], by=actor(request), before_start=before_start)
+        waiting = 0 if before_start else clarifications.teams_yet_to_start(said["contest"])
+        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all teams.", said["contest"])
+
+    says = column("Question", str)
+    sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")
+    subject_of = column("About", lambda row: f"{row.activity.title}{f', {row.about.slug}' if row.about else ''}")
+    asked = column("Asked", lambda row: html.moment(row.asked_at))
+    answered = column("Answer", lambda row: _typed(row.answer) if row.answered_at else html.badge("open", "warn"))

@@ -1,0 +1,66 @@
+"""Tell the jury of the questions that wait for an answer."""
+
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Any
+
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from django.template import Context
+from django.urls import reverse
+
+from config.shared.admin.side_bar import Mark
+from contests.admin.shared.taken import takers
+from contests.admin.submissions.verdicts import length
+from contests.matters import DONE, TO_DO, Check, Matter
+from contests.models import Activity, Clarification
+from contests.site.viewer import Viewer
+from judging.text import many
+
+MOST_QUESTIONS = 5
+ANSWER = "contests.answer_clarification"
+
+
+def matter_of(question: Clarification) -> str:
+    """Return the name under which a question is taken."""
+    return f"question {question.id}"
+
+
+def _open_in(contest: Activity) -> QuerySet[Clarification]:
+    return Clarification.objects.filter(activity=contest, answered_at=None).order_by("asked_at")
+
+
+def mark(_request: HttpRequest, contest: Activity, _now: datetime) -> Mark:
+    return Mark(str(_open_in(contest).count() or ""), "warn")
+
+
+def panel_facts(page: Context) -> dict[str, Any]:
+    """Return the oldest questions, each with the member of the jury who has taken it."""
+    viewer: Viewer = page["viewer"]
+    questions = _open_in(viewer.contest)
+    oldest = list(questions.select_related("team", "about")[:MOST_QUESTIONS])
+    taken = takers(viewer.contest, now=viewer.now) if oldest else {}
+    return {
+        "open_questions": questions.count() if oldest else 0,
+        "questions": [(one, matter_of(one), taken.get(matter_of(one))) for one in oldest],
+    }
+
+
+def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+    open_ = _open_in(contest)
+    oldest = open_.first()
+    if oldest is not None:
+        count = open_.count()
+        bold = "1 clarification waits for an answer," if count == 1 else f"{count} clarifications wait for an answer,"
+        address = reverse("admin:contests_clarification_answer", args=[oldest.id])
+        waits = f"the oldest for {length(now - oldest.asked_at)}."
+        yield Matter("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", permission=ANSWER)
+
+
+def final_checks(viewer: Viewer) -> Iterator[Check]:
+    questions = _open_in(viewer.contest)
+    if not questions:
+        yield Check(DONE, "No clarification is open", order=30)
+        return
+    address = reverse("admin:contests_clarification_answer", args=[questions[0].id])
+    yield Check(TO_DO, f"{many(len(questions), 'clarification')} without an answer", "Answer", address, "dialog", ANSWER, order=30)

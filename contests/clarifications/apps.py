@@ -1,0 +1,9 @@
+"""Django's registration of the feature."""
+
+from config.shared.apps import FeatureConfig
+
+
+class ClarificationsConfig(FeatureConfig):
+    """Teams ask, and the jury answers and announces."""
+
+    name = "contests.clarifications"

@@ -1,0 +1,10 @@
+"""Django's registration of the feature."""
+
+from config.shared.apps import FeatureConfig
+
+
+class ContestApiConfig(FeatureConfig):
+    """The ICPC's Contest API, and the contest package that is made of its documents."""
+
+    name = "contests.contest_api"
+    needs = ("contests.clarifications", "contests.importing", "contests.publishing")

@@ -1,0 +1,91 @@
+"""What all views of the Contest API share: the login, the contest, and the standard's form of errors."""
+
+from functools import cached_property
+from http import HTTPStatus
+from typing import Any, TypeVar
+
+import msgspec
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from rest_framework.permissions import SAFE_METHODS
+from rest_framework.request import Request
+
+from contests.api.authentication import refuse_other_sites
+from contests.contest_api.authentication import login_of
+from contests.contest_api.formats import Document
+from contests.contest_api.readers import Reader, reader_of
+from contests.contest_api.versions import CURRENT, Version
+from contests.contest_api.view import View, current_view
+from judging.api.base import ApiView, body_of, document
+from judging.api.errors import refusal_of
+from judging.errors import MalformedRequest, NotAllowed, ServerMaintenance
+from judging.models import Maintenance
+from judging.text import storable
+
+T = TypeVar("T")
+PREFIXES = ("/api/ccs/", "/api/contests")
+MAX_BODY_BYTES = 64 * 1024
+
+
+class ContestApiView(ApiView):
+    """Sessions open nothing here. The standard has its own schemas, so the views are not in ours."""
+
+    schema = None
+
+    def dispatch(self, request: HttpRequest, *args: Any, version: Version = CURRENT, **kwargs: Any) -> Any:
+        self.version = version
+        return super().dispatch(request, *args, **kwargs)
+
+    def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
+        super().initial(request, *args, **kwargs)
+        # A browser repeats basic credentials by itself, as it does cookies.
+        refuse_other_sites(request._request)
+        self.login = login_of(request._request)
+        if self.version.is_read_only and request.method not in SAFE_METHODS:
+            raise NotAllowed(f"Version {self.version.name} is for reading only. Write to the address without a version.")
+
+    def maintenance(self, request: Request) -> tuple[str, str]:
+        """While the installation drains, tools still read the last verdicts, but write nothing."""
+        level, reason = super().maintenance(request)
+        if level == Maintenance.DRAINING and request.method in ("POST", "PATCH"):
+            raise ServerMaintenance(reason)
+        return level, reason
+
+    @property
+    def default_response_headers(self) -> dict[str, str]:
+        return {**super().default_response_headers, "Cache-Control": "no-store", "Access-Control-Allow-Origin": "*"}
+
+    @cached_property
+    def reader(self) -> Reader:
+        return reader_of(self.login, self.kwargs["slug"])
+
+    @cached_property
+    def view(self) -> View:
+        return current_view(self.reader.contest, self.reader.audience)
+
+    def answer(self, kind: str, data: Document) -> HttpResponse:
+        """Return a document in the version that the address asks for."""
+        return document(self.version.translated(kind, data))
+
+    def created(self, kind: str, data: Document) -> HttpResponse:
+        response = document(data, status=HTTPStatus.CREATED)
+        response["Location"] = self.request.build_absolute_uri(f"{reverse('ccs_contest', args=[self.kwargs['slug']])}/{kind}/{data['id']}")
+        return response
+
+    def handle_exception(self, exc: Exception) -> Any:
+        refusal = refusal_of(exc, path=self.request.path)
+        status = HTTPStatus.BAD_REQUEST if refusal.status == HTTPStatus.UNPROCESSABLE_ENTITY else refusal.status
+        response = document({"code": int(status), "message": storable(refusal.detail)}, status=status)
+        if status == HTTPStatus.UNAUTHORIZED:
+            response["WWW-Authenticate"] = 'Basic realm="Contest API", charset="UTF-8"'
+        if refusal.retry_after is not None:
+            response["Retry-After"] = str(refusal.retry_after)
+        return response
+
+
+def read_json(request: Request, kind: type[T], *, most_bytes: int = MAX_BODY_BYTES) -> T:
+    """Return the body as this type. Raises MalformedRequest, PayloadTooLarge."""
+    try:
+        return msgspec.json.decode(body_of(request, most_bytes=most_bytes).decode("utf-8-sig"), type=kind)
+    except (msgspec.DecodeError, UnicodeError, RecursionError) as error:
+        raise MalformedRequest(f"The body cannot be used: {str(error)[:300]}") from error

@@ -1,0 +1,79 @@
+"""What the core of contests adds to the registries."""
+
+from django.contrib.auth.models import Group as Role
+from django.contrib.auth.models import User
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from config.shared.admin.side_bar import MENU, Group, MenuEntry
+from config.shared.contests import ANSWERS
+from config.shared.registry import COMPANIONS, METRICS, PANELS, PERIODIC, Every, Panel, Periodic
+from contests import audited
+from contests.accounts.login_addresses import delete_old_logins
+from contests.admin.answers import WithContests
+from contests.admin.overview.waits import alarms_of_contests
+from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
+from contests.models.options import is_class
+from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
+from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
+from contests.submissions import retention
+from contests.submissions.erase import finish_erasing
+from contests.submissions.export_files import remove_old_exports
+from contests.tasks import supervisor
+from contests.tasks.metrics import TaskCollector
+from contests.visibility import JURY
+from judging.admin.dashboard import ALARMS
+from judging.ledger import covered
+from judging.models import Problem, ProblemVersion, Submission, Verification
+from judging.text import many
+
+covered.TABLES += audited.TABLES
+ANSWERS.add(WithContests())
+COMPANIONS.add(supervisor)
+METRICS.add(TaskCollector())
+ALARMS.add(alarms_of_contests)
+
+PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html"))
+PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))
+
+PERSONAL.add(lambda team: Submission.objects.filter(author=team))
+PERSONAL.add(lambda team: PersonalTime.objects.filter(team=team))
+
+CONTEST_MENU.add(ContestPage(10, "Overview", "dashboard", "jury_overview", JURY))
+CONTEST_MENU.add(ContestPage(20, "Progress", "grid_on", "jury_progress", JURY, is_shown=is_class))
+CONTEST_MENU.add(ContestPage(30, "Submissions", "upload_file", "jury_submissions", JURY))
+CONTEST_MENU.add(ContestPage(50, "Scoreboard", "leaderboard", "jury_scoreboard", JURY, is_shown=lambda contest: not is_class(contest)))
+CONTEST_MENU.add(ContestPage(70, "Rejudgings", "replay", "jury_rejudgings", "judging.view_rejudging"))
+CONTEST_MENU.add(ContestPage(100, "Problems", "menu_book", "jury_problems", "contests.view_assignment"))
+CONTEST_MENU.add(ContestPage(110, "Teams", "groups", "jury_teams", "contests.view_participant"))
+CONTEST_MENU.add(ContestPage(120, "Settings", "settings", "jury_settings", "contests.view_activity"))
+
+MENU.add(MenuEntry(Group.OUTSIDE, 10, "All contests", "list", Activity))
+MENU.add(MenuEntry(Group.OUTSIDE, 20, "Problem library", "library_books", Problem))
+MENU.add(MenuEntry(Group.OUTSIDE, 30, "Users", "person", User))
+MENU.add(MenuEntry(Group.ADVANCED, 20, "All submissions", "upload_file", Submission))
+MENU.add(MenuEntry(Group.ADVANCED, 40, "Problems of contests", "menu_book", Assignment))
+MENU.add(MenuEntry(Group.ADVANCED, 50, "Problem versions", "history", ProblemVersion))
+MENU.add(MenuEntry(Group.ADVANCED, 60, "Problem checks", "fact_check", Verification))
+MENU.add(MenuEntry(Group.ADVANCED, 80, "Roles", "badge", Role))
+MENU.add(MenuEntry(Group.ADVANCED, 90, "Organizers", "apartment", Organization))
+MENU.add(MenuEntry(Group.ADVANCED, 100, "Limited operators", "corporate_fare", Operator))
+MENU.add(MenuEntry(Group.ADVANCED, 110, "Login codes", "phonelink_lock", TOTPDevice))
+
+
+def _finish_erasing() -> str:
+    erased = finish_erasing()
+    return f"The files of {many(erased, 'submission')} of erased teams were deleted" if erased else ""
+
+
+def _restore_pruned() -> str:
+    restored = retention.restore_pruned()
+    return f"{restored} pruned jobs restored from the audit log" if restored else ""
+
+
+PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins))
+PERIODIC.add(Periodic(Every.MINUTE, prepare_statements))
+PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports))
+PERIODIC.add(Periodic(Every.DAY, _finish_erasing))
+PERIODIC.add(Periodic(Every.DAY, remove_unused_statements))
+PERIODIC.add(Periodic(Every.DAY, remove_old_exports))
+PERIODIC.add(Periodic(Every.DAY, _restore_pruned))

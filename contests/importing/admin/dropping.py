@@ -1,0 +1,164 @@
+"""Take dropped files in, and let a director confirm, cancel or hide each drop."""
+
+from uuid import UUID
+
+from django.contrib import messages
+from django.contrib.auth.models import User
+from django.core.exceptions import PermissionDenied
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect, JsonResponse
+from django.shortcuts import get_object_or_404
+from django.urls import reverse
+from django.views.decorators.http import require_POST
+
+from config.shared.pages.not_done import NOT_DONE
+from contests.admin.problems import list_view
+from contests.admin.problems.list_view import ADD, back_to_list, require
+from contests.admin.shared.page import Answer, contest_page, note
+from contests.errors import PackageRefused
+from contests.importing.drops import states
+from contests.importing.drops.receiving import Upload, receive_files
+from contests.importing.drops.running import confirm_and_import, import_now
+from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.site.viewer import Viewer
+from judging.errors import Refusal
+from judging.text import storable
+
+VIEW = "contests.view_assignment"
+
+
+@require_POST
+@contest_page(VIEW)
+def add(request: HttpRequest, viewer: Viewer) -> Answer:
+    """Store the dropped files. The page is answered at once; a program that does not ask for that waits for the import."""
+    require(request, ADD)
+    is_script = "X-Requested-With" in request.headers
+    parts = {str(part.id): part for part in viewer.contest.rounds.all()}
+    only_part = next(iter(parts)) if len(parts) == 1 else ""
+    wanted = request.POST.get("part") or only_part
+    if wanted in parts or not (wanted or parts):
+        part_id = UUID(wanted) if wanted else None
+        in_background = is_script or "background" in request.POST
+        drops = _receive(request, viewer, part_id, in_background=in_background)
+        if not in_background and not DropCandidate.objects.filter(drop__in=drops).exclude(assignment=None).exists():
+            # The list says why nothing was imported.
+            refused = list_view.page(request, viewer.contest.slug)
+            refused.status_code = NOT_DONE
+            return refused
+    else:
+        messages.error(request, "Nothing was added. Choose the part that gets the problems, and drop the files again.")
+    back = back_to_list(request, viewer)
+    # The page's script would follow a redirect, and use up the messages unseen.
+    return HttpResponse(status=204, headers={"Location": back["Location"]}) if is_script else back
+
+
+def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_background: bool) -> list[Drop]:
+    assert isinstance(request.user, User)
+    uploads = [Upload(file.name or "package.zip", file.file) for file in request.FILES.getlist("package") if file.file]
+    like = Drop(contest=viewer.contest, user=request.user, purpose=DropPurpose.PROBLEMS, part_id=part_id)
+    drops = receive_files(uploads, like=like, in_background=in_background)
+    if not in_background:
+        for drop in drops:
+            import_now(drop)
+    return drops
+
+
+@require_POST
+@contest_page(VIEW)
+def confirm(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
+    """Import the ticked guesses, and leave the others out."""
+    assert isinstance(request.user, User)
+    row = _own_drop(request, viewer, drop)
+    # A key is a path, and a form would change the line breaks in it.
+    ticked = set(request.POST.getlist("candidate"))
+    keys = {str(candidate.position): candidate.key for candidate in row.candidates.all()}
+    asked = states.mark_of_questions(row.candidates.filter(state=CandidateState.UNCONFIRMED))
+    try:
+        if row.state == DropState.ASKING and request.POST.get("seen", asked) != asked:
+            raise PackageRefused("Nothing was imported: the question has changed since you saw it. Read it again.")
+        confirm_and_import(row, [keys.get(position, "") for position in ticked], by=request.user)
+    except Refusal as refusal:
+        messages.error(request, refusal.detail)
+    else:
+        note(request, viewer.contest, f"Reading of {row.name} confirmed")
+    return _back(request, viewer, row.replaces_id)
+
+
+@require_POST
+@contest_page(VIEW)
+def cancel(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
+    """Stop a drop. The problems that it has added stay."""
+    row = _own_drop(request, viewer, drop)
+    try:
+        states.cancel(row)
+    except Refusal as refusal:
+        messages.error(request, refusal.detail)
+    else:
+        note(request, viewer.contest, f"Import of {row.name} cancelled")
+    return _back(request, viewer, row.replaces_id)
+
+
+@require_POST
+@contest_page(VIEW)
+def hide(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
+    """Take the report of a drop that has ended off the list."""
+    row = _own_drop(request, viewer, drop)
+    Drop.objects.filter(id=row.id, ended_at__isnull=False).update(is_hidden=True)
+    return _back(request, viewer, row.replaces_id)
+
+
+@require_POST
+@contest_page(VIEW)
+def leave_out(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Forget a file that could not be used."""
+    require(request, ADD)
+    states.dismiss_refusals(viewer.contest.id, [storable(request.POST.get("file", ""))])
+    return back_to_list(request, viewer)
+
+
+@contest_page(VIEW)
+def listed(request: HttpRequest, viewer: Viewer) -> HttpResponse:
+    """Tell a program how far the contest's drops are, oldest first."""
+    drops = viewer.contest.drops.prefetch_related("candidates__assignment")
+    return JsonResponse({"drops": [_document(drop) for drop in drops]})
+
+
+def _document(drop: Drop) -> dict[str, object]:
+    return {
+        "id": drop.id,
+        "name": drop.name,
+        "state": drop.state,
+        "done": drop.done,
+        "total": drop.total,
+        "skipped": drop.skipped,
+        "candidates": [_candidate_document(candidate) for candidate in drop.candidates.all()],
+    }
+
+
+def _candidate_document(candidate: DropCandidate) -> dict[str, object]:
+    return {
+        "candidate": candidate.position,
+        "path": candidate.key,
+        "name": candidate.name,
+        "state": candidate.state,
+        "letter": candidate.assignment.slug if candidate.assignment else None,
+        "reason": candidate.reason,
+        "doubt": candidate.doubt,
+        "ticked": candidate.is_ticked,
+        "passedOver": candidate.passed_over,
+    }
+
+
+def _own_drop(request: HttpRequest, viewer: Viewer, drop: UUID) -> Drop:
+    """Return a drop of this contest that the account may decide on. Raises Http404, PermissionDenied."""
+    row = get_object_or_404(viewer.contest.drops, id=drop)
+    if not request.user.has_perm(row.permission):
+        raise PermissionDenied
+    return row
+
+
+def _back(request: HttpRequest, viewer: Viewer, replaced: UUID | None) -> HttpResponse:
+    """Return to the page that asked, which may be that of the replaced problem."""
+    problem = Assignment.objects.filter(id=replaced).first() if replaced else None
+    if problem and request.POST.get("back") == "problem":
+        return HttpResponseRedirect(reverse("jury_problem", args=[viewer.contest.slug, problem.slug]))
+    return back_to_list(request, viewer)

@@ -1,0 +1,205 @@
+"""The dialog that takes a table of teams in: first every line and every fault, then all or none."""
+
+import hashlib
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.http import HttpRequest
+from django.template.loader import render_to_string
+from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget
+
+from config.shared.admin.actions import Done, Reason
+from config.shared.database import database_now
+from contests.access import has_started
+from contests.admin.teams.team_sheet import listed_logins, sheet, teams_of
+from contests.errors import PackageRefused
+from contests.importing import participant_import
+from contests.importing.formats.code_pages import CODE_PAGES
+from contests.importing.participant_import import FOUND_LATE, found_late
+from contests.importing.teams.columns import NAMING, TITLES
+from contests.importing.teams.files import read_files
+from contests.importing.teams.lines import Line, lines_of
+from contests.importing.teams.table import Row, Table, parse
+from contests.models import Activity, Participant
+from judging.text import many
+
+MAX_FILES_MB = 8
+MAX_TABLE_MB = 1
+SEEN = "seen"
+MOST_SHOWN = 300
+
+
+class Roster(Reason):
+    """A table, pasted or from files; then what it would do. Sent again as it was shown, it is saved."""
+
+    table = forms.CharField(
+        label="Table",
+        required=False,
+        strip=False,
+        widget=UnfoldAdminTextareaWidget(
+            {
+                "rows": 6,
+                "class": "az-json",
+                "spellcheck": "false",
+                "placeholder": "Number, Team, Affiliation, Login\n17, Null Pointers, Oslo University, oslo-1",
+            }
+        ),
+    )
+    file = forms.FileField(
+        label="Or a file",
+        required=False,
+        widget=UnfoldAdminFileFieldWidget,
+        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of teams, accounts, groups and organizations together.",
+    )
+    sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
+    seen = forms.CharField(required=False, widget=forms.HiddenInput)
+    read_as = forms.CharField(required=False, widget=forms.HiddenInput)
+    data: Any
+    files: Any
+    field_order = ("table", "file", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.lines: list[Line] = []
+        self.notes: list[str] = []
+        self.data = self.data.copy()
+        self.fields["file"].widget.attrs["multiple"] = True
+        # Only teams that compete already could dispute that others join.
+        if not has_started(self.row, at=database_now()) or not Participant.objects.filter(activity=self.row).exists():
+            del self.fields["reason"]
+
+    @property
+    def submit(self) -> str:
+        """Return what the button says: it saves only what was shown."""
+        return f"Save {many(len(self.lines), 'team')}" if self.data.get("sure") and self.lines else ""
+
+    def is_preview(self) -> bool:
+        """Return True for a table without faults that was sent to be shown."""
+        return not self.request.POST.get("sure") and self.lacks_only("sure")
+
+    def effects(self) -> Iterable[object]:
+        if self.submit:
+            yield "Nothing is saved yet. Look at the lines, then save them."
+        yield from self.notes
+        if joining := sum(line.joins for line in self.lines):
+            yield f"{many(joining, 'team')} will use an account that exists already. Look at the lines marked below."
+        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins)):
+            yield render_to_string("importing/teams_preview.html", {"lines": ordered[:MOST_SHOWN]})
+        if len(ordered) > MOST_SHOWN:
+            yield f"… and {len(ordered) - MOST_SHOWN} more lines."
+
+    def clean(self) -> dict[str, Any]:
+        """The lines. Refuses while one has a fault, and until they were seen."""
+        said: dict[str, Any] = super().clean() or {}
+        try:
+            self.lines = lines_of(self._with_choices(parse(self._text(said))))
+        except PackageRefused as refusal:
+            self.data["sure"] = ""
+            raise forms.ValidationError(refusal.detail) from refusal
+        participant_import.check(self.row.id, self.lines, only=admin.site.organization(self.request))  # type: ignore[attr-defined]
+        faulty = sum(bool(line.faults) for line in self.lines)
+        if not self.lines:
+            self.add_error("table", "There is no line in it.")
+        elif faulty:
+            self.add_error("table", f"{faulty} of {len(self.lines)} lines cannot be taken in. Nothing was kept.")
+        elif not said.get("sure") or self._was_another(said):
+            self.add_error("sure", "These lines were not shown yet.")
+        self.data[SEEN] = participant_import.mark_of(self.lines)
+        self.data["sure"] = "" if faulty or not self.lines else "on"
+        return said | {"lines": self.lines}
+
+    def _was_another(self, said: dict[str, Any]) -> bool:
+        """Return whether the lines that were shown were others. A program that posts no mark was shown none."""
+        return SEEN in self.data and said.get(SEEN) != participant_import.mark_of(self.lines)
+
+    def _text(self, said: dict[str, Any]) -> str:
+        """Return what was written, or the files, as a table. It is put into the form to be seen and sent again."""
+        files = self.files.getlist("file")
+        if sum(file.size for file in files) > MAX_FILES_MB << 20:
+            raise PackageRefused(f"At most {MAX_FILES_MB} MB of files at once.")
+        found = read_files([(file.name, file.read()) for file in files] or [("The text", said.get("table", "").encode())])
+        if len(found.text.encode()) > MAX_TABLE_MB << 20:
+            raise PackageRefused(f"At most {MAX_TABLE_MB} MB of text at once: divide the list.")
+        if files:
+            self.data["read_as"] = self.data["encoding"] = found.code_page
+        self.notes += found.notes
+        self.data["table"] = text = self._in_chosen_encoding(found.text)
+        return text
+
+    def _in_chosen_encoding(self, text: str) -> str:
+        before = self.data.get("read_as")
+        if before not in CODE_PAGES:
+            return text
+        chosen = self._ask("encoding", "Encoding of the file", CODE_PAGES, before)
+        try:
+            text = text if chosen == before else text.encode(before).decode(chosen)
+        except UnicodeError as error:
+            raise PackageRefused(f"The table is not in {CODE_PAGES[chosen]}. Choose another encoding, or save it as UTF-8.") from error
+        self.data["read_as"] = chosen
+        return text
+
+    def _with_choices(self, table: Table) -> Table:
+        """Ask which column is which, unless the headings say it."""
+        known = dict(enumerate(table.columns))
+        is_clear = table.has_headings and all(map(known.get, table.used)) and NAMING & set(table.columns)
+        if table.used and not is_clear:
+            self._ask_about(table)
+        self.notes += [f"Line {row.number} is above the headings and left out: {row.filled[0][:100]}" for row in table.titles]
+        return table
+
+    def _ask_about(self, table: Table) -> None:
+        """Add the questions about the first line and the columns, and apply their answers so far. Raises PackageRefused."""
+        # A program that saves at once means the documented order: login, name, password.
+        saves_at_once = self.data.get("sure") and SEEN not in self.data
+        doubtful = None if saves_at_once else table.doubtful_row()
+        first = doubtful or table.rows[0]
+        # Answers about one table must not be applied to the next.
+        mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
+
+        label = "The first line" if first is table.rows[0] else f"Line {first.number}"
+        kinds = {"headings": "Headings", "team": "A team"}
+        if doubtful:
+            answer = self._ask(f"first_{mark}", label, {"": "Choose…", **kinds}, "")
+        else:
+            answer = self._ask(f"first_{mark}", label, kinds, "headings" if table.has_headings else "team")
+        if table.columns != ["name"] or len(table.used) > 1:
+            self._ask_columns(table, first, mark, guessed=[] if doubtful else table.columns, has_headings=answer == "headings")
+
+        if not answer:
+            raise PackageRefused(f"Line {first.number} may be headings: {', '.join(first.filled)[:100]}. Choose below what it is.")
+        table.has_headings = False
+        if answer == "headings":
+            table.take_as_headings(first)
+
+    def _ask_columns(self, table: Table, first: Row, mark: str, *, guessed: list[str], has_headings: bool) -> None:
+        cells, guesses, used = dict(enumerate(first.cells)), dict(enumerate(guessed)), table.used
+        choices = {"": "Choose…", **TITLES, "-": "Leave it out"}
+        table.columns = [""] * (used[-1] + 1)
+        left_out = []
+        for place in used:
+            label = f"Column {place + 1}: {cells.get(place, '')[:40]}".removesuffix(": ")
+            has_heading = has_headings and cells.get(place)
+            default = guesses.get(place) or ("-" if has_heading else "")
+            chosen = table.columns[place] = self._ask(f"column_{place}_{mark}", label, choices, default)
+            if chosen == "-" or (has_heading and not chosen):
+                left_out.append(label)
+        self.notes.append("Check below which column is which." + (f" Left out: {'; '.join(left_out)}." if left_out else ""))
+
+    def _ask(self, name: str, label: str, choices: dict[str, str], default: str) -> str:
+        """Add a question to the dialog, and return its answer so far."""
+        self.fields[name] = forms.ChoiceField(label=label, choices=list(choices.items()), required=False, widget=UnfoldAdminSelectWidget)
+        self.order_fields([one for one in self.fields if one not in self.base_fields])
+        if self.data.get(name) not in choices:
+            self.data[name] = default
+        return str(self.data[name])
+
+
+def after_import(request: HttpRequest, contest: Activity, words: str, *, lines: list[Line], generated: Mapping[str, str]) -> Done:
+    """Return what an import of teams did, with the sheet of its generated passwords if there are any."""
+    if strangers := found_late(lines):
+        words += f" {listed_logins(strangers)}: {FOUND_LATE}. If it is not your team's, delete the team and add it with another login."
+    if not generated:
+        return words
+    return sheet(request, contest, words, {team: generated[team.user.username] for team in teams_of(contest, logins=generated)})

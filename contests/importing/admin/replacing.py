@@ -1,0 +1,59 @@
+"""Replace the package of one problem by an uploaded ZIP, which is read like any drop."""
+
+from collections.abc import Iterable
+
+from django import forms
+from django.contrib.auth.models import User
+from django.core.files.uploadedfile import UploadedFile
+from django.http import HttpRequest
+from unfold.widgets import (
+    UnfoldAdminFileFieldWidget,
+)
+
+from config.shared.admin.actions import Reason
+from contests.errors import PackageRefused
+from contests.importing.admin.drop_reports import replacement_result
+from contests.importing.drops import receiving
+from contests.importing.drops.running import import_now
+from contests.models import Assignment, CandidateState, Drop, DropPurpose, DropState
+from contests.problems.sharing import contests_with
+
+
+class Replacing(Reason):
+    """Another package for a problem. The page sends `background`; without it, the request waits until the package is read."""
+
+    package = forms.FileField(label="ZIP file", widget=UnfoldAdminFileFieldWidget)
+    background = forms.BooleanField(required=False, initial=True, widget=forms.HiddenInput)
+    field_order = ("package", "reason")
+
+    def effects(self) -> Iterable[object]:
+        """Yield the other contests that have this problem."""
+        for other in contests_with(self.row.problem_id):
+            if other.id != self.row.round.activity_id:
+                yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
+
+
+def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFile, *, in_background: bool) -> str:
+    """Return a sentence on what was done, or on what happens next. Raises PackageRefused with a fault that is known by then."""
+    assert isinstance(request.user, User)
+    assert file.file is not None
+    name = file.name or "package.zip"
+    drop = Drop(contest=problem.round.activity, user=request.user, purpose=DropPurpose.REPLACEMENT, replaces_id=problem.id, name=name)
+    receiving.receive(drop, [receiving.Upload(name, file.file)], in_background=in_background)
+    if not in_background:
+        import_now(drop)
+
+    if drop.state == DropState.WAITING:
+        return f"{name} was uploaded as the next package of problem {problem.slug}."
+    if drop.state == DropState.ASKING:
+        if not in_background:
+            raise PackageRefused(f"Assize had to guess what {name} holds. Confirm its reading on the page of problem {problem.slug}.")
+        is_guess = any(one.is_guess for one in drop.candidates.filter(state=CandidateState.UNCONFIRMED))
+        why = f"Assize had to guess what {name} holds." if is_guess else f"{name} would change more than the package."
+        return f"{why} Problem {problem.slug} keeps its package until you confirm on its page."
+    # The dialog tells the result, so the pages need not.
+    result = drop.candidates.last()
+    drop.delete()
+    if result is None or result.state not in {CandidateState.REPLACED, CandidateState.UNCHANGED}:
+        raise PackageRefused(result.reason if result and result.reason else "The import was cancelled.")
+    return replacement_result(problem.slug, result.state)

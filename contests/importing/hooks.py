@@ -1,0 +1,46 @@
+"""What the feature adds to the site and to contests."""
+
+from collections.abc import Collection
+
+from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from contests.importing.admin.conversions import conversion_matters
+from contests.importing.admin.drop_matters import drop_matters, incoming
+from contests.importing.admin.troubles import troubles
+from contests.importing.drops.states import forget_old_drops
+from contests.importing.generating.jobs import follow_jobs
+from contests.importing.generating.status import generating_of
+from contests.models import DropCandidate, Participant
+from contests.registry import (
+    ERASING,
+    GENERATING,
+    INCOMING,
+    MATTERS,
+    TROUBLES,
+    Erasing,
+)
+
+
+def _forget_effects(teams: Collection[Participant]) -> None:
+    """What a drop would change can name the teams. Such a drop asks anew when it is confirmed."""
+    asking = DropCandidate.objects.filter(drop__contest__in=[team.activity_id for team in teams]).exclude(effects=[])
+    asking.update(effects=[], effects_mark="outdated")
+
+
+PANELS.add(Panel("operators/head", "importing/assets.html"))
+PANELS.add(Panel("operators/setup buttons", "importing/package_button.html"))
+PANELS.add(Panel("operators/add problems", "importing/drop_zone.html"))
+PANELS.add(Panel("operators/add problems buttons", "importing/problem_buttons.html"))
+PANELS.add(Panel("operators/above problems", "importing/drops.html"))
+PANELS.add(Panel("operators/below problems", "importing/generating.html"))
+PANELS.add(Panel("operators/problem", "importing/new_package.html"))
+PANELS.add(Panel("operators/add teams", "importing/team_buttons.html"))
+PANELS.add(Panel("operators/settings", "importing/copy_contest.html"))
+
+INCOMING.add(incoming)
+GENERATING.add(generating_of)
+MATTERS.add(conversion_matters)
+MATTERS.add(drop_matters)
+TROUBLES.add(troubles)
+PERIODIC.add(Periodic(Every.SWEEP, follow_jobs))
+PERIODIC.add(Periodic(Every.DAY, forget_old_drops))
+ERASING.add(Erasing(with_teams=_forget_effects))

@@ -1,0 +1,66 @@
+"""What a contest's overview tells its director: matters that need a person, and the lines of its checklists."""
+
+from dataclasses import dataclass
+from datetime import datetime
+
+from django.utils.safestring import SafeString
+
+from contests.models import Activity
+from judging.health.alerts import Mend
+
+DONE, TO_DO, WRONG, BUSY, WARNING = "done", "to do", "wrong", "busy", "warning"
+ICONS = {WARNING: "warning", DONE: "check_circle", TO_DO: "radio_button_unchecked", WRONG: "error", BUSY: "sync"}
+
+
+@dataclass(frozen=True, slots=True)
+class Matter:
+    """One line, red when a team waits because of it. A member of the jury takes it over by the name in `matter`.
+
+    With a `permission` its button opens a dialog instead of a page, and only accounts with that permission have it.
+    Before the start, the overview has a checklist, and shows only the matters that are `for_setup`.
+    """
+
+    matter: str
+    bold: str
+    rest: str | SafeString
+    button: str
+    address: str
+    since: datetime | None = None
+    red: bool = True
+    icon: str = "error"
+    permission: str = ""
+    for_setup: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Check:
+    """One line. `kind` says how its button works: as a link, as a dialog, or as a form that is sent.
+
+    Only accounts with the `permission` see the button. After the end, the lines stand by their `order`.
+    """
+
+    state: str
+    words: str
+    button: str = ""
+    address: str = ""
+    kind: str = "link"
+    permission: str = ""
+    order: int = 0
+
+    @property
+    def icon(self) -> str:
+        """Return the picture beside the words."""
+        return ICONS[self.state]
+
+
+@dataclass(frozen=True, slots=True)
+class Trouble:
+    """A fault with its cause and remedy, and the page for that. `where` is the contest, if it is about one."""
+
+    matter: str
+    bold: str
+    rest: str
+    mend: Mend
+    address: str
+    where: Activity | None = None
+    red: bool = False

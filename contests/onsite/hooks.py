@@ -1,0 +1,33 @@
+"""What the feature adds to the site and to contests."""
+
+from config.shared.registry import PANELS, Panel
+from contests.models import Activity
+from contests.models.options import is_class
+from contests.onsite import waiting
+from contests.onsite.settings import OnsiteOptions
+from contests.registry import (
+    CONTEST_MENU,
+    ERASING,
+    MATTERS,
+    SETTINGS,
+    ContestPage,
+    Erasing,
+)
+
+DELIVER = "contests.deliver_balloon"
+
+
+def _has_balloons(contest: Activity) -> bool:
+    return not is_class(contest)
+
+
+def _only_prints(contest: Activity) -> bool:
+    return is_class(contest) and contest.printing
+
+
+CONTEST_MENU.add(ContestPage(60, "Balloons and printing", "celebration", "jury_balloons", DELIVER, _has_balloons, waiting.mark))
+CONTEST_MENU.add(ContestPage(60, "Printing", "print", "jury_balloons", DELIVER, _only_prints, waiting.mark))
+PANELS.add(Panel("site/tabs", "onsite/tab.html"))
+MATTERS.add(waiting.matters)
+SETTINGS.add(OnsiteOptions)
+ERASING.add(Erasing("printouts"))

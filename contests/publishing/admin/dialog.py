@@ -1,0 +1,134 @@
+"""The dialog that publishes final results, and the line that says what was published."""
+
+from collections.abc import Iterator
+from dataclasses import asdict, replace
+from functools import cached_property
+from typing import Any
+
+from django import forms
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from unfold.widgets import UnfoldAdminIntegerFieldWidget, UnfoldBooleanSwitchWidget
+
+from config.shared.admin import html
+from config.shared.admin.actions import Reason
+from config.shared.admin.confirmation import Seen
+from contests import publishing
+from contests.admin.shared.replaced import not_rejudged
+from contests.models import Activity
+from contests.models.options import is_class
+from contests.publishing import Override, Readiness
+from contests.publishing.admin.cut_offs import cut_offs
+from contests.publishing.medals import proposed_medals
+from contests.scoreboard.board import assignments_of
+from contests.site.wording import worded
+from judging.models import present_versions
+from judging.text import many
+
+LATER = {"required": "Tick this, or publish later."}
+
+
+def medals_field(label: str, help_text: str = "") -> forms.IntegerField:
+    """Return a field for a number of medals. Empty means none."""
+    return forms.IntegerField(
+        label=label, help_text=help_text, required=False, min_value=0, max_value=9999, widget=UnfoldAdminIntegerFieldWidget
+    )
+
+
+class Publishing(Seen, Reason):
+    """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
+
+    despite_open = forms.BooleanField(
+        label="Publish although the contest still takes submissions",
+        help_text="The document says so. Publish again when it is over: uploads can arrive for half a minute after the end.",
+        widget=UnfoldBooleanSwitchWidget,
+        error_messages=LATER,
+    )
+    despite_unjudged = forms.BooleanField(
+        label="Publish although not everything has a verdict",
+        help_text="The document says so, and shows those submissions without a verdict.",
+        widget=UnfoldBooleanSwitchWidget,
+        error_messages=LATER,
+    )
+    despite_unanswered = forms.BooleanField(
+        label="Publish although a clarification has no answer",
+        help_text="The document says so, and the results are shown as not final.",
+        widget=UnfoldBooleanSwitchWidget,
+        error_messages=LATER,
+    )
+    gold = medals_field("Gold medals")
+    silver = medals_field("Silver medals")
+    bronze = medals_field("Bronze medals")
+    extra_bronze = medals_field("Extra bronze medals", "Tied teams get the same medal. With no medals at all, there are no honors either.")
+    field_order = ("despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        for each in set(Override) - set(self.ready.unfinished):
+            del self.fields[f"despite_{each}"]
+        self.medals = proposed_medals(self.row)
+        self.initial.update(asdict(self.medals))
+        if is_class(self.row):
+            for name in asdict(self.medals):
+                self.fields[name].widget = forms.HiddenInput()
+
+    @cached_property
+    def ready(self) -> Readiness:
+        """Return what they rest on, asked once."""
+        return publishing.readiness(self.row)
+
+    def clean(self) -> dict[str, Any]:
+        """Return what was said, with the medals and overrides as `publish` takes them."""
+        said = super().clean()
+        medals = replace(self.medals, **{name: said.get(name) or 0 for name in asdict(self.medals) if name in self.data})
+        return said | {"medals": medals, "despite": [each for each in Override if said.get(f"despite_{each}")]}
+
+    def mark(self) -> str:
+        """The sum of what would be published."""
+        return self.ready.sum
+
+    def effects(self) -> Iterator[object]:
+        """How much was judged, what is still open or on hold, when the ledger was audited last, and where the medals end."""
+        ready = self.ready
+        yield f"{many(ready.judged, 'submission')} with a result, {ready.unjudged} without."
+        yield f"{many(ready.open, 'job')} not over yet." if ready.open else "Every job is over."
+        for one in publishing.held_rejudgings(self.row):
+            yield html.part("publishing/operators/on_hold.html", contest=self.row, rejudging=one)
+        yield from _replaced(self.row)
+        yield from _audited(ready)
+        yield worded(
+            "Everybody who reads the results can download the contest's audit log. It shows the reasons that the jury gave for "
+            "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
+            self.row,
+        )
+        if not is_class(self.row):
+            yield from cut_offs(self.row, self.medals)
+
+
+def _replaced(contest: Activity) -> Iterator[str]:
+    problems = list(assignments_of(contest))
+    versions = present_versions(problems)
+    for problem in problems:
+        count = not_rejudged(problem, versions[problem.id]) if problem.id in versions else 0
+        if count:
+            yield f"The package of {problem.slug} was replaced. Not rejudged with it: {many(count, 'submission')}."
+
+
+def _audited(ready: Readiness) -> Iterator[object]:
+    if last := ready.last_audit:
+        yield format_html("The last audit was {}: {}.", html.moment(last.at), last.get_result_display())
+    if ready.proof is None:
+        yield "The audit log was not checked since the last verdict. It is checked before anything is published."
+
+
+def latest(activity: Activity) -> SafeString:
+    """Return the publication that counts, else the newest, with whether it still is what counts."""
+    row = publishing.newest(activity) or activity.publications.first()
+    if row is None:
+        return html.NOTHING
+    return format_html("{} {} {}", html.link(row, f"number {row.number}"), html.moment(row.at), standing(publishing.superseded(row)))
+
+
+def standing(words: str) -> SafeString:
+    """A mark for a publication: the newest, or superseded and by what."""
+    return html.badge(words or "counts", "warn" if words else "good")

@@ -1,0 +1,67 @@
+"""The medals among a contest's settings."""
+
+from typing import Any
+
+from django import forms
+from unfold.widgets import (
+    UnfoldAdminTextInputWidget,
+)
+
+from contests.admin.contest.options import OptionsForm
+from contests.models import Activity
+from contests.models.options import ContestKind
+from contests.publishing.admin.cut_offs import cut_offs
+from contests.publishing.admin.dialog import medals_field
+from contests.publishing.medals import USUAL_SHARES, proposed_medals, read_shares
+
+MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
+
+
+class MedalOptions(OptionsForm):
+    """The numbers of medals, or their shares of the teams."""
+
+    gold_medals = medals_field("Gold medals")
+    silver_medals = medals_field("Silver medals")
+    bronze_medals = medals_field("Bronze medals", "These numbers apply until you publish the results, where you confirm or change them.")
+    medal_shares = forms.CharField(
+        label="Or medals as shares of the teams",
+        required=False,
+        max_length=60,
+        widget=UnfoldAdminTextInputWidget,
+        help_text=f"With {USUAL_SHARES}, the best twelfth gets gold, the rest of the best quarter silver, and the rest of "
+        "the best half bronze. Percentages work too. Empty: the numbers above count.",
+    )
+
+    def not_in_a_class(self) -> frozenset[str]:
+        return super().not_in_a_class() | MEDALS | {"medal_shares"}
+
+    def unknown_to_client(self) -> frozenset[str]:
+        return super().unknown_to_client() | MEDALS | {"medal_shares"}
+
+    def changed_options(self) -> dict[str, Any]:
+        changed = super().changed_options()
+        changed |= {name: changed[name] or 0 for name in MEDALS.intersection(changed)}
+        if "medal_shares" not in self.data and MEDALS.intersection(self.data) and self.options.medal_shares:
+            # A client that does not know shares expects its numbers to count.
+            changed["medal_shares"] = ""
+        return changed
+
+    def clean_medal_shares(self) -> str:
+        """Refuse what is not three shares, and new numbers that the stored shares would leave without effect."""
+        text: str = self.cleaned_data["medal_shares"]
+        if not text:
+            return text
+        try:
+            read_shares(text)
+        except ValueError as error:
+            raise forms.ValidationError(str(error)) from None
+        if "medal_shares" in self.data and MEDALS.intersection(self.changed_data) and "medal_shares" not in self.changed_data:
+            raise forms.ValidationError("The shares count in place of the numbers that you changed. Empty this field to use those.")
+        return text
+
+    def medal_cut_offs(self) -> list[str]:
+        """Return where the stored medals end. A refused form has written on its own copy of the contest."""
+        if self.options.kind == ContestKind.CLASS:
+            return []
+        contest = Activity.objects.get(id=self.options.activity_id)
+        return cut_offs(contest, proposed_medals(contest))

@@ -1,0 +1,1 @@
+"""The core's commands, with what publishing adds to them."""

@@ -1,0 +1,1 @@
+"""What teams and the public read of final results."""

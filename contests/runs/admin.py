@@ -1,0 +1,51 @@
+"""Runs on the operators' pages about jobs and queues."""
+
+from typing import Any
+
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from unfold.contrib.filters.admin import DropdownFilter
+
+from config.shared.admin.extending import extend
+from contests.runs.upkeep import cancel_waiting
+from judging.admin.jobs import JobPages
+from judging.admin.lanes import LanePages
+from judging.json_body import identifier
+from judging.models import Job, Lane
+from runners.agent.running import RUN_TYPE
+
+
+class Runs(DropdownFilter):
+    """List teams' runs instead of all other jobs. A contest's overview links to its own, by its id."""
+
+    title = "runs"
+    all_option = ["", "hidden"]
+    parameter_name = "runs"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        asked = request.GET.get(self.parameter_name, "")
+        of_contest = [(asked, "only those of one contest")] if identifier(asked) else []
+        return [("all", "only runs"), *of_contest]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        if not self.value():
+            return queryset
+        runs = queryset.filter(lane__problem_type=RUN_TYPE)
+        contest = identifier(str(self.value()))
+        return runs.filter(lane__runs_of__assignment__round__activity=contest) if contest else runs
+
+
+@extend(Job)
+class JobsOfRuns(JobPages):
+    list_filter: Any = [Runs]
+
+    def lists_private_work(self, request: HttpRequest) -> bool:
+        return bool(request.GET.get(Runs.parameter_name)) or super().lists_private_work(request)
+
+
+@extend(Lane)
+class LanesOfRuns(LanePages):
+    def after_pausing(self) -> None:
+        """The problem's runs wait in a queue of their own."""
+        super().after_pausing()
+        cancel_waiting()

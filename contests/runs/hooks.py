@@ -1,0 +1,35 @@
+"""What the feature adds to the site and to contests."""
+
+from uuid import UUID
+
+from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from contests.registry import (
+    ERASING,
+    SETTINGS,
+    TROUBLES,
+    Erasing,
+)
+from contests.runs.erase import erase_runs, erase_runs_in, threads_of_runs
+from contests.runs.settings import RunOptions
+from contests.runs.site.form import panel_facts
+from contests.runs.troubles import troubles
+from contests.runs.upkeep import cancel_waiting, prune_runs, prune_some_runs
+from judging.text import many
+
+
+def _prune() -> str:
+    pruned = prune_runs()
+    return f"{many(pruned, 'expired run')} removed" if pruned else ""
+
+
+def _threads(team: UUID) -> list[UUID]:
+    return list(threads_of_runs(team).values_list("id", flat=True))
+
+
+PANELS.add(Panel("site/submit form", "runs/run.html", panel_facts))
+SETTINGS.add(RunOptions)
+TROUBLES.add(troubles)
+PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting))
+PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs))
+PERIODIC.add(Periodic(Every.DAY, _prune))
+ERASING.add(Erasing("runs", withdraw=erase_runs, before_reset=erase_runs_in, threads=_threads))

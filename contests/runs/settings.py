@@ -1,0 +1,17 @@
+"""The switch for runs among a contest's settings."""
+
+from contests.admin.contest.options import OptionsForm, switch
+from contests.models import ContestOptions
+
+
+class RunOptions(OptionsForm):
+    runs = switch("Teams can run programs", "On the samples or on their own input. A run counts for nothing.")
+
+    def load_options(self, options: ContestOptions) -> None:
+        super().load_options(options)
+        self.place("runs", after="feedback")
+
+    def unknown_to_client(self) -> frozenset[str]:
+        """A client that does not know kinds is older than runs too."""
+        unknown = super().unknown_to_client()
+        return unknown if "kind" in self.data else unknown | {"runs"}

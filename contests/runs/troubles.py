@@ -1,0 +1,62 @@
+"""Find the faults of runs. A contest's overview and Health both list them."""
+
+from collections import Counter
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+
+from django.db.models import F, Q, QuerySet
+from django.urls import reverse
+
+from contests.access import ended_now
+from contests.matters import Trouble
+from contests.models import Activity, Assignment
+from contests.runs.limits import LIMITS
+from contests.runs.runnable import RUNNABLE_TYPES, lanes_without_runs
+from contests.runs.upkeep import NOT_TAKEN
+from judging.health.alerts import Mend
+from judging.models import Job
+from judging.rules.states import JobState
+from judging.rules.wording import reworded
+from judging.text import many
+from runners.agent.running import RUN_TYPE
+
+LATELY = timedelta(hours=1)
+MOST = 200
+LONGEST_REASON = 200
+
+
+def troubles(contest: Activity | None, now: datetime) -> list[Trouble]:
+    """Return those of one contest, or of all."""
+    problems = Assignment.objects.select_related("round__activity").order_by("round__activity", "slug")
+    runs = Job.objects.filter(lane__problem_type=RUN_TYPE, created_at__gt=now - LATELY)
+    if contest:
+        problems = problems.filter(round__activity=contest)
+        runs = runs.filter(lane__runs_of__assignment__round__activity=contest)
+    return [*_without_runs(problems), *_of_runs(runs, contest)]
+
+
+def _without_runs(problems: QuerySet[Assignment]) -> Iterator[Trouble]:
+    offered = problems.filter(~ended_now("round__activity__"), round__activity__options__runs=True, lane__problem_type__in=RUNNABLE_TYPES)
+    contests = {task.lane_id: task.round.activity for task in offered[:MOST]}
+    for contest in dict.fromkeys(contests[lane] for lane in lanes_without_runs(list(contests))):
+        rest = "No runner that answers can take runs. Upgrade Assize on one, or switch runs off in the settings."
+        address = reverse("admin:runners_runner_changelist")
+        yield Trouble("no runs", "Nobody can run a program.", rest, Mend.RUNNERS, address, contest)
+
+
+def _of_runs(runs: QuerySet[Job], contest: Activity | None) -> Iterator[Trouble]:
+    # Pausing a problem cancels its runs for the same reason, but sooner.
+    waited = Q(state=JobState.CANCELLED, reason=NOT_TAKEN, finished_at__gte=F("created_at") + LIMITS.run_wait)
+    ended = list(runs.filter(waited | Q(state=JobState.FAILED)).order_by("-created_at").values_list("state", "reason")[:MOST])
+    counts = Counter(state for state, _ in ended)
+
+    def trouble(state: JobState, what: str, rest: str) -> Trouble:
+        listed = {"runs": str(contest.id) if contest else "all", "state__exact": state.value}
+        bold = f"{'At least ' if len(ended) == MOST else ''}{many(counts[state], 'run')} {what} in the last hour."
+        return Trouble(f"runs {state}", bold, rest, Mend.JOBS, reverse("admin:judging_job_changelist", query=listed))
+
+    if counts[JobState.CANCELLED]:
+        yield trouble(JobState.CANCELLED, "cancelled", "No runner was free in time. Start another runner.")
+    if counts[JobState.FAILED]:
+        reason = reworded(next(reason for state, reason in ended if state == JobState.FAILED))
+        yield trouble(JobState.FAILED, "failed", f"Check the problem and the runner. The last reason: {reason:.{LONGEST_REASON}}")

@@ -1,0 +1,187 @@
+"""What a team learns of its own submissions. Its pages, streams and APIs get them from here, without what it must not see.
+
+Code above this need not know of exams: if it forgets one, it shows a submission without a verdict.
+"""
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import Enum, auto
+from functools import cached_property
+from uuid import UUID
+
+from django.db.models import Count, F, QuerySet, prefetch_related_objects
+
+from config.shared.database import database_now
+from config.shared.prepared import InArray, Parameter, prepared
+from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for
+from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Participant, options_of
+from contests.models.submissions import ContestSubmissionQuerySet
+from contests.standings import Scoring
+from contests.standings.timetable import Timetable
+from contests.visibility import attempts, listed, one_of, page_before
+from judging.models import Job
+from judging.rules.states import JobState
+from runners.agent.judging.verdicts import Verdict
+
+BEFORE_ANY_TEST = frozenset({Verdict.COMPILATION_ERROR, Verdict.POLICY_VIOLATION})
+"""With these verdicts the program ran on no test, so they tell nothing about the secret ones."""
+
+
+class Sight(Enum):
+    """How much a team learns of one submission."""
+
+    ARRIVAL = auto()
+    """Only that it came: it is practice, and other teams still compete."""
+    SAMPLES = auto()
+    """Whether it waits, whether it compiled, and the samples: an exam is not over for everybody."""
+    RESULT = auto()
+    """Its verdict, and what the contest's level of feedback allows."""
+
+
+@dataclass(frozen=True)
+class Secrecy:
+    """What is hidden from one reader at one moment."""
+
+    contest: Activity
+    timetable: Timetable
+    access: Access
+    role: Role = Role.TEAM
+
+    @cached_property
+    def feedback(self) -> FeedbackAccess:
+        """Return the details that the reader gets of a submission whose result it sees."""
+        return feedback_for(self.contest.feedback_level, self.role)
+
+    @cached_property
+    def contested(self) -> frozenset[UUID]:
+        """Return the lanes in which the verdicts of practice wait until every team has finished."""
+        return frozenset() if self.role is Role.JURY else frozenset(_contested_lanes(self.contest, self.timetable))
+
+    @property
+    def version(self) -> tuple[object, ...]:
+        """Return values that change with what is hidden."""
+        return self.feedback, options_of(self.contest).simplified_verdicts, sorted(self.access.withheld), sorted(self.contested)
+
+    def sight(self, part: UUID | str, *, late_lane: UUID | None) -> Sight:
+        """Return the sight of submissions in this part. `late_lane` is their lane if they came after the team's end."""
+        if late_lane and late_lane in self.contested:
+            return Sight.ARRIVAL
+        return Sight.RESULT if self.access.shows_results(part) else Sight.SAMPLES
+
+    def sight_of(self, sent: ContestSubmission) -> Sight:
+        return self.sight(sent.part_id, late_lane=sent.lane_id if sent.kind in AFTER_THE_END else None)
+
+    def redact(self, sent: ContestSubmission, jobs: Sequence[Job] = ()) -> None:
+        """Give a submission these attempts, and take from it all that the reader must not see."""
+        sight = self.sight_of(sent)
+        sent.attempts = list(jobs)
+        sent.contested = sight is Sight.ARRIVAL
+        sent.is_withheld = not self.access.shows_results(sent.part_id)
+        if sight is Sight.RESULT:
+            return
+        counting = next((job for job in jobs if job.id == sent.job_id and sight is Sight.SAMPLES), None)
+        result = None if sent.voided else getattr(counting, "result", None)
+        _remove_result(sent)
+        # The runner's word, never one that the jury set by hand.
+        if result and result.verdict in BEFORE_ANY_TEST:
+            sent.verdict = result.verdict
+        if sent.state == JobState.QUEUED:
+            sent.place_in_line = counting
+        elif sent.is_withheld and sent.state != JobState.RUNNING:
+            # That judging failed would tell that the program reached a test with a broken checker.
+            sent.state = JobState.COMPLETED.value
+
+
+def _remove_result(sent: ContestSubmission) -> None:
+    sent.attempts = []
+    sent.job = sent.result = sent.manual_verdict = None
+    sent.attempt = sent.verdict = sent.score = sent.max_score = None
+    sent.subtasks = []
+    sent.by_hand = sent.voided = False
+
+
+def _contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
+    """Return the problems whose verdicts a team does not get after its own end, because other teams still have time.
+
+    It could try programs for them. That gains nothing where tries are free, so there practice goes on.
+    """
+    if not (times.starts or times.extras):
+        return ()
+    now = database_now()
+    tasks = Assignment.objects.filter(round__in=[part.id for part in times.parts if (end := times.whole(part).end) and end > now])
+    if options_of(activity).practice_after_end and activity.scoring not in (Scoring.ICPC, Scoring.POINTS_AND_TIME):
+        tasks = tasks.exclude(submission_limit=None)
+    return tuple(tasks.values_list("lane", flat=True))
+
+
+@dataclass(frozen=True)
+class OwnSubmissions:
+    """A team's submissions as it may read them, the newest first."""
+
+    team: Participant
+    secrecy: Secrecy
+
+    @classmethod
+    def of(cls, team: Participant) -> "OwnSubmissions":
+        """Return them as they are now. A page has them in `viewer.submissions`."""
+        contest = team.activity
+        timetable = contest.timetable(team.id)
+        access = access_to(contest, Role.TEAM, at=database_now(), team=team.id, timetable=timetable)
+        return cls(team, Secrecy(contest, timetable, access))
+
+    def one(self, submission: UUID) -> ContestSubmission:
+        """Raises NotFound: foreign, unknown and deleted are one answer."""
+        (found,) = self._redacted([one_of(self._whole_rows(), submission)], is_brief=False)
+        return found
+
+    def page(self, before: UUID | None) -> list[ContestSubmission]:
+        """Return the next page, older than the one named. Raises NotFound."""
+        rows = page_before(self._whole_rows(), before, among=self.team.submissions.all())
+        return self._redacted(rows, is_brief=False)
+
+    def latest(self, count: int, *, lane: UUID | None = None) -> list[ContestSubmission]:
+        """Return the newest few, or those to one problem, with only the columns that a list on a page needs."""
+        rows = _latest(self.team.activity_id, self.team.id, lane, count=count, in_one_lane=lane is not None)
+        found = self._redacted(rows, is_brief=True)
+        prefetch_related_objects([sent.submission for sent in found if sent.verdict is None and not sent.is_withheld], "files")
+        return found
+
+    def count(self) -> int:
+        return sum(count for (count,) in _counted(self.team.activity_id, self.team.id))
+
+    def _whole_rows(self) -> ContestSubmissionQuerySet:
+        found = listed(self.secrecy.contest.submissions.filter(team=self.team.id))
+        return found.select_related("assignment", "lane").prefetch_related("submission__files__file")
+
+    def _redacted(self, rows: list[ContestSubmission], *, is_brief: bool) -> list[ContestSubmission]:
+        jobs = _attempts_of([sent.id for sent in rows], is_brief=is_brief) if rows else []
+        for sent in rows:
+            self.secrecy.redact(sent, [job for job in jobs if job.submission_id == sent.id])
+        return rows
+
+
+@prepared
+def _latest(contest: Parameter, team: Parameter, lane: Parameter, *, count: int, in_one_lane: bool) -> ContestSubmissionQuerySet:
+    found = ContestSubmission.objects.filter(contest=contest, team=team)
+    if in_one_lane:
+        found = found.filter(lane=lane)
+    # A list shows little of the queue's row, and reading columns is most of this query's cost.
+    own = [field.name for field in ContestSubmission._meta.concrete_fields]
+    return listed(found).only(*own, "submission__excluded_at", "submission__excluded_reason").newest(count)
+
+
+@prepared
+def _attempts_of(submissions: Parameter, *, is_brief: bool) -> QuerySet[Job]:
+    """A team never sees an attempt whose result is on hold."""
+    found = attempts().filter(InArray(F("submission"), submissions), aside=False)  # type: ignore[misc]
+    if not is_brief:
+        return found
+    of_job = ["submission", "lane", "attempt", "priority", "place", "state", "token"]
+    of_result = ["job", "verdict", "props", "infrastructure_failure", "failure_reason"]
+    return found.only(*of_job, *(f"result__{name}" for name in of_result))
+
+
+@prepared
+def _counted(contest: Parameter, team: Parameter) -> QuerySet[ContestSubmission, tuple[int]]:
+    found = ContestSubmission.objects.filter(contest=contest, team=team).existing()
+    return found.values("team").annotate(count=Count("id")).values_list("count")

@@ -1,0 +1,11 @@
+"""Django's registration of the feature."""
+
+from config.shared.apps import FeatureConfig, ListedCommand
+
+
+class ShadowConfig(FeatureConfig):
+    """Follows another contest system, and judges its submissions again."""
+
+    name = "contests.shadow"
+    needs = ("contests.contest_api", "contests.importing", "contests.publishing")
+    commands = (ListedCommand("shadow", "Follow another contest system"),)

@@ -1,0 +1,202 @@
+"""The page on which a problem is written or edited."""
+
+import secrets
+from collections.abc import Iterator
+from http import HTTPStatus
+from pathlib import PurePosixPath
+
+from django.conf import settings
+from django.contrib import messages
+from django.http import Http404, HttpRequest, HttpResponse, HttpResponseRedirect, QueryDict
+from django.shortcuts import render
+from django.urls import reverse
+from django.views.decorators.http import require_http_methods
+
+from config.shared.admin.actions import actor
+from config.shared.admin.merging import FORM_TOKEN
+from config.shared.pages.refusals import typed_in
+from contests.access import has_started
+from contests.admin.problems.rejudge_offer import offer_rejudging
+from contests.admin.shared.one_path import EFFECTS_SEEN, asking_in
+from contests.admin.shared.page import contest_page, note, shown
+from contests.errors import PackageRefused
+from contests.importing.generating.status import generating_of
+from contests.problems import trials
+from contests.problems.sharing import contests_with
+from contests.site.viewer import Viewer
+from contests.writing.admin.form import ProblemForm, data_of
+from contests.writing.admin.rows import TestRow
+from contests.writing.admin.subject import EDIT, WRITE, Subject, subject_of
+from contests.writing.content import MAX_TESTS, EditedMeanwhile, WrittenProblem
+from contests.writing.drafts import KeptForm
+from contests.writing.saving import Edit, save_edit, save_new
+from judging.errors import Refusal
+from judging.models import ProblemVersion
+
+HIDDEN_FIELDS = ("form", "continues", "problem", "base_version", "base_title", "base_time_limit")
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN})
+NO_DRAFT = "none"
+"""In an address, in the place of the form whose draft is to be shown."""
+NEW_ROW_KEY = "__key__"
+"""The page's script replaces it in a copy of the empty row."""
+
+
+@require_http_methods(["GET", "HEAD", "POST"])
+@contest_page(WRITE, EDIT)
+def page(request: HttpRequest, viewer: Viewer, letter: str = "") -> HttpResponse:
+    """Show the form with the operator's draft, if there is one, or save it."""
+    try:
+        subject = subject_of(request, viewer.contest, letter)
+    except Http404:
+        if request.method != "POST" or not typed_in(request):
+            raise
+        facts = {"detail": "Nothing was saved, because this problem is no longer there. This is what you typed:", "text": typed_in(request)}
+        return render(request, "refused.html", facts, status=HTTPStatus.NOT_FOUND)
+    except PackageRefused as refusal:
+        messages.error(request, f"Problem {letter} cannot be edited. {refusal.detail}")
+        return HttpResponseRedirect(reverse("jury_problems", args=[viewer.contest.slug]))
+    if request.method != "POST":
+        return _open(request, viewer, subject)
+    if "discard" in request.POST:
+        if "form" in request.POST:
+            subject.draft.discard()
+        else:
+            subject.draft.discard_all()  # A program of an earlier release knows of only one draft.
+        return HttpResponseRedirect(subject.address())
+    return _save(request, viewer, subject)
+
+
+def keep_draft(request: HttpRequest, subject: Subject) -> None:
+    """Raises BadRequest for a form that could not be opened again."""
+    subject.starting_point(request.POST)
+    subject.draft.keep({name: values for name, values in request.POST.lists() if name not in NOT_IN_DRAFT})
+
+
+def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
+    drafts = subject.draft.kept_forms()
+    drafted = _chosen(drafts, request.GET.get("draft"))
+    if drafted:
+        data = QueryDict(mutable=True)
+        for name, values in drafted.fields.items():
+            data.setlist(name, values)
+    else:
+        data = data_of(subject.present_content(), viewer.contest)
+        data.update(subject.starting_fields())
+    data["form"] = secrets.token_hex(8)
+    data["continues"] = drafted.digest if drafted else ""
+    base, start = subject.starting_point(data)
+    form = ProblemForm(data, contest=viewer.contest, shown=start, is_new=subject.version is None)
+    form.hide_errors()
+    others = [draft for draft in drafts if draft is not drafted]
+    return _show(request, viewer, subject, form, has_draft=bool(drafted), other_drafts=others, is_outdated=base != subject.version)
+
+
+def _chosen(drafts: list[KeptForm], wanted: str | None) -> KeptForm | None:
+    """Return the draft that the address names, else the latest. So a tab that is loaded again gets its own."""
+    if wanted == NO_DRAFT or not drafts:
+        return None
+    return next((draft for draft in drafts if draft.form == wanted), drafts[0])
+
+
+def _save(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpResponse:
+    # The draft comes first, so that a refusal or a crash loses no typing.
+    keep_draft(request, subject)
+    base, start = subject.starting_point(request.POST)
+    form = ProblemForm(request.POST, contest=viewer.contest, shown=start, is_new=base is None)
+    content = form.content()
+    if content is None:
+        return _show(request, viewer, subject, form, is_checked=True)
+    try:
+        if base is None:
+            _add(request, subject, content, form)
+        else:
+            _change(request, subject, content, base=base, start=start)
+    except Refusal as refusal:
+        is_clash = isinstance(refusal, EditedMeanwhile)
+        return _show(request, viewer, subject, form, is_checked=True, refusal=refusal.detail, is_clash=is_clash)
+    return HttpResponseRedirect(_list_address(request, viewer))
+
+
+def _list_address(request: HttpRequest, viewer: Viewer) -> str:
+    """Return the list of problems, or the step of a new contest that led here."""
+    if request.GET.get("back") == "steps":
+        return reverse("jury_overview", args=[viewer.contest.slug], query={"step": "problems"})
+    return reverse("jury_problems", args=[viewer.contest.slug])
+
+
+def _add(request: HttpRequest, subject: Subject, content: WrittenProblem, form: ProblemForm) -> None:
+    assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"))
+    trials.try_model_solution(assignment, by=actor(request))
+    note(request, subject.draft.contest, f"Problem {assignment.slug} was written")
+    messages.success(request, f"Problem {assignment.slug}, {content.title}, was saved.")
+
+
+def _change(request: HttpRequest, subject: Subject, content: WrittenProblem, *, base: ProblemVersion, start: WrittenProblem) -> None:
+    assignment, present = subject.draft.assignment, subject.version
+    assert assignment is not None
+    assert present is not None
+    # The button names the version that the operator was warned of. A still later one warns again.
+    overwrites = present.number if request.POST.get("overwrite") == str(present.number) else None
+    with asking_in(request) as confirmed:
+        saved = save_edit(subject.draft, Edit(base, start, content, overwrites), confirmed=confirmed)
+    if not saved.is_changed:
+        messages.info(request, f"Problem {assignment.slug} is unchanged.")
+        return
+
+    sentences = [f"Problem {assignment.slug} was saved."]
+    if saved.was_combined:
+        sentences.append("Somebody else had changed another part of it meanwhile, and that change is kept.")
+    if not saved.changes_judging:
+        sentences.append("Its tests are the same, so all verdicts hold.")
+    note(request, assignment, " ".join(sentences))
+    messages.success(request, " ".join(sentences))
+    if saved.changes_judging:
+        trials.try_model_solution(assignment, by=actor(request))
+        offer_rejudging(request, assignment)
+
+
+def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemForm, **state: object) -> HttpResponse:
+    """`state` tells the template of a restored draft, and of why the form was not saved."""
+    assignment = subject.draft.assignment
+    facts = {
+        "form": form,
+        "hidden": {name: form.data[name] for name in HIDDEN_FIELDS if name in form.data},
+        # An answer to the question about the effects must not lose the answer about the other operator's version.
+        "overwrite": "" if state.get("is_clash") else request.POST.get("overwrite", ""),
+        "assignment": assignment,
+        "version": subject.version,
+        "opened": subject.opened,
+        "kind": PurePosixPath(subject.opened.text_file).suffix.lower().removeprefix("."),
+        "addresses": {name: subject.address(name) for name in ("draft", "preview", "upload")},
+        "list_address": _list_address(request, viewer),
+        "notes": list(_notes(subject)),
+        "failure": _failure(subject.version),
+        "is_visible_at_once": has_started(assignment.round if assignment else viewer.contest, at=viewer.now),
+        "empty_row": TestRow(QueryDict(), prefix=NEW_ROW_KEY),
+        "max_tests": MAX_TESTS,
+        "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
+    }
+    title = f"Edit {assignment.slug} {assignment.problem.title}" if assignment else "Write a problem"
+    return shown(request, "writing/page.html", viewer, title, **facts, **state)
+
+
+def _failure(version: ProblemVersion | None) -> str:
+    """Return why a runner could not compute this version's outputs; empty if nothing failed."""
+    state = generating_of([version]).get(version.id) if version else None
+    return state.output if state else ""
+
+
+def _notes(subject: Subject) -> Iterator[str]:
+    """Yield what an operator would not expect of an edit."""
+    assignment, opened = subject.draft.assignment, subject.opened
+    if assignment is None:
+        return
+    others = [contest.title for contest in contests_with(assignment.problem_id) if contest.id != subject.draft.contest.id]
+    if others:
+        yield "Other contests have this problem too. They keep it as it is."
+    if assignment.statement_pdfs.filter(language__in=["", opened.language]).exists():
+        yield "An uploaded PDF is shown in place of this text. To remove it, choose Upload statement on the problem's page."
+    elif opened.has_pdf:
+        yield "The package also has this statement as a PDF, which does not change with the text."
+    if opened.content.text is None:
+        yield f"{opened.text_file} is too large for this form, or it is not a text. Download the package to change it."

@@ -1,0 +1,10 @@
+"""Django's registration of the feature."""
+
+from config.shared.apps import FeatureConfig
+
+
+class WritingConfig(FeatureConfig):
+    """A form in which problems are written and edited."""
+
+    name = "contests.writing"
+    needs = ("contests.importing",)

@@ -1,0 +1,20 @@
+"""What the feature adds to the site and to contests."""
+
+from typing import Any
+
+from django.template import Context
+
+from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from contests.writing.drafts import forget_ended_drafts
+from contests.writing.opening import can_edit
+
+
+def _editing(page: Context) -> dict[str, Any]:
+    return {"can_edit": can_edit(page["row"].version)}
+
+
+PANELS.add(Panel("operators/add problems buttons", "writing/write_button.html"))
+PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))
+PANELS.add(Panel("operators/problem buttons", "writing/edit_button.html", _editing))
+PANELS.add(Panel("importing/failed generating", "writing/edit_solution.html"))
+PERIODIC.add(Periodic(Every.DAY, forget_ended_drafts))

@@ -1,0 +1,40 @@
+"""Filter by the runner that holds or has held the work."""
+
+from typing import Any
+
+from django.db.models import Exists, OuterRef, QuerySet
+from django.http import HttpRequest
+
+from config.shared.admin.base import FEW
+from config.shared.admin.filters import SeenSelectFilter
+from judging.admin.actors import is_uuid
+from judging.models import Delivery
+
+
+class JudgedBy(SeenSelectFilter):
+    """Submissions of which a runner holds or has held an attempt."""
+
+    path = "job__submission"
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        """By the deliveries, so that finished ones and those without a result are found too.
+
+        A machine's few are looked up first: behind those of all the others they may never come. Of a machine with many
+        the newest are soon found, from its own last delivery backwards.
+        """
+        runner = self.value()
+        if not runner:
+            return queryset
+        if not is_uuid(runner):
+            return queryset.none()
+        lately = list(Delivery.objects.filter(runner=runner).order_by("-claimed_at").values_list(self.path, "claimed_at")[: FEW + 1])
+        if len(lately) <= FEW:
+            return queryset.filter(id__in={id_ for id_, _ in lately})
+        held = Exists(Delivery.objects.filter(**{self.path: OuterRef("id")}, runner=runner))
+        return queryset.filter(held, created_at__lte=lately[0][1])
+
+
+class HeldBy(JudgedBy):
+    """Jobs that a runner holds or has held."""
+
+    path = "job"

@@ -1,0 +1,106 @@
+"""Leases and the ledger: who held what until when, and every accepted move."""
+
+from typing import Any
+
+from django.contrib import admin
+from django.db.models import QuerySet
+from django.http import HttpRequest
+from unfold.contrib.filters.admin import ChoicesDropdownFilter
+
+from config.shared.admin import html
+from config.shared.admin.base import FoundById, column
+from config.shared.admin.filters import MomentFilter, SeenSelectFilter
+from config.shared.database import Clock
+from judging.admin.actors import actors
+from judging.markup import pieces
+from judging.models import Delivery, Job, LedgerRecord, Submission
+from judging.models.submissions import is_private
+from judging.rules.states import OF_SUBMISSIONS
+
+STILL_HELD = "held"
+ENDINGS = ("reported", "released", "expired", "requeued", "failed", "cancelled")
+
+
+class OpenOrEnded(admin.SimpleListFilter):
+    """Deliveries that go on, or that ended."""
+
+    title = "outcome"
+    parameter_name = "ended"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        return [(STILL_HELD, "still held"), *((word, word) for word in ENDINGS)]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Delivery]) -> QuerySet[Delivery]:
+        if self.value() == STILL_HELD:
+            return queryset.filter(ended_at__isnull=True)
+        return queryset.filter(ending=self.value()) if self.value() else queryset
+
+
+@admin.register(Delivery)
+class DeliveryPages(FoundById):
+    """Every time that a job was given to a runner."""
+
+    change_form_template = "operators/queue/delivery.html"
+    organization_path = "job__thread__organization"
+    list_display: Any = ["number", "holder", "claimed", "ended", "how"]
+    list_filter: Any = [OpenOrEnded, ("runner", SeenSelectFilter)]
+    list_filter_submit = True
+    # Ids begin with their time, and this order has an index.
+    ordering = ["-job_id", "-fence"]
+    search_fields = ("token",)
+    search_help_text = "A submission such as s12, a lease token or a job's id"
+    id_name = "token"
+    also_found_by = ("job",)
+    submission_path = "job__submission"
+    list_before_template = "operators/queue/leases_intro.html"
+    when_empty = "A lease begins when a runner claims a job. Approve a runner, then submit something."
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Delivery]:
+        return super().get_queryset(request).select_related("job__lane__problem", "job__submission", "runner").annotate(now=Clock())
+
+    number = column("Lease", "queue/lease_cell")
+    holder = column("Runner", pieces.runner_link)
+    claimed = column("From", lambda row: html.moment(row.claimed_at))
+    ended = column("Until", "queue/until_cell")
+    how = column("Outcome", pieces.lease_outcome)
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        return {
+            "title": f"{pieces.job_name(row.job)}, lease {row.fence}",
+            "delivery": row,
+            "attachments": list(row.attachments.select_related("file")),
+        }
+
+
+@admin.register(LedgerRecord)
+class LedgerPages(FoundById):
+    """Every accepted move, newest first."""
+
+    change_form_template = "operators/queue/record.html"
+    list_display: Any = ["what", "when", "who", "about"]
+    list_filter: Any = [("type", ChoicesDropdownFilter), ("at", MomentFilter)]
+    list_filter_submit = True
+    ordering = ["-id"]
+    search_fields = ("thread",)
+    search_help_text = "The id of a thread or a job, or how it begins"
+    id_name = "thread"
+    also_found_by = ("job",)
+    when_empty = "The audit log begins with the first submission."
+
+    what = column("Record", lambda row: html.named(row.type, f"no. {row.n}"))
+    when = column("At", lambda row: html.moment(row.at))
+    who = column("By", lambda row: html.code(row.actor))
+    about = column("Job", lambda row: html.short(row.job))
+
+    def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        readable = Submission.objects.exclude(is_private("lane"))
+        return {
+            "title": f"Record {row.n}: {row.type}",
+            "record": row,
+            "by": actors([row.actor])[row.actor],
+            "job": Job.objects.filter(id=row.job).first(),
+            "submission": readable.filter(id=row.job).first() if row.type in OF_SUBMISSIONS else None,
+            "data": sorted((name, str(value)) for name, value in row.data.items()),
+            "after": bytes(row.after).hex(),
+            "hash": bytes(row.hash).hex(),
+        }

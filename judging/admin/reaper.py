@@ -1,0 +1,55 @@
+"""The reaper's page: when it ran, what it did, and the line for cron."""
+
+import shlex
+import sys
+from pathlib import Path
+
+from django.conf import settings
+from django.contrib import admin
+from django.core.exceptions import PermissionDenied
+from django.http import HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
+
+from config.shared.database import database_now
+from judging.health.alerts import SWEEP_LATE
+from judging.models import Delivery, Installation, Job
+from judging.rules.failures import LEASE_RAN_OUT
+from judging.rules.states import JobState
+
+MOST_EXPIRED = 10
+
+
+def page(request: HttpRequest) -> HttpResponse:
+    """Show the reaper's runs. The account needs the permission of the maintenance page."""
+    if not admin.site.get_model_admin(Installation).has_view_permission(request):
+        raise PermissionDenied
+    installation = Installation.read()
+    now = database_now()
+    last_run = installation.last_sweep_at
+    expired = Delivery.objects.filter(failure=LEASE_RAN_OUT).select_related("job__lane__problem", "job__submission", "runner")
+    overdue = Job.objects.filter(state=JobState.RUNNING, lease_until__lte=now, outcome=None)
+    context = {
+        **admin.site.each_context(request),
+        "title": "Reaper",
+        "installation": installation,
+        "now": now,
+        "is_late": last_run is None or now - last_run > SWEEP_LATE,
+        "overdue": overdue.count(),
+        "not_ended": list(overdue.select_related("lane__problem", "submission", "runner").order_by("lease_until")[:MOST_EXPIRED]),
+        "expired": list(expired.order_by("-ended_at")[:MOST_EXPIRED]),
+        "cron_line": cron_line(),
+        "has_own_database": settings.EMBEDDED,
+    }
+    return TemplateResponse(request, "operators/queue/reaper.html", context)
+
+
+def cron_line() -> str:
+    """Return the line of a crontab that runs this site's reaper. Its paths are absolute, since cron has a short PATH."""
+    if settings.COMMAND == "manage.py":
+        program = [sys.executable, str(settings.BASE_DIR / "manage.py")]
+    else:
+        program = [str(Path(sys.executable).with_name("assize"))]
+    command = shlex.join([*program, "reap", "--data", str(settings.DATA_DIR)])
+    # cron reads a bare % as the end of the command, and mails the command's output.
+    escaped = command.replace("%", "\\%")
+    return f"* * * * * {escaped} > /dev/null"

@@ -1,0 +1,100 @@
+"""A job's deliveries and its history, with the names of who acted."""
+
+from collections.abc import Iterable
+from dataclasses import dataclass
+from datetime import datetime, timedelta
+from typing import Any
+
+from django.db.models import Exists, OuterRef, Prefetch
+
+from config.shared.admin.html import span
+from judging.admin.actors import Actor, actors
+from judging.health.diagnosis import Failure, diagnose
+from judging.ledger.history import Line, Told, tell
+from judging.models import Attachment, Delivery, Job, LedgerRecord
+from judging.rules.states import RecordType
+
+MOST_RECORDS = 500
+NEARBY = timedelta(hours=1)
+ENDINGS = {
+    RecordType.RELEASED,
+    RecordType.EXPIRED,
+    RecordType.REQUEUED,
+    RecordType.REPORTED,
+    RecordType.FAILED,
+    RecordType.CANCELLED,
+    RecordType.DELETE_MARKED,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A line of the history with its actor's name."""
+
+    line: Line
+    actor: Actor
+
+
+@dataclass(frozen=True, slots=True)
+class Held:
+    """One delivery: how long it was held in words, and the line that ended it, None while it goes on."""
+
+    delivery: Delivery
+    length: str
+    ended_by: Line | None
+
+
+@dataclass(frozen=True, slots=True)
+class History:
+    """All deliveries of a job, and everything that happened to it; `cut` when the page holds only the beginning.
+
+    `failures` are the deliveries that came to nothing, `diagnosis` what they say together, in words.
+    """
+
+    deliveries: list[Held]
+    entries: list[Entry]
+    cut: bool
+    failures: list[Failure]
+    diagnosis: str
+
+
+def history_of(job: Job, *, now: datetime) -> History:
+    """Return what happened to a job, from the ledger and its deliveries, as far as a page can hold it."""
+    records = told(LedgerRecord.objects.filter(job=job.id).order_by("n")[: MOST_RECORDS + 1])
+    lines = tell(records[:MOST_RECORDS])
+    endings = {str(record.data.get("token")): line for record, line in zip(records, lines, strict=False) if record.type in ENDINGS}
+    names = actors({line.actor for line in lines})
+    held = [
+        Held(delivery, span(delivery.claimed_at, delivery.ended_at or now), endings.get(str(delivery.token)))
+        for delivery in _deliveries(job)
+    ]
+    failures = _failures([each.delivery for each in held])
+    return History(held, [Entry(line, names[line.actor]) for line in lines], len(records) > MOST_RECORDS, failures, diagnose(failures))
+
+
+def _failures(deliveries: Iterable[Any]) -> list[Failure]:
+    """The deliveries that brought no verdict, where that tells of the job or of the runner."""
+    return [
+        Failure(
+            str(each.runner_id),
+            each.runner.name if each.runner else f"runner {str(each.runner_id)[-12:]}",
+            each.failure,
+            judges_others=each.judges_others,
+        )
+        for each in deliveries
+        if each.failure
+    ]
+
+
+def _deliveries(job: Job) -> list[Any]:
+    """Each with whether its runner judged other jobs within an hour of it."""
+    attachments = Prefetch("attachments", Attachment.objects.select_related("file"))
+    nearby = (OuterRef("claimed_at") - NEARBY, OuterRef("claimed_at") + NEARBY)
+    verdicts = Delivery.objects.filter(runner=OuterRef("runner"), claimed_at__range=nearby, ending=RecordType.REPORTED, failure="")
+    found = job.delivery_set.select_related("runner").prefetch_related(attachments).order_by("fence")
+    return list(found.annotate(judges_others=Exists(verdicts.exclude(job=job.id))))
+
+
+def told(records: Iterable[LedgerRecord]) -> list[Told]:
+    """Return stored records as `history` reads them."""
+    return [Told(row.n, row.at, row.type, row.job, row.actor, row.data) for row in records]

@@ -1,0 +1,5 @@
+"""The operators' pages about keys, approval and pools. They call the queue's verbs, so they alone of `runners` import `judging`."""
+
+import runners.admin.menu
+import runners.admin.pools
+import runners.admin.runners

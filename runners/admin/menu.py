@@ -1,0 +1,20 @@
+"""The side bar's entries for runners and pools."""
+
+from django.http import HttpRequest
+from django.utils import timezone
+
+from config.shared.admin.side_bar import MENU, Group, Mark, MenuEntry
+from judging.health.queries import silent_machines
+from runners.models import Pool, Runner, RunnerState
+
+
+def _mark(request: HttpRequest) -> Mark:
+    """Return how many runners are silent, else how many wait for approval."""
+    if silent := silent_machines(timezone.now()):
+        return Mark(f"{silent} silent", "bad")
+    new = Runner.objects.filter(state=RunnerState.PENDING).count()
+    return Mark(f"{new} new" if new else "", "warn")
+
+
+MENU.add(MenuEntry(Group.JUDGING, 10, "Runners", "dns", Runner, mark=_mark))
+MENU.add(MenuEntry(Group.JUDGING, 20, "Pools", "workspaces", Pool))

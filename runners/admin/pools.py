@@ -1,0 +1,121 @@
+"""Pools: which runners serve each, what is judged there, and giving one another name."""
+
+from typing import Any
+
+from django import forms
+from django.contrib import admin
+from django.http import HttpRequest, HttpResponse
+from django.template.response import TemplateResponse
+from django.utils.safestring import SafeString
+from unfold.decorators import display
+
+from config.shared.admin import html
+from config.shared.admin.actions import Said, act
+from config.shared.admin.base import Page, column
+from config.shared.database import database_now
+from judging import queue
+from judging.health import queries, waits
+from judging.health.why_waiting import URGENT
+from judging.models import Job
+from judging.rules.states import JobState
+from judging.text import many
+from runners.admin import pool_usage
+from runners.admin.pool_choice import pool_name
+from runners.admin.pool_members import Members
+from runners.models import Pool, Runner, RunnerState, pools_of
+
+MOST_WAITING = 20
+HARDWARE = ["architecture", "cpu", "memory_mib", "disk_mib", "network"]
+
+
+class PoolForm(forms.ModelForm):
+    """A pool. Its name is kept as tags are compared."""
+
+    def clean_name(self) -> str:
+        """Return the name in lower case. One that could not be typed as a tag is refused."""
+        return pool_name(self.cleaned_data["name"])
+
+
+@admin.register(Pool)
+class PoolPages(Page):
+    """Every pool that a runner, a round or an activity has named."""
+
+    form = PoolForm
+    list_before_template = "operators/runners/pools_intro.html"
+    list_display: Any = ["pool", "runners", "waiting", "oldest", "description"]
+    search_fields = ("name", "description")
+    fieldsets: Any = [
+        (None, {"fields": ["name", "description"]}),
+        (
+            "Hardware for a run on the channel",
+            {"fields": HARDWARE, "description": "Clients that run container images give each run this much."},
+        ),
+    ]
+    when_empty = "A pool is made when a runner, a part or a contest first names it."
+    actions_detail = ["retag_runners"]
+
+    def complete(self, rows: list[Any]) -> None:
+        members = pool_usage.members()
+        backlogs = pool_usage.backlogs()
+        now = database_now()
+        for row in rows:
+            row.members = members[row.name]
+            row.backlog = backlogs.get(row.name, pool_usage.Backlog())
+            row.is_needed = row.backlog.jobs > 0
+            row.oldest_wait = html.span(row.backlog.since, now)
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Work and runners carry the name: it changes by its own dialog, everywhere at once."""
+        return ["name"] if obj else []
+
+    pool = column("Pool", lambda row: html.named(row.name))
+    waiting = column("Waiting jobs", lambda row: f"{row.backlog.jobs:,}")
+    oldest = column("Oldest wait", lambda row: row.oldest_wait or html.NOTHING)
+
+    @display(description="Runners")
+    def runners(self, row: Any) -> SafeString:
+        """Return how many serve it, in red if there is work but no runner."""
+        return html.badge(row.members, "bad" if row.is_needed and not row.members else "off")
+
+    def notes_on(self, pool: str) -> list[str]:
+        """Return what an operator should know before choosing the runners of a pool."""
+        return []
+
+    def change_view(self, request: HttpRequest, object_id: str, form_url: str = "", extra_context: Any = None) -> HttpResponse:
+        """Show the pool's runners and work. Its form opens with `?edit`."""
+        response = super().change_view(request, object_id, form_url, extra_context)
+        wants_form = request.method == "POST" or request.GET.keys() & {"edit", "_popup"}
+        if isinstance(response, TemplateResponse) and not wants_form:
+            context: Any = response.context_data
+            context.update(self.shown(context["original"]))
+            response.template_name = "operators/runners/pool.html"
+        return response
+
+    def shown(self, pool: Any) -> dict[str, Any]:
+        self.complete([pool])
+        members = Runner.objects.filter(pool_usage.serves(pool.name)).exclude(state=RunnerState.REVOKED).order_by("name", "id")
+        runners = [(runner, queries.answers(runner)) for runner in queries.with_contact(members)]
+        waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
+        jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
+        why = waits.why(jobs)
+        return {
+            "title": f"Pool {pool.name}",
+            "pool": pool,
+            "runners": runners,
+            "waiting": [(job, why[job.id][0]) for job in jobs],
+            "urgent": URGENT,
+        }
+
+    @act(
+        "Retag runners",
+        permission="runners.retag_runner",
+        text="The ticked runners serve this pool from their next job on. Each keeps its other pools; one without any serves default.",
+        submit="Retag these runners",
+        form=Members,
+        icon="sell",
+    )
+    def retag_runners(self, request: HttpRequest, row: Pool, said: Said) -> str:
+        for runner, tags in said["changes"]:
+            queue.retag(runner.id, tags=tags)
+            self.log_change(request, runner, f"{runner.name} serves {', '.join(pools_of(tags))} now. {said['reason']}".strip())
+        return f"{row.name} has {many(len(said['runners']), 'runner')} now."

@@ -1,0 +1,68 @@
+"""A new contest begins with the teams and problems of an earlier one."""
+
+import pytest
+
+from contests.models import Assignment
+from contests.pools import routing
+from tests import factories
+from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
+from tests.support.operators import admin, client
+from tests.support.reading import told
+
+__all__ = ["admin", "client"]
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def earlier(db):
+    """A contest with two problems and two teams."""
+    contest = ActivityFactory(slug="spring")
+    part = RoundFactory(activity=contest)
+    for letter in "AB":
+        routing.assign(part, factories.work(slug=f"problem-{letter.lower()}").problem, slug=letter, config='{"limits":{"timeMs":1500}}')
+    Assignment.objects.filter(slug="B").update(color="#112233", points=3)
+    for number, name in ((17, "Ravens"), (18, "Otters")):
+        user = UserFactory(username=name.lower(), password="known")
+        ParticipantFactory(activity=contest, user=user, number=number, name=name, seat=f"B {number}", affiliation="A school")
+    return contest
+
+
+@pytest.fixture
+def contest(db):
+    """Return a new contest in which another team has the number 17."""
+    contest = ActivityFactory(slug="autumn")
+    ParticipantFactory(activity=contest, user__username="newts", number=17, name="Newts")
+    return contest
+
+
+def test_teams_are_copied_once_and_keep_their_numbers_where_they_can(client, earlier, contest):
+    address = f"/admin/contests/activity/{contest.id}/copy-teams/"
+
+    for _ in range(2):
+        client.post(address, {"source": earlier.id})
+
+    teams = contest.participants.order_by("number").values_list("number", "name", "seat", "user__username")
+    assert list(teams) == [(1, "Ravens", "B 17", "ravens"), (17, "Newts", "", "newts"), (18, "Otters", "B 18", "otters")]
+    assert told(client) == ["2 teams joined Autumn.", "0 teams joined Autumn."]
+
+
+def test_problems_are_copied_with_their_limits_and_colours(client, earlier, contest):
+    address = f"/admin/contests/activity/{contest.id}/copy-problems/"
+
+    for _ in range(2):
+        client.post(address, {"source": earlier.id})
+
+    found = Assignment.objects.filter(round__activity=contest).order_by("position")
+    assert list(found.values_list("slug", "problem__slug", "color", "points")) == [
+        ("A", "problem-a", "", 100.0),
+        ("B", "problem-b", "#112233", 3.0),
+    ]
+    assert {task.lane.config for task in found} == {'{"limits":{"timeMs":1500}}'}
+    assert not set(found.values_list("lane", flat=True)) & set(earlier.rounds.get().assignments.values_list("lane", flat=True))
+
+
+def test_a_contest_is_not_copied_into_itself(client, earlier):
+    client.post(f"/admin/contests/activity/{earlier.id}/copy-problems/", {"source": earlier.id})
+
+    assert Assignment.objects.count() == 2

@@ -1,0 +1,30 @@
+"""results.tsv below the medals."""
+
+import json
+
+from config.shared.database import database_now
+from contests.models import Publication
+from contests.publishing.admin.exports import results_tsv
+from tests.factories import ActivityFactory
+
+
+def test_teams_that_share_a_rank_stand_in_alphabetical_order_and_guests_are_left_out(db):
+    teams = [("Gulls", None, 3), ("Owls", 1, 2), ("Foxes", 2, 1), ("Écureuils", 3, 1), ("Terns", 4, 0), ("bats", 4, 0)]
+    awards = [("gold-medal", "", ["Owls"]), ("highest-honors", "", ["Owls"]), ("honorable-mention", "", ["Terns", "bats"])]
+    awards += [("rank", "2", ["Foxes", "Écureuils"]), ("high-honors", "", ["Foxes", "Écureuils"]), ("group-winner", "=1\t+1", ["Foxes"])]
+    document = {
+        "standings": [{"team": name, "name": name, "place": place, "solved": solved, "score": "0"} for name, place, solved in teams],
+        "awards": [{"kind": kind, "subject": subject, "teams": winners} for kind, subject, winners in awards],
+    }
+    facts = {"number": 1, "at": database_now(), "by": "user:1", "reason": "over", "results_sha256": "0" * 64}
+
+    text = results_tsv(Publication.objects.create(activity=ActivityFactory(), document=json.dumps(document), **facts))
+
+    assert [line.split("\t") for line in text.splitlines()] == [
+        ["results", "1"],
+        ["Owls", "1", "Gold Medal", "2", "0", "0", ""],
+        ["Écureuils", "2", "High Honors", "1", "0", "0", ""],
+        ["Foxes", "2", "High Honors", "1", "0", "0", "'=1 +1"],
+        ["bats", "", "Honorable", "0", "0", "0", ""],
+        ["Terns", "", "Honorable", "0", "0", "0", ""],
+    ]
