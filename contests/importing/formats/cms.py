@@ -6,7 +6,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.importing.formats.cms_generating import CASES, GEN, Listing, planned_tests, read_listing
+from contests.importing.formats.cms_generating import CASES, GEN, Listing, has_generator, planned_tests, read_listing
 from contests.importing.formats.cms_rules import SCORE_MODES, connect_stubs, note_scoring, summed_tests, use_checker, use_communication
 from contests.importing.formats.graders import Streams, include
 from contests.importing.formats.plain import find_pairs, guessed_solutions
@@ -129,9 +129,14 @@ def _groups(task: dict[str, Any], recipe: Recipe, *, has_shares: bool) -> list[G
 def _tests(task: dict[str, Any], count: int, listing: Listing, recipe: Recipe) -> list[Test]:
     """Name the tests as CMS does, since teams name their answers to an output-only task after them."""
     source = recipe.source
-    if source.find("input/input0.txt"):
+    kept = source.files("input")
+    if kept and len(kept) < count == len(listing.lines) and has_generator(listing, source):
+        source.explained.update(kept + source.files("output"))
+        source.notes.append("input/ is incomplete, so all tests are generated anew.")
+        tests = planned_tests(listing, recipe)
+    elif source.find("input/input0.txt"):
         tests = _numbered_tests(count, recipe)
-    elif source.files("input"):
+    elif kept:
         tests = [Test(given, answer) for given, answer in _otherwise_named_tests(count, source)]
     elif not listing.lines:
         raise Unconvertible(f"input/input0.txt is missing, and neither {GEN} nor {CASES} lists a test. {NOT_GENERATED}")

@@ -12,6 +12,7 @@ from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT
 from runners.agent.packages.icpc.generating_script import words_of_command
 
 GEN, CASES = "gen/GEN", "gen/cases.gen"
+GENERATORS, VALIDATORS = ("generator", "generatore"), ("validator", "valida")
 DEFAULT = "default"
 
 
@@ -133,10 +134,14 @@ def _read_cases(text: str) -> Listing:
     return cases.listing
 
 
+def has_generator(listing: Listing, source: Source) -> bool:
+    return any(line.generator for line in listing.lines) or _named(source, *GENERATORS) is not None
+
+
 def planned_tests(listing: Listing, recipe: Recipe) -> list[Test]:
     """Return a test for each line."""
     source = recipe.source
-    usual_generator, usual_validator = _named(source, "generator", "generatore"), _named(source, "validator", "valida")
+    usual_generator, usual_validator = _named(source, *GENERATORS), _named(source, *VALIDATORS)
     tests = []
     for line in listing.lines:
         if line.copied:

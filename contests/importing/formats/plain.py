@@ -26,6 +26,7 @@ STALE_FOLDER = re.compile(r"(?:.*[-_ .])?(?:old|te?mp|backup|bak)[-_ ]?[0-9]*|ol
 """A folder with earlier tests, or with a tool's copy of them."""
 
 SAMPLE = re.compile(r"(?<![a-z])(?:sample|example)s?(?![a-z])", re.IGNORECASE)
+ONLY_SAMPLES = "warning: All tests are named as samples. Check that the real tests are not missing."
 SECRET_TEXT = re.compile(rf"{EDITORIAL}|(?<![a-z])sol(?![a-z])|analys|answer|答案", re.IGNORECASE)
 SECRET_HEADING = re.compile(rf"(?mi)^(?:#|\\\w*section|<h[1-6]).{{0,40}}?(?:{EDITORIAL})")
 MODEL_SOLUTION = re.compile(r"sol|solution|soluzione|model|std|ac|accepted|correct", re.IGNORECASE)
@@ -127,7 +128,7 @@ def read(source: Source) -> Problem:
     tests = {source.name(given): Test(given, answer) for given, answer in find_pairs(files, source)}
     samples = [name for name in tests if SAMPLE.search(name)]
     if len(samples) == len(tests):
-        source.notes.append("warning: All tests are named as samples. Check that the real tests are not missing.")
+        source.notes.append(ONLY_SAMPLES)
         samples = []
     source.notes.append(
         f"Shown to teams as samples, because of their names: {listed(samples)}."

@@ -96,6 +96,7 @@ def read(source: Source) -> Problem:
     tests = _built_tests(testset, calls, source) or _planned_tests(testset, calls, recipe)
     samples = [test for test in tests if test.input and plain.SAMPLE.search(test.input.name)]
     if len(samples) == len(tests) and not recipe.writers:
+        source.notes.append(plain.ONLY_SAMPLES)
         samples = []
     seconds = described.value("time_limit", 0)
     solutions = _solutions(source)
