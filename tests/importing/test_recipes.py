@@ -73,6 +73,15 @@ def test_a_validator_that_rejects_an_input_gives_a_warning(runner, tmp_path):
     assert "warning: Test 3: the generator (gen/generator.py 400 500) made an input on which the validator gen/validator.py ended" in notes
 
 
+@pytest.mark.slow
+@pytest.mark.box
+def test_another_correct_solution_replaces_a_model_solution_that_does_not_compile(runner, tmp_path):
+    root, notes = generate(runner, tmp_path, RIME | {"right/main.py": "def broken(", "a_partial/main.py": ADD})
+
+    assert "warning: The model solution right.py cannot be built on the runner, so a_partial.py has computed the answers." in notes
+    assert (root / "data/secret/2-all/large_1.ans").read_text() == "900\n"
+
+
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

@@ -14,7 +14,16 @@ from contests.importing.formats.programs import COMPILERS, HEADERS, family_of
 from contests.importing.formats.source import Source, Unconvertible, beginning
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.features import RECIPES, TESTS_TO_GENERATE
-from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_NAME, TEST_PLACES, OpenFolder, Plan, PlannedProgram, PlannedTest
+from runners.agent.packages.icpc.generating_plan import (
+    FOLDER,
+    PLAN_NAME,
+    STARTERS,
+    TEST_PLACES,
+    OpenFolder,
+    Plan,
+    PlannedProgram,
+    PlannedTest,
+)
 
 FALLBACKS = {"cpp": ["cpp17", "cpp11"], "python": ["python3"]}
 """By family. They are tried if a runner lacks the stated language, or if its compiler refuses the source."""
@@ -24,8 +33,7 @@ MAX_FILES_BESIDE = 300
 """In one program's working directory. Each is an open file on the runner."""
 
 STARTS_PYTHON_2 = re.compile(r"#!.*\b(?:python2[.0-9]*|pypy2?)\s")
-STARTERS = ("__main__.py", "Main.java")
-"""An included file of such a name is started in place of the submission."""
+MAX_SOLUTIONS = 12
 
 Command = Sequence[str]
 """A program's name in the plan, and its arguments."""
@@ -168,19 +176,23 @@ class Recipe:
         """Give the problem the plan, if anything is missing. Call it after the graders were added. The model solution comes first."""
         if not self._steps and not self._open:
             return
-        solution = self._solution(problem, solutions) if self.needs_answers else None
+        usable = self._usable_solutions(problem, solutions) if self.needs_answers else []
+        planned = [self._solution(problem, path) for path in usable]
         problem.features |= {TESTS_TO_GENERATE, RECIPES}
-        problem.generators = lambda package: self._with_plan(package, solution)
+        problem.generators = lambda package: self._with_plan(package, planned)
         self.source.notes.append("The folder lacks tests or answers. A runner generates them once.")
 
-    def _solution(self, problem: Problem, solutions: Sequence[Path]) -> PlannedProgram:
-        """The solution is built as a submission is: with the graders, and with the files that stand for its streams."""
+    def _usable_solutions(self, problem: Problem, solutions: Sequence[Path]) -> list[Path]:
+        """If none is usable, the model solution is left to give the reason for the refusal."""
         if not solutions:
             raise self.refusal("no solution is marked as the one that computes the answers")
-        usable = (path for path in solutions if languages_of(path) and (not problem.included or family_of(path) in problem.included))
-        chosen = next(usable, solutions[0])
-        if chosen != solutions[0]:
-            self.source.notes.append(f"{self.source.name(solutions[0])} cannot run here, so {chosen.name} computes the answers.")
+        usable = [path for path in solutions if languages_of(path) and (not problem.included or family_of(path) in problem.included)]
+        if usable and usable[0] != solutions[0]:
+            self.source.notes.append(f"{self.source.name(solutions[0])} cannot run here, so {usable[0].name} computes the answers.")
+        return usable[:MAX_SOLUTIONS] or [solutions[0]]
+
+    def _solution(self, problem: Problem, chosen: Path) -> PlannedProgram:
+        """The solution is built as a submission is: with the graders, and with the files that stand for its streams."""
         included = problem.included.get(family_of(chosen), {})
         planned = self._program(chosen, "solution", provided=included)
         files = {name: self._add(f"included/{name}", content) for name, content in included.items()}
@@ -202,7 +214,7 @@ class Recipe:
             values = (macro.partition("=") for macro in macros)
             defined = "".join(f"#define {macro} {value or 1}\n" for macro, _, value in values)
             content = with_headers(path, self.source, provided=set(provided), first_lines=defined.encode())
-            if "testlib.h" in (Path(header).name for header in included_names(content.read_bytes())):
+            if role != "solution" and "testlib.h" in (Path(header).name for header in included_names(content.read_bytes())):
                 raise self.refusal(f"the {role} {self.source.name(path)} needs testlib.h, which is not among the dropped files")
         self.source.carried.discard(path)
         self.source.used.add(path)
@@ -235,7 +247,7 @@ class Recipe:
         self._files[name] = content
         return f"{FOLDER}/{name}"
 
-    def _with_plan(self, package: Files, solution: PlannedProgram | None) -> Files:
+    def _with_plan(self, package: Files, solutions: list[PlannedProgram]) -> Files:
         places = places_in(package)
         tests = []
         for number, step in enumerate(self._steps, start=1):
@@ -248,7 +260,8 @@ class Recipe:
             tests=tests,
             generators=self._programs,
             validators=[],
-            solution=solution,
+            solution=next(iter(solutions), None),
+            other_solutions=solutions[1:],
             interactor=None,
             resources=[],
             open_folders=folders,

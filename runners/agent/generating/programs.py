@@ -59,6 +59,16 @@ class Programs:
             self._folders[planned.folder] = {str(path.relative_to(top)): self._open(path) for path in paths}
         return self._folders[planned.folder]
 
+    def can_build(self, planned: PlannedProgram) -> bool:
+        """Return True if this runner has a program's language, and the program compiles."""
+        if self._trial.toolchains.languages.keys().isdisjoint(planned.languages):
+            return False
+        try:
+            self._program(planned)
+        except Unjudgeable:
+            return False
+        return True
+
     def command(self, planned: PlannedProgram, *arguments: str) -> Command:
         """Return the command that runs a program, with the resources in its working directory."""
         return self._started(planned, self._program(planned), arguments)

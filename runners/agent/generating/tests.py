@@ -13,7 +13,7 @@ from runners.agent.generating.programs import Programs
 from runners.agent.judging.base import Trial
 from runners.agent.judging.checkers import ACCEPT, PART
 from runners.agent.packages.archive import MAX_ENTRIES
-from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT, REPORT_NAME, Plan, PlannedProgram, PlannedTest, read_plan
+from runners.agent.packages.icpc.generating_plan import INPUT_ARGUMENT, REPORT_NAME, STARTERS, Plan, PlannedProgram, PlannedTest, read_plan
 from runners.agent.packages.icpc.generating_script import ListedTest, read_script
 from runners.agent.sandbox.memfd import Blob, holding
 
@@ -76,6 +76,7 @@ def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], N
     trial.progress(0, max(len(plan.tests), 1))
     with contextlib.ExitStack() as stack:
         programs = Programs(root, plan, trial, stack, pause)
+        plan = _with_usable_solution(plan, programs, report)
         inputs = stack.enter_context(contextlib.closing(_inputs(root, plan, programs, report)))
         for done, one in enumerate(inputs, start=1):
             with holding(one.content):
@@ -85,6 +86,25 @@ def generate_tests(root: Path, trial: Trial, store: Store, pause: Callable[[], N
         told = Blob.of(json.dumps({"found": report.found, "warnings": list(report.warnings.values())}).encode())
         with holding(told):
             store(REPORT_NAME, told)
+
+
+def _with_usable_solution(plan: Plan, programs: Programs, report: Report) -> Plan:
+    """Keep the model solution if it compiles, and also if no other does: its fault is then the one to tell."""
+    if plan.solution is None or not plan.other_solutions or programs.can_build(plan.solution):
+        return plan
+    other = next(filter(programs.can_build, plan.other_solutions), None)
+    if other is None:
+        return plan
+    model, used = (_own_name(program) for program in (plan.solution, other))
+    report.warnings[model] = f"The model solution {model} cannot be built on the runner, so {used} has computed the answers."
+    return replace(plan, solution=other)
+
+
+def _own_name(solution: PlannedProgram) -> str:
+    """Return the name of the jury's file, also if one of the problem's files starts it."""
+    is_started = solution.graders and PurePosixPath(solution.source).name in STARTERS
+    source = solution.graders[0] if is_started else solution.source
+    return PurePosixPath(source).name
 
 
 def _complete(one: Input, plan: Plan, programs: Programs, report: Report, store: Store) -> None:

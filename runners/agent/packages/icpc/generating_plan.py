@@ -33,6 +33,9 @@ REPORT_NAME = "report.json"
 INPUT_ARGUMENT = "{input}"
 """In a check's command, it stands for the name of the input's file."""
 
+STARTERS = ("__main__.py", "Main.java")
+"""An included file of such a name is started in place of a solution, which is then the first of its `graders`."""
+
 MAX_PLAN_BYTES = 16 << 20
 PLAIN_NAME = re.compile(r"(?:\w[\w.-]{0,99})?", re.ASCII)
 """Of a file that a program reads or writes. It is empty if there is none."""
@@ -122,6 +125,9 @@ class Plan:
     footer: str = ""
     """The texts before and after each generated input."""
 
+    other_solutions: list[PlannedProgram] = field(default_factory=list)
+    """Correct ones too. The first that compiles replaces a solution that does not, as for want of a library."""
+
     @property
     def places(self) -> dict[str, list[str]]:
         """Return each name that the runner's ZIP must have, with the placeholders that it replaces."""
@@ -163,6 +169,7 @@ def _plan(document: Any) -> Plan:
         lister=str(document.get("lister", "")),
         header=str(document.get("header", "")),
         footer=str(document.get("footer", "")),
+        other_solutions=[_program(program) for program in document.get("other_solutions", [])],
     )
 
 
@@ -220,7 +227,7 @@ def _check_programs(plan: Plan, root: Path) -> None:
     for name in filter(None, [plan.lister, *plan.writers, *(check[0] for check in checks)]):
         if name not in plan.generators:
             raise ValueError(f"there is no program {name!r}")
-    for program in filter(None, [*plan.generators.values(), *plan.validators, plan.solution, plan.interactor]):
+    for program in filter(None, [*plan.generators.values(), *plan.validators, plan.solution, *plan.other_solutions, plan.interactor]):
         _check_files([program.source, *program.graders], root, below=(f"{FOLDER}/",))
         if program.folder and (name_fault(program.folder) or not program.folder.startswith(f"{FOLDER}/")):
             raise ValueError(f"{program.folder!r} is not a folder in {FOLDER}/")
