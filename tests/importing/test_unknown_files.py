@@ -51,7 +51,7 @@ def pairs_in(package):
     ],
 )
 def test_pairs_under_unknown_names_get_a_question_with_both_readings(tmp_path, given, answer, is_proposed):
-    (first, second), _ = read(tmp_path, under("course/lab5", pairs(given, answer) | {"enunciado.html": "<p>Add.</p>"}))
+    (first, second), skipped = read(tmp_path, under("course/lab5", pairs(given, answer) | {"enunciado.html": "<p>Add.</p>"}))
 
     assert pairs_in(first[1]) == TESTS
     assert pairs_in(second[1]) == [test[::-1] for test in TESTS]
@@ -59,6 +59,7 @@ def test_pairs_under_unknown_names_get_a_question_with_both_readings(tmp_path, g
     assert f'takes {given.format(1)} for an input, which begins with "1 2"' in first[0].doubt
     assert first[0].excludes == {second[0].key}
     assert first[0].name == second[0].name
+    assert skipped == []
     assert "name: lab5\n" in (first[1] / "problem.yaml").read_text()
     assert (first[1] / "statement/problem.en.html").is_file()
 

@@ -101,13 +101,14 @@ class Walk:
                 others += [] if below else [path]
             else:
                 places += self._file(path)
-        places = places or self._with_unknown_names(folder)
+        if not places:
+            return self._with_unknown_names(folder)
         if len(places) == 1 and places[0].folder.is_file() and self._is_listed(folder):
             places[0].name = folder.name
             return places
         if any(place.path.parent == self._path(folder) for place in places):
             self._skip(*others)
-        elif places:
+        else:
             self._skip(*filter(_has_inputs, others))
         return self._as_listed(places, folder)
 
