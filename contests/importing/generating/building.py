@@ -43,21 +43,24 @@ def _fail(reason: str, *, version: str, job: str) -> None:
 @task(Queue.IMPORTS, on_failure=_fail)
 def build_version(*, version: str, job: str) -> None:
     """Store the result of a job, unless that was done, or the problem was replaced or removed meanwhile."""
-    run = _building(version, job)
-    if run is None:
-        return
+    if run := _building(version, job):
+        _build(run)
+    # Also in a repeat: the last attempt may have been killed just after it added the version.
+    for assignment in Assignment.objects.filter(problem__versions=UUID(version)):
+        trials.prove(assignment, by=SYSTEM)
+
+
+def _build(run: GeneratorRun) -> None:
     try:
         with scratch() as folder:
             package = limited(_complete, run, folder)
     except (PackageRefused, LimitExceeded) as refusal:
         with one_transaction():
-            _fail(refusal.detail, version=version, job=job)
+            _fail(refusal.detail, version=str(run.version_id), job=str(run.job))
         return
     with one_transaction():
         _add_version(run, package)
     queue.carry_over()
-    for assignment in Assignment.objects.filter(problem=run.version.problem_id):
-        trials.prove(assignment, by=SYSTEM)
 
 
 def _building(version: str, job: str) -> GeneratorRun | None:
