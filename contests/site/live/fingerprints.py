@@ -85,7 +85,8 @@ class Stored:
     """A text that changes with a contest's settings and problems, and what some accounts have. `setup` is empty without a contest."""
 
     setup: str
-    own: dict[int, Own]
+    own: dict[int | None, Own]
+    """Read for no account, it has under None what a team without rows has. A page that newcomers share takes that."""
 
 
 @cache
@@ -106,7 +107,7 @@ def read_stored(slug: str, accounts: Collection[int]) -> Stored:
         of_features[account] = text
         if part is not None:
             sent[account].append(Sent(part, *texts))
-    own = {account: Own(sent[account], text) for account, text in of_features.items() if account}
+    own = {account: Own(sent[account], text) for account, text in of_features.items()}
     return Stored(rows[0][0] if rows else "", own)
 
 
