@@ -39,8 +39,15 @@ class Every(Enum):
 
 
 @dataclass(frozen=True, slots=True)
+class JobsRemoved:
+    """What daily work returns if it removes jobs of the queue. `prune` prints their sum."""
+
+    count: int
+
+
+@dataclass(frozen=True, slots=True)
 class Periodic:
-    """Work that must be safe to run in several processes at once. If it returns a sentence, `prune` prints that."""
+    """Work that must be safe to run in several processes at once. If daily work returns a sentence, `prune` prints that."""
 
     every: Every
     work: Callable[[], object]

@@ -12,7 +12,7 @@ from contests.publishing.standings import as_version_2, basis_of, without_one_po
 from contests.standings.points import format_points
 from contests.standings.published import Document, table_of
 from contests.submissions.rulings import note_versions_of_verdicts
-from judging.files.facts import unread_versions
+from judging.files.facts import fill_missing_facts, unread_versions
 from judging.transactions import one_transaction
 
 Cells = dict[tuple[str, str], float]
@@ -24,6 +24,7 @@ def compare_points() -> list[Activity]:
     waiting = PointsCorrection.objects.filter(Q(changes__isnull=True) | Q(awaits_one_point=True))
     if not waiting.exists():
         return []
+    fill_missing_facts()
     unread = [version.problem_id for version in unread_versions()]
     waiting = waiting.exclude(assignment__problem__in=unread)
     contests = Activity.objects.filter(id__in=waiting.values("assignment__round__activity"))

@@ -2,7 +2,7 @@
 
 from uuid import UUID
 
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import PANELS, PERIODIC, Every, JobsRemoved, Panel, Periodic
 from contests.registry import (
     ERASING,
     SETTINGS,
@@ -14,12 +14,10 @@ from contests.runs.settings import RunOptions
 from contests.runs.site.form import panel_facts
 from contests.runs.troubles import troubles
 from contests.runs.upkeep import cancel_waiting, prune_runs, prune_some_runs
-from judging.text import many
 
 
-def _prune() -> str:
-    pruned = prune_runs()
-    return f"{many(pruned, 'expired run')} removed" if pruned else ""
+def _prune() -> JobsRemoved:
+    return JobsRemoved(prune_runs())
 
 
 def _threads(team: UUID) -> list[UUID]:

@@ -9,6 +9,7 @@ from django.core.management import call_command
 from django.core.management.base import CommandError
 from django.utils import timezone
 
+from config.shared.registry import Every, JobsRemoved, Periodic
 from contests.models import Activity
 from contests.pools.routing import assign
 from contests.submissions.erase import reset_rehearsal
@@ -91,3 +92,16 @@ def test_a_rehearsal_is_not_reset_where_nobody_can_be_asked(activity, lane, monk
         call_command("reset_rehearsal", "rehearsal")
 
     assert Submission.objects.filter(deleted_at=None).exists()
+
+
+def test_daily_work_that_fails_stops_no_other_and_removed_jobs_are_counted(db, capsys, monkeypatch):
+    def failing():
+        raise OSError("The storage is away.")
+
+    table = [Periodic(Every.DAY, work) for work in (failing, lambda: JobsRemoved(3), lambda: "Two drafts removed")]
+    monkeypatch.setattr("judging.management.commands.prune.PERIODIC", table)
+
+    with pytest.raises(OSError, match="The storage is away"):
+        call_command("prune")
+
+    assert capsys.readouterr().out == "3 jobs, 0 expired secrets and 0 unattached files removed\nTwo drafts removed\n"

@@ -23,6 +23,7 @@ from contests.models import Activity, ContestOptions, Operator, Participant, Pub
 from contests.models.external_ids import GroupProfile
 from contests.models.logins import LoginAddress
 from contests.onsite import printing
+from contests.problems.statements.upkeep import prepare_statements
 from contests.publishing.proof import reports_of
 from contests.standings import Scoring
 from contests.standings.__main__ import main as check
@@ -264,6 +265,7 @@ def test_the_account_goes_only_if_it_was_asked_for_and_nothing_else_needs_it(les
 
 @pytest.mark.parametrize("command", ["prune", "reap"])
 def test_an_expired_run_leaves_only_its_records(lesson, clock, data, command):
+    prepare_statements()  # `reap` does that too, and it fills tables that no run is in.
     before = {place.partition(".")[0] for place, _ in marks.in_database()}
     lesson.start(RUN, own=INPUT)
     lesson.finish(OUTPUT.strip())

@@ -140,6 +140,7 @@ def test_a_stored_problem_is_converted_once_and_outlives_pruning(drop, settings,
     team = drop(ILLUSTRATED)
     left = default_storage.save(f"{cache.folder_of('deleted')}/index.json", ContentFile(b"{}"))
     prepare_statements()
+    run_tasks()
 
     prune(settings)
     restart()
