@@ -160,7 +160,7 @@ def unjudgeable_because(job: Job | None) -> str | None:
 def is_open(sent: ContestSubmission) -> bool:
     """Return whether anything of it is still to be judged. A verdict that the jury set by hand ends the wait."""
     if sent.is_withheld:
-        return sent.state in OPEN
+        return not sent.contested and sent.state in OPEN
     if sent.by_hand:
         return False
     # The jobs are read after the submission. If a report came between the two, the submission still lacks its verdict.

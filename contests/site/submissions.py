@@ -112,7 +112,7 @@ def _outdated(viewer: Viewer, shown: list[ContestSubmission]) -> set[UUID]:
         return set()
     problems = viewer.problem_set
     present = {task.lane_id: problems.versions[task.id] for task in problems.assignments if task.id in problems.versions}
-    return outdated_among(shown, present)
+    return outdated_among([sent for sent in shown if not sent.is_withheld], present)
 
 
 def _prepared(shown: Iterable[ContestSubmission]) -> Waits:
