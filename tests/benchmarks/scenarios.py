@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from functools import partial
 
 from tests.benchmarks.audits import audits
+from tests.benchmarks.caches import caches
 from tests.benchmarks.channels import channels
 from tests.benchmarks.claims import claims
 from tests.benchmarks.feeds import feeds
@@ -53,6 +54,7 @@ SCENARIOS = {
     "feeds": Scenario("a claim beside a hundred open event feeds of its contest, against the same alone", feeds),
     "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
+    "caches": Scenario("teams' pages and their streams with each home-made cache switched off, against with it", caches),
     "previews": Scenario("the question about a change in a class of three hundred, against the page Progress", previews),
     "large-previews": Scenario("changes and their questions among ten thousand teams, beside submissions and claims", large_previews),
     "last-hour": Scenario("ten verdicts a second among ten thousand teams, beside thousands of open pages", last_hour),

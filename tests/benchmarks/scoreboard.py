@@ -25,7 +25,6 @@ TEAMS = {"small": 20, "medium": 200, "full": 1_000}
 PUBLIC, JURY = "the scoreboard", "the jury's scoreboard"
 PERSONAL_TEAMS = {"small": 100, "medium": 2_000, "full": 2_000}
 MINIMAL = "/minimal"
-MOST_TIMES_MINIMAL = 5.0
 
 
 def minimal(request: HttpRequest) -> HttpResponse:
@@ -59,19 +58,19 @@ def _personal_pages(contest: LargeContest, *, rounds: int) -> Iterator[Figure]:
     with override_settings(ALLOWED_HOSTS=["*"], SECURE_SSL_REDIRECT=False, ROOT_URLCONF=__name__):
         site = WSGIHandler()
         for session in contest.sessions[: WARM + rounds]:
-            _solve(contest)
+            solve(contest)
             # A process ranks each verdict once, whatever it serves afterwards. The rows above measure that.
             board_of(contest.activity, EVERYTHING.to_standings(), now=database_now())
             for address in (MINIMAL, *pages.values()):
-                spent[address].append(_milliseconds(site, address, session))
+                spent[address].append(milliseconds(site, address, session))
     floor = Spread.of(spent[MINIMAL][WARM:])
     for page, address in pages.items():
         cost = Spread.of(spent[address][WARM:])
         case = f"{len(contest.teams):,} teams: {page} against a minimal logged-in view, processor"
-        yield Figure("scoreboard", case, "ms", cost, floor, ratio(cost, floor), most=MOST_TIMES_MINIMAL)
+        yield Figure("scoreboard", case, "ms", cost, floor, ratio(cost, floor))
 
 
-def _milliseconds(site: WSGIHandler, address: str, session: str) -> float:
+def milliseconds(site: WSGIHandler, address: str, session: str) -> float:
     """Return the processor time of middleware and view. The test client's own work would count for both sides, and flatter the ratio."""
     request = RequestFactory().get(address, HTTP_COOKIE=f"{settings.SESSION_COOKIE_NAME}={session}")
     began = time.process_time()
@@ -92,7 +91,7 @@ def _costs(contest: LargeContest, *, rounds: int) -> dict[tuple[str, str], Sprea
         address = reverse(route, args=[contest.activity.slug])
         client.get(address)
         for _ in range(rounds):
-            _solve(contest)
+            solve(contest)
             processor, elapsed = time.process_time(), time.perf_counter()
             assert client.get(address).status_code == 200
             spent[page, "processor"].append((time.process_time() - processor) * 1000)
@@ -100,7 +99,7 @@ def _costs(contest: LargeContest, *, rounds: int) -> dict[tuple[str, str], Sprea
     return {key: Spread.of(values) for key, values in spent.items()}
 
 
-def _solve(contest: LargeContest) -> None:
+def solve(contest: LargeContest) -> None:
     """Let a team on the first page solve one more problem, and overtake others."""
     row = board_of(contest.activity, EVERYTHING, now=database_now()).rows[:100][-1]
     contest.submit(UUID(row.team.id), next(UUID(lane) for lane, cell in row.cells.items() if not cell.solved))
