@@ -29,6 +29,7 @@ GROUPS: Mapping[str, Mapping[str, str]] = {
         **{command.name: command.purpose for command in feature_commands()},
     },
     "Look after the queue": {
+        "fleet": "Add a fleet of runners and print its token",
         "reap": "Run the reaper: return jobs whose leases have expired",
         "prune": "Remove expired secrets and unused files",
         "audit": "Compare the tables with the ledger",

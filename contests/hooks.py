@@ -13,6 +13,7 @@ from contests.admin.answers import WithContests
 from contests.admin.overview.waits import alarms_of_contests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
+from contests.pools.awaited import awaited_pools
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
 from contests.submissions import retention
@@ -22,6 +23,7 @@ from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
 from judging.admin.dashboard import ALARMS
+from judging.health.fleets import AWAITED_POOLS
 from judging.ledger import covered
 from judging.models import Problem, ProblemVersion, Submission, Verification
 from judging.text import many
@@ -31,6 +33,7 @@ ANSWERS.add(WithContests())
 COMPANIONS.add(supervisor)
 METRICS.add(TaskCollector())
 ALARMS.add(alarms_of_contests)
+AWAITED_POOLS.add(awaited_pools)
 
 PANELS.add(Panel("operators/pool", "operators/contest/in_pool.html"))
 PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))

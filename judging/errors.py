@@ -8,12 +8,20 @@ from http import HTTPStatus
 
 from config.shared.errors import Refusal, ServerBusy, StorageBusy, StorageUnavailable
 from runners.errors import (
+    FleetDecides,
+    FleetForeign,
+    FleetFull,
+    FleetNameUnusable,
+    FleetRevoked,
+    FleetSizeUnusable,
+    FleetTokenWrong,
     KeyLength,
     KeyMalformed,
     MalformedRequest,
     NonceExpired,
     NonceMismatch,
     NonceUnknown,
+    NotAMember,
     NotFound,
     RunnerNotApproved,
     RunnerNotRevoked,

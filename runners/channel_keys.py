@@ -106,7 +106,9 @@ def slug_of(name: str, *, most: int, otherwise: str) -> str:
 def _free_slug(runner: Runner) -> str:
     """The runner's name as a slug; with a part of its id when another runner has that already."""
     slug = slug_of(runner.name, most=50, otherwise="runner")
-    return f"{slug}-{runner.id.hex[-8:]}" if Runner.objects.filter(slug=slug).exists() else slug
+    # Members of different fleets can arrive with one name in the same moment.
+    is_shared = runner.fleet_id is not None or Runner.objects.filter(slug=slug).exists()
+    return f"{slug}-{runner.id.hex[-8:]}" if is_shared else slug
 
 
 def caller(text: str, named: str) -> Caller:

@@ -67,3 +67,37 @@ class NonceMismatch(Refusal, code="runner.nonce.mismatch", status=HTTPStatus.FOR
 
 class SignatureWrong(Refusal, code="runner.signature", status=HTTPStatus.FORBIDDEN):
     """The signature is not this key's over this nonce."""
+
+
+class FleetTokenWrong(Refusal, code="runner.fleet.token", status=HTTPStatus.FORBIDDEN):
+    """No fleet of this site has this token: it is mistyped, or was replaced."""
+
+
+class FleetRevoked(Refusal, code="runner.fleet.revoked"):
+    """The fleet of this token was revoked."""
+
+
+class FleetFull(Refusal, code="runner.fleet.full"):
+    """The fleet has reached its largest size; try again when a member has left."""
+
+    retry_after = 5
+
+
+class FleetForeign(Refusal, code="runner.fleet.foreign"):
+    """This key is approved already, on its own or in another fleet. Join with a new key."""
+
+
+class FleetNameUnusable(Unprocessable, code="runner.fleet.name"):
+    """A fleet's name has 1 to 63 lowercase letters, digits and hyphens, and neither begins nor ends with a hyphen."""
+
+
+class FleetSizeUnusable(Unprocessable, code="runner.fleet.size"):
+    """A fleet's largest size is from 1 to 10,000."""
+
+
+class FleetDecides(Refusal, code="runner.fleet.decides"):
+    """This runner is a member of a fleet. Change the fleet instead."""
+
+
+class NotAMember(Refusal, code="runner.fleet.none"):
+    """Only a member of a fleet can sign off."""

@@ -2,6 +2,7 @@
 
 import math
 from collections.abc import Iterable
+from datetime import datetime
 
 from django.contrib.postgres.fields import ArrayField
 from django.core.validators import MaxValueValidator, MinValueValidator
@@ -86,6 +87,9 @@ class Pool(models.Model):
         return self.name
 
 
+IS_FLEET = Q(max_members__isnull=False)
+
+
 class Runner(models.Model):
     """A program that judges: one Ed25519 key, what it declares of itself, and what operators decided.
 
@@ -96,6 +100,10 @@ class Runner(models.Model):
     `os`, `arch`, `release_channel` and `checksum` are what it says of itself there. `connected_since` is true only while
     it is seen: a server that was killed leaves it behind.
     `generation` and `features` are None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
+
+    A row with `max_members` is a fleet. It has no usable key and is never seen. It carries the operators' decisions, which its
+    members copy, and what the member that joined last, at `joined_at`, can judge. While it has work and no member,
+    `member_due_at` says until when that is normal.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)
@@ -131,6 +139,10 @@ class Runner(models.Model):
     languages = ArrayField(models.TextField(), null=True, editable=False)
     missing_languages = ArrayField(models.TextField(), null=True, editable=False)
     features = ArrayField(models.TextField(), null=True, editable=False)
+    fleet = models.ForeignKey("self", on_delete=models.CASCADE, null=True, editable=False, related_name="members")
+    max_members = models.PositiveIntegerField(null=True, editable=False)
+    joined_at = models.DateTimeField(null=True, editable=False)
+    member_due_at = models.DateTimeField(null=True, editable=False)
 
     class Meta:
         verbose_name = "runner"
@@ -150,6 +162,8 @@ class Runner(models.Model):
                 condition=Q(state=RunnerState.REVOKED, revoked_at__isnull=False)
                 | (~Q(state=RunnerState.REVOKED) & Q(revoked_at__isnull=True)),
             ),
+            models.UniqueConstraint(name="fleet_name_once", fields=["name"], condition=IS_FLEET),
+            models.CheckConstraint(name="fleet_is_no_member", condition=~IS_FLEET | Q(fleet=None)),
         ]
         indexes = [models.Index(name="runner_by_state", fields=["state", "last_seen_at"])]
 
@@ -160,6 +174,26 @@ class Runner(models.Model):
     def pools(self) -> frozenset[str]:
         """Return the pools that this runner serves."""
         return frozenset(pools_of(self.tags))
+
+    @property
+    def is_fleet(self) -> bool:
+        return self.max_members is not None
+
+    def can_start(self, now: datetime) -> bool:
+        """Return True for a fleet that is trusted to start a member when there is work: it has not left any waiting for too long."""
+        return self.is_fleet and (self.member_due_at is None or self.member_due_at > now)
+
+
+class FleetToken(models.Model):
+    """A secret with which runners join a fleet, stored hashed. One that was replaced can stay valid until `expires_at`."""
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    fleet = models.ForeignKey(Runner, on_delete=models.CASCADE, related_name="fleet_tokens")
+    digest = models.BinaryField(max_length=32, unique=True)
+    expires_at = models.DateTimeField(null=True)
+
+    def __str__(self) -> str:
+        return f"token of fleet {self.fleet_id}"
 
 
 class Nonce(models.Model):

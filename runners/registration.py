@@ -60,20 +60,35 @@ class Introduction:
     signature: str | None = None
     address: str | None = None
 
-    def refreshed(self) -> dict[str, Any]:
-        """Return what every registration writes again; state, id and tags are not among it."""
+    def key(self) -> bytes:
+        """Return the raw public key. Raises KeyMalformed, KeyLength."""
+        raw = keys.decode_base64(self.public_key)
+        if raw is None:
+            raise KeyMalformed
+        if len(raw) != keys.KEY_BYTES:
+            raise KeyLength
+        return raw
+
+    def declared(self) -> dict[str, Any]:
+        """Return the columns that say what it can judge."""
         return {
-            "name": self.name,
             "product": self.product,
             "version": self.version,
             "problem_types": list(self.problem_types),
             "external": self.external,
             "machine": self.machine,
+            **_abilities(self.product, self.version, self.machine),
+        }
+
+    def refreshed(self) -> dict[str, Any]:
+        """Return what every registration writes again; state, id and tags are not among it."""
+        return {
+            "name": self.name,
             "address": self.address,
             "last_seen_at": Clock(),
             "transport": Transport.REST,
             "connected_since": Clock(),
-            **_abilities(self.product, self.version, self.machine),
+            **self.declared(),
         }
 
 
@@ -89,11 +104,7 @@ def register(said: Introduction) -> Runner:
     Order: base64, length, known?, revoked, nonce, signature, write. Raises KeyMalformed, KeyLength, TagsCount,
     TagsLength, RunnerRevoked, NonceUnknown, NonceExpired, NonceMismatch, SignatureWrong.
     """
-    raw = keys.decode_base64(said.public_key)
-    if raw is None:
-        raise KeyMalformed
-    if len(raw) != keys.KEY_BYTES:
-        raise KeyLength
+    raw = said.key()
     identity = keys.fingerprint(raw)
     if not Runner.objects.filter(fingerprint=identity).exists():
         created = _enrol(said, raw, identity)
@@ -118,19 +129,15 @@ def approve(runner: UUID) -> bool:
     return Runner.objects.filter(id=runner, state=RunnerState.APPROVED).exists()
 
 
-def revoke(runner: UUID, *, reason: str) -> bool:
+def revoke(runner: UUID, *members: UUID, reason: str) -> bool:
     """Any live state becomes revoked, for ever; whether this call did it. Runs in the caller's transaction.
 
     FOR UPDATE, not less: it waits for a claim of this runner that is under way, and makes the next one wait.
     """
-    live = Runner.objects.select_for_update().filter(id=runner).exclude(state=RunnerState.REVOKED)
-    if live.first() is None:
+    live = Runner.objects.filter(id__in=[runner, *members]).exclude(state=RunnerState.REVOKED)
+    if not list(live.select_for_update().values_list("id")):
         return False
-    return bool(
-        Runner.objects.filter(id=runner)
-        .exclude(state=RunnerState.REVOKED)
-        .update(state=RunnerState.REVOKED, revoked_at=Clock(), revoke_reason=reason[:500])
-    )
+    return bool(live.update(state=RunnerState.REVOKED, revoked_at=Clock(), revoke_reason=reason[:500]))
 
 
 def _enrol(said: Introduction, raw: bytes, identity: str) -> Runner | None:
@@ -145,13 +152,18 @@ def _enrol(said: Introduction, raw: bytes, identity: str) -> Runner | None:
     return Runner.objects.get(id=created.id)
 
 
-def _refresh(said: Introduction, raw: bytes, identity: str) -> Runner:
-    """A known key proves itself by the challenge; guarded again at the write, for a revocation in between."""
+def prove(said: Introduction, raw: bytes, identity: str) -> None:
+    """Check that a known key has signed its challenge. Raises RunnerRevoked, what `spend` raises, SignatureWrong."""
     if Runner.objects.filter(fingerprint=identity, state=RunnerState.REVOKED).exists():
         raise RunnerRevoked
     spend(said.nonce, identity)
     if not keys.signed(raw, said.nonce or "", said.signature or ""):
         raise SignatureWrong
+
+
+def _refresh(said: Introduction, raw: bytes, identity: str) -> Runner:
+    """A known key proves itself by the challenge; guarded again at the write, for a revocation in between."""
+    prove(said, raw, identity)
     known = Runner.objects.filter(fingerprint=identity).exclude(state=RunnerState.REVOKED)
     if not known.update(**said.refreshed()):
         raise RunnerRevoked

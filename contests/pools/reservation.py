@@ -84,10 +84,10 @@ def _note(reservation: Reservation, runners: Sequence[UUID]) -> None:
     taken = ReservedRunner.objects.filter(runner__in=runners).exclude(reservation=reservation)
     if (first := taken.select_related("reservation").first()) is not None:
         raise RoomTaken(f"A runner is reserved already, as {first.reservation.pool}.")
-    approved = Runner.objects.select_for_update().filter(id__in=runners, state=RunnerState.APPROVED).order_by("id")
+    approved = Runner.objects.select_for_update().filter(id__in=runners, state=RunnerState.APPROVED, fleet=None).order_by("id")
     found = list(approved.values_list("id", "tags"))
     if len(found) != len(set(runners)):
-        raise RoomTaken("One of the runners is not approved.")
+        raise RoomTaken("One of the runners is not approved, or is a member of a fleet.")
     there = set(reservation.runners.values_list("runner", flat=True))
     ReservedRunner.objects.bulk_create(
         ReservedRunner(reservation=reservation, runner=id_, tags_before=tags) for id_, tags in found if id_ not in there

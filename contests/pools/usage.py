@@ -23,7 +23,7 @@ _USE = f"""
 SELECT u.pool, sum(u.runners)::int, sum(u.rounds)::int, sum(u.activities)::int FROM (
     SELECT unnest(CASE WHEN cardinality(r.tags) = 0 THEN ARRAY['{DEFAULT_POOL}']::varchar[] ELSE r.tags END) AS pool,
            1 AS runners, 0 AS rounds, 0 AS activities
-        FROM runners_runner r WHERE r.state <> 'revoked'
+        FROM runners_runner r WHERE r.state <> 'revoked' AND r.fleet_id IS NULL
     UNION ALL SELECT unnest(o.pools), 0, 1, 0 FROM contests_round o
     UNION ALL SELECT unnest(CASE WHEN cardinality(a.pools) = 0 THEN ARRAY['{DEFAULT_POOL}']::varchar[] ELSE a.pools END), 0, 0, 1
         FROM contests_activity a) u
@@ -64,7 +64,7 @@ def rename(pool: str, *, to: str) -> Use:
         raise MalformedRequest("The new name must be another one.")
     new = names[0]
     _must_stay_apart(pool, new)
-    machines = Runner.objects.filter(tags__contains=[pool]).exclude(state=RunnerState.REVOKED)
+    machines = Runner.objects.filter(tags__contains=[pool], fleet=None).exclude(state=RunnerState.REVOKED)
     moved = list(machines.values_list("id", "tags"))
     for id_, tags in moved:
         queue.retag(id_, tags=[*tags, new])
@@ -91,8 +91,9 @@ def _must_stay_apart(pool: str, new: str) -> None:
     room = Reservation.objects.filter(pool=pool).first()
     if room is None:
         return
+    in_new = Runner.objects.filter(tags__contains=[new], fleet=None).exclude(state=RunnerState.REVOKED)
     others = (
-        Runner.objects.filter(tags__contains=[new]).exclude(id__in=room.runners.values("runner")).exclude(state=RunnerState.REVOKED),
+        in_new.exclude(id__in=room.runners.values("runner")),
         Activity.objects.filter(pools__contains=[new]).exclude(id=room.activity_id),
         Round.objects.filter(pools__contains=[new]).exclude(activity=room.activity_id),
     )

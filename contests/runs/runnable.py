@@ -19,7 +19,7 @@ RUNNABLE_TYPES = (icpc.TYPE, standard_io.TYPE)
 _HAS_RUNNER = """
 SELECT EXISTS (
     SELECT FROM judge_runners_for(%(lane)s, %(needs)s) m JOIN runners_runner u ON u.id = m.id
-    WHERE m.approved AND NOT m.paused AND m.seen_at > (SELECT judge_now()) - %(seen)s::interval
+    WHERE m.approved AND NOT m.paused AND (m.can_start OR m.seen_at > (SELECT judge_now()) - %(seen)s::interval)
         AND %(type)s = ANY (u.problem_types) AND m.fits IN ('yes', 'unread'))
     AND EXISTS (SELECT FROM judging_lane l WHERE l.id = %(lane)s AND l.paused_at IS NULL AND NOT l.external)
     AND NOT EXISTS (SELECT FROM contests_runlane r JOIN judging_lane l ON l.id = r.lane_id
@@ -29,7 +29,7 @@ SELECT EXISTS (
 _WITHOUT_RUNS = """
 SELECT l.id FROM judging_lane l, judge_runners_for(l.id, '') m JOIN runners_runner u ON u.id = m.id
 WHERE l.id = ANY (%(lanes)s::uuid[]) AND NOT l.external
-    AND m.approved AND NOT m.paused AND m.seen_at > (SELECT judge_now()) - %(seen)s::interval
+    AND m.approved AND NOT m.paused AND (m.can_start OR m.seen_at > (SELECT judge_now()) - %(seen)s::interval)
 GROUP BY l.id HAVING NOT bool_or(%(type)s = ANY (u.problem_types))
 """
 

@@ -2,7 +2,9 @@
 
 from datetime import timedelta
 
-from django.db.models import OuterRef, Q, Subquery
+from django.conf import settings
+from django.db.models import BooleanField, OuterRef, Q, Subquery
+from django.db.models.expressions import RawSQL
 
 from config.shared.database import Clock
 from contests.runs.limits import LIMITS
@@ -18,11 +20,18 @@ KEPT = timedelta(hours=25)
 """Longer than a day, because the daily limit counts the runs that are stored."""
 IN_A_SWEEP = 20
 """So few that the next sweep is not late for a lease."""
+# A new machine can need longer than a run may wait. So while a fleet starts from zero, the wait counts from its first member.
+_WAKES_A_FLEET = """
+judging_job.created_at > (SELECT judge_now()) - %s AND EXISTS (
+    SELECT FROM judge_runners_for(judging_job.lane_id, '') f WHERE f.can_start AND f.approved AND NOT f.paused
+        AND NOT EXISTS (SELECT FROM runners_runner m WHERE m.fleet_id = f.id AND m.approved_at < (SELECT judge_now()) - %s))
+"""
 
 
 def cancel_waiting() -> bool:
     """Cancel the runs that have waited too long, or whose problem is paused or gone. Return True if there were any."""
-    is_old = Q(created_at__lt=Clock() - LIMITS.run_wait)
+    wakes_a_fleet = RawSQL(_WAKES_A_FLEET, [LIMITS.run_wait + settings.LIMITS.fleet_start, LIMITS.run_wait], BooleanField())
+    is_old = Q(created_at__lt=Clock() - LIMITS.run_wait) & ~Q(wakes_a_fleet)
     is_paused = Q(lane__paused_at__isnull=False) | Q(lane__runs_of__assignment__lane__paused_at__isnull=False)
     # A run's thread is claimable exactly while it waits, and those threads have an index.
     waiting = Job.objects.filter(lane__problem_type=RUN_TYPE, thread__claimable=True, state=JobState.QUEUED)

@@ -161,7 +161,7 @@ def _shortened(words: str) -> str:
 
 
 def _total(fleet: tuple[Squad, ...]) -> Strength:
-    names = ("approved", "connected", "idle", "pending")
+    names = ("approved", "connected", "idle", "pending", "at_zero")
     return Strength(**{name: sum(getattr(squad, name) for squad in fleet) for name in names})
 
 

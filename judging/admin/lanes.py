@@ -63,7 +63,7 @@ class LanePages(FoundById):
     @display(description="Runners")
     def able(self, lane: Any) -> SafeString:
         """Return how many may judge it, and are connected and free."""
-        tone = "bad" if lane.depth and not lane.able.connected else "off" if not lane.able.approved else "good"
+        tone = "bad" if lane.depth and not lane.able.available else "off" if not lane.able.approved else "good"
         words = f"{lane.able.approved} approved, {lane.able.connected} connected, {lane.able.idle} free"
         return html.badge(words, tone)
 

@@ -6,8 +6,8 @@ from rest_framework.request import Request
 
 from db_backend import availability
 from db_backend.call import limited
-from judging import files
-from judging.api.base import ApiView, RunnerView, document, nothing
+from judging import files, queue
+from judging.api.base import ApiView, RunnerView, caller, document, nothing
 from judging.api.openapi import AUTHENTICATED, NOTHING, described
 from judging.api.responses import Health, MaintenanceNotice, Ready
 from judging.errors import StorageUnavailable
@@ -21,6 +21,12 @@ class Presence(RunnerView):
     @described("sendHeartbeat", answers=NOTHING, problems=AUTHENTICATED)
     def heartbeat(self, request: Request) -> HttpResponse:
         """I am here."""
+        return nothing()
+
+    @described("leaveFleet", answers=NOTHING, problems=(*AUTHENTICATED, 409))
+    def leave(self, request: Request) -> HttpResponse:
+        """Sign off as a member of a fleet. The key is forgotten, and a job that it still holds goes back to the queue."""
+        queue.leave(caller(request).runner.id)
         return nothing()
 
     @described("claimTrial", answers=NOTHING, problems=AUTHENTICATED)

@@ -37,6 +37,8 @@ class Registration(serializers.Serializer[object]):
     machine = serializers.DictField(required=False, allow_null=True, help_text="At most 16 kB; shown to operators.")
     nonce = serializers.CharField(required=False, allow_blank=True, allow_null=True)
     signature = serializers.CharField(required=False, allow_blank=True, allow_null=True, help_text="Base64.")
+    fleetToken = serializers.CharField(required=False, allow_blank=True, allow_null=True, help_text="Joins that fleet; `tags` are ignored.")
+    channel = serializers.BooleanField(required=False, allow_null=True, help_text="With `fleetToken`: asks for a new `channelKey`.")
 
 
 class Fingerprint(serializers.Serializer[object]):

@@ -4,8 +4,10 @@ import re
 from dataclasses import replace
 
 from django.http import HttpResponse
+from msgspec import UNSET
 from rest_framework.request import Request
 
+from judging import queue
 from judging.api import openapi_types
 from judging.api.base import ApiView, document, reading
 from judging.api.openapi import OPEN, described
@@ -37,9 +39,17 @@ class Registration(ApiView):
         problems=(*OPEN, 403, 409, 422),
     )
     def register(self, request: Request) -> HttpResponse:
-        """Enrol a new key, which then waits for an operator, or refresh a known one that signs a challenge."""
-        runner = registration.register(_introduction(reading(request), address=request.META.get("REMOTE_ADDR")))
-        return document(Registered(runner_id=runner.id, fingerprint=runner.fingerprint, state=runner.state))
+        """Enrol a new key, which then waits for an operator, or refresh a known one that signs a challenge.
+
+        With `fleetToken` the key joins that fleet, and is approved at once.
+        """
+        asked = reading(request)
+        fleet_token = asked.sent_text("fleetToken", default="")
+        wants_channel = bool(fleet_token) and asked.flag("channel")
+        said = _introduction(asked, address=request.META.get("REMOTE_ADDR"))
+        runner = queue.join(said, token=fleet_token) if fleet_token else registration.register(said)
+        channel_key = queue.replace_channel_key(runner.id, by=f"runner:{runner.id}") if wants_channel else UNSET
+        return document(Registered(runner_id=runner.id, fingerprint=runner.fingerprint, state=runner.state, channel_key=channel_key))
 
 
 class Challenges(ApiView):

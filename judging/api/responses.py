@@ -91,6 +91,7 @@ class Registered(Document, frozen=True, kw_only=True):
     runner_id: UUID
     fingerprint: Sha256
     state: Annotated[str, Meta(extra_json_schema={"enum": RunnerState.values})]
+    channel_key: str | UnsetType = UNSET
 
 
 class Challenge(Document, frozen=True, kw_only=True):

@@ -27,5 +27,6 @@ urlpatterns = [
     path("runner/files/attach", Files.as_view({"post": "attach_to_runner"})),
     path("runner/files/<str:file>", Files.as_view({"get": "download"})),
     path("runner/heartbeat", Presence.as_view({"post": "heartbeat"})),
+    path("runner/leave", Presence.as_view({"post": "leave"})),
     path("runner/trials/claim", Presence.as_view({"post": "claim_trial"})),
 ]

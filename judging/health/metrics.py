@@ -9,7 +9,7 @@ from django.db import connection
 from prometheus_client.core import GaugeMetricFamily
 from prometheus_client.registry import Collector
 
-from judging.health import queries, waits
+from judging.health import fleets, queries, waits
 from judging.health.why_waiting import LASTING, Squad
 from judging.ledger.audit import shown
 from judging.models import Installation, Maintenance
@@ -39,6 +39,7 @@ class InstallationCollector(Collector):
         yield from _queue(runners, counts.now)
         yield from _judging(counts)
         yield _runners(runners)
+        yield from _fleets()
         yield from _upkeep(counts.now)
 
 
@@ -74,9 +75,19 @@ def _judging(counts: queries.Counts) -> Iterator[GaugeMetricFamily]:
 def _runners(runners: tuple[Squad, ...]) -> GaugeMetricFamily:
     states = Counter(idle=0, busy=0, silent=0, paused=0, pending=0)
     for group in runners:
-        busy, silent = group.connected - group.idle, group.approved - group.connected
+        busy, silent = group.connected - group.idle, group.approved - group.connected - group.at_zero
         states.update(idle=group.idle, busy=busy, silent=silent, paused=group.paused, pending=group.pending)
     return _labelled("runners", "Runners, without revoked ones.", "state", states)
+
+
+def _fleets() -> Iterator[GaugeMetricFamily]:
+    loads = fleets.loads()
+    demand = {load.name: load.demand for load in loads}
+    members = {load.name: load.members for load in loads}
+    starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
+    yield _labelled("fleet_demand", "Jobs that the fleet can claim or holds; at least 1 around a contest's start.", "fleet", demand)
+    yield _labelled("fleet_members", "Members of the fleet that answer.", "fleet", members)
+    yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
 
 
 def _upkeep(now: datetime) -> Iterator[GaugeMetricFamily]:

@@ -6,8 +6,9 @@ from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
 
+from django.conf import settings
 from django.db import connection
-from django.db.models import OuterRef, QuerySet, Subquery
+from django.db.models import Case, Func, IntegerField, OuterRef, QuerySet, Subquery, Value, When
 
 from config.shared.database import Clock
 from judging.health.alerts import PausedRunner
@@ -16,7 +17,7 @@ from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
-from runners.models import Runner, RunnerState
+from runners.models import IS_FLEET, Runner, RunnerState
 from runners.silence import is_silent
 
 DEPTH_CAP = 1000
@@ -87,7 +88,13 @@ def _rows(statement: str, *parameters: Any) -> list[tuple[Any, ...]]:
 
 
 def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
-    """Add to each runner what `answers` reads: the time, the length of the lease that it holds, and when its last lost lease ran out."""
+    """Add to each runner what `answers` reads: the time, the length of the lease that it holds, and when its last lost lease ran out.
+
+    A fleet gets the number of its members that answer.
+    """
+    limits = Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
+    members = Func("id", *limits, function="judge_members", output_field=IntegerField())
+    runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
     lost = Delivery.objects.filter(runner=OuterRef("id"), failure=LEASE_RAN_OUT).order_by("-ended_at")
     return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]), lost_at=Subquery(lost.values("ended_at")[:1]))
@@ -95,6 +102,8 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
 
 def answers(runner: Any) -> bool:
     """Return whether a runner that was read `with_contact` answers. Every page asks this, or `is_silent` about the holder of a job."""
+    if runner.is_fleet:
+        return bool(runner.members_answering)
     return not is_silent(runner, now=runner.now, granted=runner.granted, lost_at=runner.lost_at)
 
 
@@ -107,8 +116,12 @@ def squads() -> tuple[Squad, ...]:
 
 
 def counted_as(runner: Any) -> Iterator[str]:
-    """Yield the numbers of its squad in which a runner counts."""
-    if runner.state == RunnerState.PENDING:
+    """Yield the numbers of its squad in which a runner counts. A fleet counts only while no member does so for it."""
+    if runner.is_fleet:
+        yield from _fleet_counted_as(runner)
+    elif has_gone(runner):
+        return
+    elif runner.state == RunnerState.PENDING:
         yield "pending"
     elif runner.paused_at is not None:
         yield "paused"
@@ -122,8 +135,22 @@ def counted_as(runner: Any) -> Iterator[str]:
                 yield "idle"
 
 
+def _fleet_counted_as(fleet: Any) -> tuple[str, ...]:
+    if answers(fleet):
+        return ()
+    if fleet.paused_at is not None:
+        return ("paused", "resumable")
+    return ("approved", "at_zero") if fleet.can_start(fleet.now) else ("approved",)
+
+
+def has_gone(runner: Any) -> bool:
+    """Return True for a silent member of a fleet that holds no job. That is no fault: its fleet replaces it."""
+    return runner.fleet_id is not None and runner.granted is None and not answers(runner)
+
+
 def paused_runners() -> tuple[PausedRunner, ...]:
-    paused = Runner.objects.filter(state=RunnerState.APPROVED).exclude(paused_at=None).order_by("-paused_at")
+    """Return those that are paused. A paused fleet stands for its members."""
+    paused = Runner.objects.filter(state=RunnerState.APPROVED, fleet__paused_at=None).exclude(paused_at=None).order_by("-paused_at")
     return tuple(PausedRunner(*row) for row in paused.values_list("id", "name", "paused_reason")[:PAUSED_CAP])
 
 

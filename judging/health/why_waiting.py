@@ -48,6 +48,8 @@ class Obstacle(StrEnum):
     """Approved runners match, but each that answers is paused. An operator resumes one."""
     ALL_BUSY = "all busy"
     """Every connected runner that matches holds a job."""
+    STARTING = "a fleet starts"
+    """No runner that matches is connected, but a fleet at zero will start one."""
     IN_LINE = "in line"
     """Nothing stands in the way: a runner that matches is free, and takes it when its turn comes."""
 
@@ -98,7 +100,7 @@ class Squad:
     """Runners that declare the same and serve the same pools, counted.
 
     `connected` and `idle` are among the approved, of which those that are `paused` are no part; `pending` wait for approval.
-    `resumable` are the paused that answer.
+    `resumable` are the paused that answer. `at_zero` are the approved fleets that have no member and will start one for work.
     """
 
     problem_types: frozenset[str]
@@ -110,6 +112,7 @@ class Squad:
     pending: int = 0
     paused: int = 0
     resumable: int = 0
+    at_zero: int = 0
 
     def takes(self, need: Need) -> bool:
         """Return whether these runners may be given this work."""
@@ -126,6 +129,12 @@ class Strength:
     pending: int = 0
     paused: int = 0
     resumable: int = 0
+    at_zero: int = 0
+
+    @property
+    def available(self) -> int:
+        """Return how many will take work without an operator's help."""
+        return self.connected + self.at_zero
 
 
 @dataclass(frozen=True, slots=True)
@@ -166,6 +175,8 @@ class Wait:
         found = [*self.lasting, *filter(None, [in_thread])]
         if self.able.connected and not self.able.idle:
             found.append(Obstacle.ALL_BUSY)
+        elif self.able.at_zero and not self.able.connected and not self.lasting:
+            found.append(Obstacle.STARTING)
         return [Why(obstacle, sentence(obstacle, self)) for obstacle in found or [Obstacle.IN_LINE]]
 
     @property
@@ -183,6 +194,7 @@ def strength(need: Need, squads: Iterable[Squad]) -> Strength:
         pending=sum(squad.pending for squad in match),
         paused=sum(squad.paused for squad in match),
         resumable=sum(squad.resumable for squad in match),
+        at_zero=sum(squad.at_zero for squad in match),
     )
 
 
@@ -267,5 +279,6 @@ _WORDS = {
     Obstacle.NONE_CONNECTED: "{approved} may judge it, but none is connected.",
     Obstacle.ALL_PAUSED: "{paused} paused, and no other runner that may judge it answers.",
     Obstacle.ALL_BUSY: "All of {connected} connected that may judge it are busy.",
+    Obstacle.STARTING: "It waits until a fleet has started a runner.",
     Obstacle.IN_LINE: "It is in line: {idle} may take it at any moment.",
 }

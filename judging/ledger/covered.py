@@ -168,5 +168,41 @@ ONE_POINT = Covered(
     label=VERSION_FACTS.label,
 )
 """A version whose highest score of 1 is a point of its own, and does not stand for pass-fail."""
-TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION, VERSION_FACTS, ONE_POINT]
+FLEET = Covered(
+    name="fleet",
+    rows="(SELECT * FROM runners_runner WHERE max_members IS NOT NULL) f",
+    thread="f.id",
+    key="f.id",
+    form=columns_form(
+        {
+            "max_members": "f.max_members::text",
+            "name": "f.name",
+            "paused": "(f.paused_at IS NOT NULL)::text",
+            "pools": "to_jsonb(f.tags)::text",
+            "state": "f.state",
+        }
+    ),
+    label="f.name",
+    decides=False,
+)
+"""What operators decided about a fleet. Its thread has its own id, and also tells of its tokens and members."""
+FLEET_TOKEN = Covered(
+    name="fleet_token",
+    rows="runners_fleettoken k JOIN runners_runner f ON f.id = k.fleet_id",
+    thread="k.fleet_id",
+    key="k.id",
+    form=columns_form({"mark": "encode(sha256(k.digest), 'hex')", "until": "extract(epoch FROM k.expires_at)::bigint::text"}),
+    label="'of ' || f.name",
+    decides=False,
+)
+FLEET_MEMBER = Covered(
+    name="fleet_member",
+    rows="runners_runner m JOIN runners_runner f ON f.id = m.fleet_id",
+    thread="m.fleet_id",
+    key="m.id",
+    form=columns_form({"fingerprint": "m.fingerprint", "name": "m.name"}),
+    label="m.name || ' of ' || f.name",
+    decides=False,
+)
+TABLES = [SUBMISSION, TICKET, HOLD, CONFIGURATION, VERSION_FACTS, ONE_POINT, FLEET, FLEET_TOKEN, FLEET_MEMBER]
 """Whatever an audit compares besides jobs. Other applications add theirs when they are loaded."""

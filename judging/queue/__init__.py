@@ -18,6 +18,8 @@ Runners on the channel
   lose                    the runner was silent for too long
   finish, fail, abandon   the runner says how the run ended
   process                 turn the output of a finished run into the result
+Members of a fleet
+  join, leave             register with the fleet's token; sign off
 Operators
   rejudge                 open a new attempt at a submission; it replaces one that still waits
   cancel                  end an open job; an attempt that it had replaced waits again
@@ -28,6 +30,7 @@ Operators
   erase_content, erase_whole                                remove what was sent, and what runners wrote about it
   approve, pause_runner, resume_runner, revoke, retag, forget    decide what a runner may judge
   add_channel_runner, replace_channel_key                   give a runner its key for the channel
+  add_fleet, replace_fleet_token, resize_fleet              approve a whole group of runners
   reroute, pause, resume  change the pools of lanes, stop them and let them go on
   switch_maintenance, switch_external                       change what the installation serves
 The clock
@@ -38,6 +41,7 @@ The clock
   carry_over              give the jobs that waited for tests or a time limit the version that has them
   lend_priority           give a job that generates tests the class of the work that waits for them
   pause_failing           pause runners whose jobs others judge after they failed at them
+  forget_gone             forget the members of fleets that have long been silent
   prune                   remove finished jobs when their time is over
   delete_evidence         delete the files that finished jobs left, and keep the jobs
   restore                 bring pruned jobs back from the ledger
@@ -51,9 +55,11 @@ from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, fini
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
 from judging.queue.erase import erase_content, erase_whole
+from judging.queue.fleets import add_fleet, replace_fleet_token, resize_fleet
 from judging.queue.give_way import give_way
 from judging.queue.lend_priority import lend_priority
 from judging.queue.maintenance import close_if_drained, switch_external, switch_maintenance
+from judging.queue.members import forget_gone, join, leave
 from judging.queue.prioritise import prioritise
 from judging.queue.process_outcome import process
 from judging.queue.prune import delete_evidence, prune

@@ -22,7 +22,7 @@ def replace_channel_key(runner: UUID, *, by: str) -> str:
     """
     with one_transaction():
         row = Runner.objects.select_for_update().filter(id=runner).first()
-        if row is None:
+        if row is None or row.is_fleet:
             raise NotFound
         if row.state != RunnerState.APPROVED:
             raise RunnerNotApproved

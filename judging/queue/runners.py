@@ -1,4 +1,7 @@
-"""approve, pause, resume, revoke, retag, forget: an operator decides what a runner may judge, and its jobs follow."""
+"""approve, pause, resume, revoke, retag, forget: an operator decides what a runner may judge, and its jobs follow.
+
+Said of a fleet, each also applies to its members. It changes the fleet's row first: a runner that joins waits for that row's lock.
+"""
 
 from collections.abc import Iterable
 from uuid import UUID
@@ -6,7 +9,7 @@ from uuid import UUID
 from django.conf import settings
 
 from config.shared.database import Clock
-from judging.errors import NotFound, RunnerNotRevoked, RunnerRevoked
+from judging.errors import FleetDecides, NotFound, RunnerNotRevoked, RunnerRevoked
 from judging.models import Job
 from judging.notify import Concerns, announce
 from judging.queue.lock import lock_job
@@ -36,25 +39,29 @@ def pause_runner(runner: UUID, *, reason: str, by: str = "system") -> None:
     Raises NotFound.
     """
     with one_transaction():
-        running = Runner.objects.filter(id=runner, paused_at=None)
-        if not running.update(paused_at=Clock(), paused_reason=storable(reason)[:500], paused_by=by):
-            _must_exist(runner)
+        concerned = _lock_with_members(runner)
+        running = Runner.objects.filter(id__in=concerned, paused_at=None)
+        running.update(paused_at=Clock(), paused_reason=storable(reason)[:500], paused_by=by)
         # Its own waiting claims look again, and wait no longer for work that others must hear of.
-        announce(Concerns(runner))
+        announce(*map(Concerns, concerned))
 
 
 def resume_runner(runner: UUID) -> None:
-    """Give a paused runner jobs again, and forget what it failed at before. Raises NotFound."""
+    """Give a paused runner jobs again, and forget what it failed at before. Raises NotFound, FleetDecides."""
     with one_transaction():
-        paused = Runner.objects.filter(id=runner).exclude(paused_at=None)
-        if not paused.update(paused_at=None, paused_reason="", paused_by="", resumed_at=Clock()):
-            _must_exist(runner)
-        announce(Concerns(runner))
+        concerned = _lock_with_members(runner)
+        if Runner.objects.filter(id=runner, fleet__paused_at__isnull=False).exists():
+            raise FleetDecides("Its whole fleet is paused. Resume the fleet instead.")
+        paused = Runner.objects.filter(id__in=concerned).exclude(paused_at=None)
+        paused.update(paused_at=None, paused_reason="", paused_by="", resumed_at=Clock())
+        announce(*map(Concerns, concerned))
 
 
-def _must_exist(runner: UUID) -> None:
-    if not Runner.objects.filter(id=runner).exists():
+def _lock_with_members(runner: UUID) -> list[UUID]:
+    """Lock a runner or a fleet. Return its id and those of its members. Raises NotFound."""
+    if Runner.objects.select_for_update(no_key=True).filter(id=runner).first() is None:
         raise NotFound
+    return [runner, *Runner.objects.filter(fleet=runner).values_list("id", flat=True)]
 
 
 def revoke(runner: UUID, *, by: str, reason: str) -> list[UUID]:
@@ -64,12 +71,12 @@ def revoke(runner: UUID, *, by: str, reason: str) -> list[UUID]:
     hand it another. A crash in between leaves the jobs to the sweep, which takes back what a revoked runner holds.
     """
     with one_transaction():
-        if not registration.revoke(runner, reason=storable(reason)) and not Runner.objects.filter(id=runner).exists():
-            raise NotFound
-        announce(Concerns(runner))
+        concerned = _lock_with_members(runner)
+        registration.revoke(*concerned, reason=storable(reason))
+        announce(*map(Concerns, concerned))
     with one_read():
-        held = list(Job.objects.filter(runner=runner, state=JobState.RUNNING).values_list("id", flat=True))
-    return [job for job in held if _take_back(job, runner=runner, by=by)]
+        held = list(Job.objects.filter(runner__in=concerned, state=JobState.RUNNING).values_list("id", "runner"))
+    return [job for job, holder in held if _take_back(job, runner=holder, by=by)]
 
 
 def _take_back(job: UUID, *, runner: UUID, by: str) -> bool:
@@ -86,13 +93,15 @@ def _take_back(job: UUID, *, runner: UUID, by: str) -> bool:
 
 
 def retag(runner: UUID, *, tags: Iterable[str]) -> list[str]:
-    """Give a runner other tags, from its next look on; the tags as kept. Raises NotFound, TagsCount, TagsLength."""
+    """Give a runner other tags, from its next look on; the tags as kept. Raises NotFound, FleetDecides, TagsCount, TagsLength."""
     kept = clean_tags(tags, limits=settings.LIMITS)
     with one_transaction():
-        if not Runner.objects.filter(id=runner).update(tags=kept):
-            raise NotFound
+        concerned = _lock_with_members(runner)
+        if Runner.objects.filter(id=runner, fleet__isnull=False).exists():
+            raise FleetDecides
+        Runner.objects.filter(id__in=concerned).update(tags=kept)
         note_pools(kept)
-        announce(Concerns(runner))
+        announce(*map(Concerns, concerned))
     return kept
 
 

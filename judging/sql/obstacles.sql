@@ -19,7 +19,9 @@ BEGIN
                 nullif(judge_fits(p_needs, l.config, NULL, '{recipes}', NULL, NULL), 'yes')], NULL) AS causes,
             EXISTS (SELECT 1 FROM judge_runners_for(p_lane, p_needs) u
                 WHERE u.approved AND NOT u.paused AND u.fits IN ('yes', 'unread')
-                    AND judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected)) AS is_served INTO lane
+                    -- A fleet at zero will start a member. One that has members is as good as they are.
+                    AND CASE WHEN u.can_start THEN judge_members(u.id, p_silent, p_connected, 1) = 0
+                        ELSE judge_answers(u.id, u.product, u.seen_at, p_silent, p_connected) END) AS is_served INTO lane
         FROM judging_lane l LEFT JOIN judging_installation i ON i.id = 1 WHERE l.id = p_lane;
     causes := coalesce(lane.causes, '{}');
     IF lane.is_served IS NOT FALSE THEN

@@ -17,10 +17,12 @@ def runners_for(problem: Problem, pools: Iterable[str]) -> list[Runner]:
 
 
 def declared_languages(runners: Iterable[Runner]) -> set[str]:
-    """Return the languages of those runners that were seen lately and are not paused."""
-    since = database_now() - settings.LIMITS.connected_within
+    """Return the languages of those runners that are not paused and were seen lately, and of the fleets that will start some."""
+    now = database_now()
+    since = now - settings.LIMITS.connected_within
     languages: set[str] = set()
     for runner in runners:
-        if runner.paused_at is None and runner.last_seen_at is not None and runner.last_seen_at > since:
+        was_seen = runner.last_seen_at is not None and runner.last_seen_at > since
+        if runner.paused_at is None and (was_seen or runner.can_start(now)):
             languages.update(runner.languages or ())
     return languages

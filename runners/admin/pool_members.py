@@ -27,7 +27,7 @@ class Members(Seen, Note):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         self.pool: str = about["row"].name
-        self.offered = list(Runner.objects.exclude(state=RunnerState.REVOKED).order_by("name", "id")[:MOST_RUNNERS])
+        self.offered = list(Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")[:MOST_RUNNERS])
         self.members = [runner.id for runner in self.offered if self.pool in runner.pools]
         super().__init__(*given, **about)
         # An empty POST must not empty the pool.

@@ -24,8 +24,8 @@ def serves(pool: str) -> Q:
 
 
 def members() -> Counter[str]:
-    """Return how many runners serve each pool."""
-    tagged = Runner.objects.exclude(state=RunnerState.REVOKED).values_list("tags", flat=True)
+    """Return how many runners serve each pool. A fleet counts as one."""
+    tagged = Runner.objects.filter(fleet=None).exclude(state=RunnerState.REVOKED).values_list("tags", flat=True)
     return Counter(pool for tags in tagged for pool in pools_of(tags))
 
 

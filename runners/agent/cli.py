@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from pathlib import Path
 
 from runners.agent import bench, doctor
+from runners.agent.client.identity import read_fleet_token
 from runners.agent.errors import EXIT_REFUSED, Interrupted, Unavailable
 from runners.agent.packages import verify
 from runners.agent.packages.cache import CAPACITY
@@ -44,6 +45,8 @@ def parser() -> argparse.ArgumentParser:
     run.add_argument("--state", required=True, type=Path, metavar="DIR", help="this runner's key, spool and cache; one agent each")
     run.add_argument("--name", default=socket.gethostname()[:128])
     run.add_argument("--tags", default="", metavar="A,B", help="pools, read by the server at the first registration only")
+    run.add_argument("--fleet-token", type=Path, metavar="FILE", help="join the fleet whose token is in this file, without approval")
+    run.add_argument("--drain-seconds", type=int, default=0, metavar="N", help="after SIGTERM, finish the present jobs for this long")
     run.add_argument("--workers", type=int, default=1, metavar="N", help="jobs at a time, at most one less than there are cores")
     run.add_argument(
         "--parallel-tests", type=int, default=1, metavar="N", help="tests of one submission at a time, while the other workers have no job"
@@ -78,6 +81,10 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--parallel-tests {asked.parallel_tests} on {os.cpu_count()} cores", f"1 to {os.cpu_count()}")
     if not asked.server.startswith(("http://", "https://")):
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
+    if asked.drain_seconds < 0:
+        raise Unavailable(f"--drain-seconds {asked.drain_seconds} is negative", "0 stops at once")
+    if asked.fleet_token is not None:
+        read_fleet_token(asked.fleet_token)  # A missing file is refused now, not after the sandbox's checks.
     settings = agent.Settings(
         server=asked.server,
         state=asked.state,
@@ -86,6 +93,9 @@ def _run(asked: argparse.Namespace) -> int:
         workers=asked.workers,
         parallel_tests=asked.parallel_tests,
         channel_key=_channel_key(asked),
+        on_channel=asked.transport == "channel",
+        fleet_token=asked.fleet_token,
+        drain_s=asked.drain_seconds,
         unsafe=asked.unsafe,
         uid=asked.uid,
         cgroup=asked.cgroup,
@@ -97,11 +107,15 @@ def _run(asked: argparse.Namespace) -> int:
 
 
 def _channel_key(asked: argparse.Namespace) -> Path | None:
-    """The key's file; None over REST. Raises Unavailable."""
+    """The key's file; None over REST, and for a member of a fleet, which gets its key when it joins. Raises Unavailable."""
     if asked.transport == "rest":
         return None
     if asked.workers != 1:
         raise Unavailable("--transport channel holds one connection, and so one job", "start one agent for each worker")
+    if asked.fleet_token is not None:
+        if asked.channel_key is not None:
+            raise Unavailable("a member of a fleet gets its channel key when it joins", "leave out --channel-key")
+        return None
     if asked.channel_key is None:
         raise Unavailable("--transport channel needs --channel-key", "ask an operator for a key and save it in a file")
     return Path(asked.channel_key)

@@ -35,6 +35,7 @@ OPERATIONS = {
     "GET /api/v1/runner/packages": "listPackages",
     "GET /api/v1/runner/packages/{file}": "downloadPackage",
     "POST /api/v1/runner/heartbeat": "sendHeartbeat",
+    "POST /api/v1/runner/leave": "leaveFleet",
     "POST /api/v1/runner/trials/claim": "claimTrial",
 }
 

@@ -102,6 +102,7 @@ CALLS = [
     ("GET", "runner/packages"),
     ("GET", "runner/packages/{id}"),
     ("POST", "runner/heartbeat"),
+    ("POST", "runner/leave"),
     ("POST", "runner/trials/claim"),
 ]
 AN_ID = "01939d5e-7a3c-7000-8000-000000000000"

@@ -114,7 +114,7 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Matter]:
         return
     lately = Runner.objects.filter(serves(contest), state=RunnerState.APPROVED, paused_at=None, last_seen_at__gt=now - LATELY)
     idle = queries.with_contact(lately).exclude(held_jobs__state=JobState.RUNNING).order_by("last_seen_at")
-    lost = [runner for runner in idle if not queries.answers(runner)]
+    lost = [runner for runner in idle if not queries.answers(runner) and not queries.has_gone(runner)]
     if len(lost) == 1:
         name, seen = lost[0].name, lost[0].last_seen_at or now
         address = reverse("admin:runners_runner_change", args=[lost[0].id])

@@ -132,11 +132,13 @@ def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
     for row in rows:
         lane = row.task.lane
         able[row.balloon.letter] = strength(Need(lane.problem_type, lane.external, frozenset(lane.pools)), fleet)
-    lacking = [letter for letter, found in able.items() if not found.connected]
+    lacking = [letter for letter, found in able.items() if not found.available]
     if lacking:
         what = worded("this contest", contest) if len(lacking) == len(able) else ", ".join(lacking)
         return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
+    if not connected and (rows or any(squad.at_zero for squad in fleet)):
+        return Check(DONE, "A fleet starts runners when there is work", "", machines)
     words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
     return Check(DONE if connected else WRONG, words, "" if connected else "Runners", machines)
 

@@ -70,10 +70,10 @@ def ability(lanes: Iterable[Lane], fleet: Sequence[Squad] | None = None) -> Safe
     able = [strength(queries.need_of(lane), fleet) for lane in lanes]
     if not able:
         return html.badge("no problem yet", "off")
-    weakest = min(able, key=lambda each: (each.connected, each.approved))
+    weakest = min(able, key=lambda each: (each.available, each.approved))
     words = f"{many(weakest.approved, 'runner')}, {weakest.connected} connected"
     least = "least served: " if len(set(able)) > 1 else ""
-    return html.badge(least + words, "good" if weakest.connected else "bad")
+    return html.badge(least + words, "good" if weakest.available else "bad")
 
 
 class Settled(Page):

@@ -50,7 +50,7 @@ class Room(Note):
         super().__init__(*given, **about)
         self.initial["pool"] = f"room-{self.row.slug.lower()}"[:64]
         taken = ReservedRunner.objects.values("runner")
-        free = Runner.objects.filter(state=RunnerState.APPROVED).exclude(id__in=taken).order_by("name", "id")
+        free = Runner.objects.filter(state=RunnerState.APPROVED, fleet=None).exclude(id__in=taken).order_by("name", "id")
         self.machines = {row.id: row for row in free[:MOST_MACHINES]}
         field: Any = self.fields["runners"]
         field.choices = runner_choices(self.machines.values())

@@ -75,7 +75,7 @@ def why(job: Job, *, now: datetime) -> Why:
     seen = job.runner.last_seen_at
     since = f"{length(now - seen)} ago " if seen else ""
     give = Cure("Return it to the queue now", reverse("admin:judging_job_give_back", args=[job.id]), "judging.give_back_job", asks=True)
-    others = strength(need_of(job.lane), queries.squads()).connected
+    others = strength(need_of(job.lane), queries.squads()).available
     cures = (give, open_runner) if others else (open_runner,)
     return Why(f"{name} stopped answering {since}while it judged this submission.", after_silence(job, now=now), cures)
 
@@ -100,6 +100,8 @@ def after_silence(job: Job, *, now: datetime) -> str | SafeString:
     if able.connected:
         again = "If it stays silent, the next runner that becomes free starts again, {} at the earliest. {}"
         return format_html(again, _when(job.lease_until, now), f"Now {many(able.connected, 'other runner')} can judge it, all busy.")
+    if able.at_zero:
+        return format_html("If it stays silent, a new member of a fleet starts again, {} at the earliest.", _when(job.lease_until, now))
     return "No other runner can judge this problem now: start one, or mend this one."
 
 
@@ -146,6 +148,7 @@ CAUSES = {
     Obstacle.NONE_CONNECTED: "No runner that can judge problem {letter} answers.",
     Obstacle.ALL_PAUSED: "{runners} that can judge problem {letter} {are} paused.",
     Obstacle.ALL_BUSY: "The only runner that can judge it is busy.",
+    Obstacle.STARTING: "A fleet is starting a runner for it.",
     Obstacle.IN_LINE: "A free runner takes it at any moment.",
 }
 CURES = {

@@ -9,8 +9,9 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.client.http import SILENCE_S, Cancelled, Http
-from runners.agent.client.identity import Identity
+from runners.agent.client.identity import Identity, read_fleet_token
 from runners.agent.client.responses import Answer, NotEnrolled, Unreachable, read
+from runners.agent.errors import Interrupted
 from runners.agent.packages.sizes import max_package_bytes
 from runners.agent.worker.job import Claim, File, granted_s
 
@@ -29,6 +30,8 @@ class Profile:
     problem_types: tuple[str, ...]
     tags: tuple[str, ...]
     machine: Mapping[str, Any]
+    fleet_token: Path | None = None
+    """Read at every registration, because it can be replaced."""
 
 
 class Api:
@@ -45,9 +48,13 @@ class Api:
         self.runner_id = ""
         self._token: str | None = None
         self._shaking = threading.Lock()
+        self._has_left = False
 
     def register(self, profile: Profile) -> str:
         """Register, signing when the server knows the key. Answers the state it is in. Raises Revoked, Refused, Unreachable."""
+        return str(self._register(profile).get("state", ""))
+
+    def _register(self, profile: Profile, **more: Any) -> dict[str, Any]:
         body: dict[str, Any] = {
             "name": profile.name,
             "product": profile.product,
@@ -57,16 +64,22 @@ class Api:
             "external": False,
             "tags": list(profile.tags),
             "machine": dict(profile.machine),
+            **more,
         }
+        if profile.fleet_token is not None:
+            body["fleetToken"] = read_fleet_token(profile.fleet_token)
         nonce = self._challenge()
         if nonce is not None:
             body |= {"nonce": nonce, "signature": self._identity.sign(nonce)}
         registered = read(self._http.post("runner/register", body=body, token=None))
         self.runner_id = str(registered.get("runnerId", ""))
-        return str(registered.get("state", ""))
+        return registered
 
     def _challenge(self) -> str | None:
-        """A nonce to sign; None when the server does not know this key."""
+        """A nonce to sign; None when the server does not know this key. Raises Interrupted after signing off."""
+        if self._has_left:
+            # A worker whose claim still waited must not join the fleet again.
+            raise Interrupted
         answer = self._http.post("runner/auth/challenge", body={"fingerprint": self._identity.fingerprint}, token=None)
         if answer.status == 404:
             return None
@@ -146,6 +159,12 @@ class Api:
 
     def heartbeat(self) -> None:
         read(self._post("runner/heartbeat", None))
+
+    def leave(self) -> None:
+        """Sign off from the fleet. It gets one short try: otherwise the server forgets this runner some minutes later."""
+        self._has_left = True
+        if self._token is not None:
+            read(self._http.post("runner/leave", body=None, token=self._token, silence_s=SHORT_SILENCE_S))
 
     def upload(self, name: str, data: bytes) -> str:
         """Store a file; answers its id."""

@@ -12,6 +12,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from runners.agent.errors import Unavailable
 
 SECRET_BYTES = 32
+MOST_TOKEN_BYTES = 1024
 
 
 @dataclass(frozen=True, slots=True)
@@ -47,6 +48,20 @@ def load_identity(path: Path) -> Identity:
     if len(raw) != SECRET_BYTES:
         raise Unavailable(f"{path} does not hold a key of {SECRET_BYTES} bytes", "restore it, or remove it to become a new runner")
     return Identity(Ed25519PrivateKey.from_private_bytes(raw))
+
+
+def read_fleet_token(path: Path) -> str:
+    """Return the token in a file. Raises Unavailable."""
+    remedy = "save the last line of `assize fleet add` in that file"
+    try:
+        with path.open("rb") as file:
+            text = file.read(MOST_TOKEN_BYTES + 1)
+    except OSError as error:
+        raise Unavailable(f"the fleet's token cannot be read from {path}: {error.strerror}", remedy) from error
+    words = text.decode("utf-8-sig", "replace").split()
+    if len(words) != 1 or len(text) > MOST_TOKEN_BYTES:
+        raise Unavailable(f"{path} must hold a fleet's token and nothing else", remedy)
+    return words[0]
 
 
 def _make(path: Path) -> None:

@@ -13,6 +13,12 @@ log = logging.getLogger(__name__)
 PENDING = "pendingApproval"
 RETRIED = "runner.nonce."
 """The nonce was used or expired between two calls, which can happen: ask for another."""
+FLEET_FULL = "runner.fleet.full"
+REMEDIES = {
+    "runner.fleet.token": "put the fleet's present token into the file of --fleet-token",
+    "runner.fleet.revoked": "ask an operator for the token of another fleet",
+    "runner.fleet.foreign": "use an empty folder for --state",
+}
 
 
 class Enrolment:
@@ -72,6 +78,7 @@ class Enrolment:
         try:
             return self._api.register(self._profile)
         except Refused as error:
-            if error.code.startswith(RETRIED):
+            if error.code.startswith(RETRIED) or error.code == FLEET_FULL:
                 raise Unreachable(str(error)) from error
-            raise Unavailable(f"the server refuses to register this runner: {error}", "check --name and --tags") from error
+            remedy = REMEDIES.get(error.code, "check --name and --tags")
+            raise Unavailable(f"the server refuses to register this runner: {error}", remedy) from error

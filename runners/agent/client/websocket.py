@@ -20,7 +20,7 @@ from runners.agent.client import tls
 from runners.agent.client.api import Api, Profile
 from runners.agent.client.http import CONNECT_S, Http
 from runners.agent.client.identity import Identity
-from runners.agent.client.responses import LeaseLost, Refused, Unreachable, retry_after_s
+from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Unreachable, retry_after_s
 from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
@@ -33,14 +33,18 @@ REPORTED = ("verdict", "score", "maxScore", "extra", "props")
 
 
 class ChannelApi(Api):
-    """One runner's calls. `key` is the file with the key an operator gave it; one connection, so one worker."""
+    """One runner's calls. One connection, so one worker.
+
+    `key` is the file with the key that an operator gave it; None for a member of a fleet, which gets one when it registers.
+    """
 
     renew_every_s = BEAT_S
 
-    def __init__(self, http: Http, identity: Identity, *, server: str, key: Path) -> None:
+    def __init__(self, http: Http, identity: Identity, *, server: str, key: Path | None) -> None:
         super().__init__(http, identity)
         self._server = server.rstrip("/").replace("http", "ws", 1)
         self._key = key
+        self._given_key = ""
         self._machine: Mapping[str, Any] = {}
         self._one = threading.RLock()
         self._running: Claim | None = None
@@ -53,7 +57,11 @@ class ChannelApi(Api):
     def register(self, profile: Profile) -> str:
         """As over REST: that is how files are fetched, and how this runner is named on the channel."""
         self._machine = profile.machine
-        return super().register(profile)
+        if self._key is not None:
+            return super().register(profile)
+        registered = self._register(profile, channel=True)
+        self._given_key = str(registered.get("channelKey", ""))
+        return str(registered.get("state", ""))
 
     def claim(self, *, lease_s: int, wait_s: int) -> Claim | None:
         """A job, or None when there was none. Raises Refused when the key is not accepted, Unreachable."""
@@ -159,6 +167,8 @@ class ChannelApi(Api):
             )
             self._line = self._open.enter_context(opened)
         except InvalidStatus as error:
+            if self._key is None and error.response.status_code in (401, 403):
+                raise NotEnrolled("the server no longer accepts this member's channel key") from error
             raise _refusal(error) from error
         except (InvalidHandshake, InvalidURI, OSError, TimeoutError) as error:
             raise Unreachable(f"the channel: {tls.describe(error)}") from error
@@ -166,6 +176,8 @@ class ChannelApi(Api):
 
     def _read_key(self) -> str:
         """Read at every connection: it may come later than the agent, and be replaced. Raises Refused."""
+        if self._key is None:
+            return self._given_key
         try:
             return self._key.read_text("ascii").strip()
         except (OSError, ValueError) as error:

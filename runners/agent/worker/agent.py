@@ -30,9 +30,10 @@ from runners.agent.judging.languages import Toolchains, find_toolchains
 from runners.agent.judging.places import Places
 from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.packages.features import FEATURES
+from runners.agent.problem_types import PROBLEM_TYPES
 from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, open_box
 from runners.agent.sandbox.run import Box
-from runners.agent.worker.judge_job import PROBLEM_TYPES, Workshop
+from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars
 from runners.agent.worker.loop import Habits, Phase, Worker
 from runners.agent.worker.precompile import Precompile
@@ -61,7 +62,11 @@ class Settings:
     workers: int = 1
     parallel_tests: int = 1
     channel_key: Path | None = None
-    """The file with the operator's key for the channel; without one the agent polls over REST."""
+    """The file with the operator's key for the channel; without one the agent polls over REST, unless it is `on_channel`."""
+    on_channel: bool = False
+    fleet_token: Path | None = None
+    drain_s: int = 0
+    """After SIGTERM, the jobs that the agent holds have this long to be judged and reported."""
     unsafe: bool = False
     uid: int = UNPRIVILEGED_UID
     cgroup: str | None = None
@@ -80,15 +85,16 @@ class Agent:
     def __init__(self, settings: Settings, identity: Identity, box: Box) -> None:
         toolchains = find_toolchains(languages())
         self._settings = settings
+        self._drain = threading.Event()
         self._stop = threading.Event()
         self._code = EXIT_FINE
         self._api = _api(settings, identity)
         profile = _profile(settings, toolchains, isolated=box.isolated)
-        self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._stop.wait(delay))
+        self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
         cache = Cache(settings.cache or settings.state / "cache", settings.cache_bytes * PROGRAMS_SHARE // (PROGRAMS_SHARE + 1)).open()
         workshop = Workshop(box, toolchains, cache, Places(settings.parallel_tests))
-        self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._stop)
-        self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._stop)
+        self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain)
+        self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._drain)
         outbox = Outbox(Spool(settings.state / "spool").open(), self._api)
         self._workers = [
             Worker(
@@ -98,6 +104,7 @@ class Agent:
                 enrolment=self._enrolment,
                 habits=settings.habits,
                 stop=self._stop,
+                drain=self._drain,
             )
             for _ in range(settings.workers)
         ]
@@ -117,13 +124,17 @@ class Agent:
             for thread in (*threads, *others, precompile):
                 thread.start()
             # Python runs a signal's handler only in this thread, which is not woken if another one got the signal.
-            while not self._stop.is_set():
+            while not self._drain.is_set():
                 time.sleep(POLL_S)
-            self._let_end([*threads, precompile])
+            began = time.monotonic()
+            self._let_finish(threads, since=began)
+            self._stop.set()
+            self._let_end([*threads, precompile], since=began)
+        self._sign_off()
         return self._code
 
     def _guard(self, worker: Worker, progress: Progress) -> None:
-        """A worker's whole life. Whatever ends it ends the agent."""
+        """A worker's whole life. A failure stops the agent at once."""
         try:
             worker.work(progress)
         except Interrupted:
@@ -138,22 +149,47 @@ class Agent:
         except Exception:
             log.exception("a worker failed")
             self._code = EXIT_FAILED
-        self._stop.set()
+        if self._code != EXIT_FINE:
+            self._stop.set()
+        self._drain.set()
 
     def _on_signal(self, number: int, _frame: FrameType | None) -> None:
         if self._stop.is_set():
             os._exit(128 + number)
-        log.info("stopping")
-        self._stop.set()
+        if number == signal.SIGTERM and self._settings.drain_s and not self._drain.is_set():
+            log.info("draining: the present jobs have %d seconds to finish", self._settings.drain_s)
+        else:
+            log.info("stopping")
+            self._stop.set()
+        self._drain.set()
 
-    def _let_end(self, threads: list[threading.Thread]) -> None:
+    def _let_finish(self, threads: list[threading.Thread], *, since: float) -> None:
+        """Wait until the workers have reported their jobs, or the time to drain is over. A claim that lands meanwhile is judged too."""
+        while not self._stop.is_set() and time.monotonic() - since < self._settings.drain_s:
+            if not any(thread.is_alive() for thread in threads) or self._only_waits(since=since):
+                return
+            time.sleep(POLL_S)
+
+    def _only_waits(self, *, since: float) -> bool:
+        """Return True if no worker has a job, and a claim in flight has had its moment to land."""
+        claiming = all(worker.phase is Phase.CLAIMING for worker in self._workers)
+        return claiming and time.monotonic() - since > CLAIM_LANDS_S
+
+    def _let_end(self, threads: list[threading.Thread], *, since: float) -> None:
         """A claim in flight has a moment to land, so that its job can be given back; a run is stopped and its job given back."""
         stopped = time.monotonic()
         while any(thread.is_alive() for thread in threads) and time.monotonic() - stopped < JOB_STOPS_S:
-            claiming = all(worker.phase is Phase.CLAIMING for worker in self._workers)
-            if claiming and time.monotonic() - stopped > CLAIM_LANDS_S:
+            if self._only_waits(since=since):
                 return
             time.sleep(POLL_S)
+
+    def _sign_off(self) -> None:
+        if self._settings.fleet_token is None or self._code == EXIT_REVOKED:
+            return
+        try:
+            self._api.leave()
+        except AgentError as error:
+            log.warning("could not sign off from the fleet: %s", error)
 
     def _beat(self) -> None:
         """Be seen while a long run leaves nothing else to say."""
@@ -165,7 +201,7 @@ class Agent:
 
 def _api(settings: Settings, identity: Identity) -> Api:
     http = Http(settings.server)
-    if settings.channel_key is None:
+    if settings.channel_key is None and not settings.on_channel:
         return Api(http, identity)
     return ChannelApi(http, identity, server=settings.server, key=settings.channel_key)
 
@@ -205,4 +241,4 @@ def _profile(settings: Settings, toolchains: Toolchains, *, isolated: bool) -> P
         "features": sorted(FEATURES),
         "isolated": isolated,
     }
-    return Profile(settings.name, PRODUCT, VERSION, PROBLEM_TYPES, settings.tags, machine)
+    return Profile(settings.name, PRODUCT, VERSION, PROBLEM_TYPES, settings.tags, machine, settings.fleet_token)

@@ -29,9 +29,9 @@ from runners.agent.packages.cache import Cache
 from runners.agent.packages.examples import thoroughly
 from runners.agent.packages.expected import CHECKER_TRIAL, Demand
 from runners.agent.packages.formats import KINDS, Kind, Readable, unpacked
-from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
+from runners.agent.packages.icpc.generating_plan import GENERATED
 from runners.agent.packages.judges import judge_for
-from runners.agent.running import OUTPUT_ROLE, RAN, RUN_TYPE
+from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.agent.running.inputs import Inputs, read_samples
 from runners.agent.running.judges import run_program
 from runners.agent.sandbox import Box, Cancelled
@@ -41,7 +41,6 @@ from runners.agent.worker.job import Claim, File
 from runners.agent.worker.spool import Finished
 
 logger = logging.getLogger(__name__)
-PROBLEM_TYPES = (*KINDS, GENERATING_TYPE, RUN_TYPE)
 REASON_CHARACTERS = 4000
 PROPS_LOG_CHARACTERS = 16 << 10
 """The whole document may have 256 KiB of JSON, in which one character can take six bytes."""

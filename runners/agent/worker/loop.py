@@ -48,10 +48,21 @@ class Habits:
 
 
 class Worker:
-    """Works on one job at a time. A job that gives way is paused for others."""
+    """Works on one job at a time. A job that gives way is paused for others.
+
+    Once `drain` is set it asks for no more work. Once `stop` is set it also gives its job back. Whoever sets `stop` sets `drain` too.
+    """
 
     def __init__(
-        self, *, api: Api, workshop: Workshop, outbox: Outbox, enrolment: Enrolment, habits: Habits, stop: threading.Event
+        self,
+        *,
+        api: Api,
+        workshop: Workshop,
+        outbox: Outbox,
+        enrolment: Enrolment,
+        habits: Habits,
+        stop: threading.Event,
+        drain: threading.Event | None = None,
     ) -> None:
         self._api = api
         self._workshop = workshop
@@ -59,17 +70,20 @@ class Worker:
         self._enrolment = enrolment
         self._habits = habits
         self._stop = stop
+        self._drain = drain or stop
         self._backoff = Backoff()
         self.phase = Phase.CLAIMING
 
     def work(self, progress: Progress) -> None:
         """Until the agent stops. Raises Revoked, Unavailable, Interrupted."""
         self._enrolment.ensure(0)
-        while not self._stop.is_set():
+        while not self._drain.is_set():
             seen = self._enrolment.times
             try:
                 self._turn(progress)
             except NotEnrolled:
+                if self._drain.is_set():
+                    return
                 log.warning("the server no longer accepts this runner's key; registering again tells why")
                 self._enrolment.ensure(seen)
             except (Interrupted, Revoked, Unavailable):
@@ -77,7 +91,7 @@ class Worker:
             except Exception:
                 # Nobody watches a judging machine at night: what one job did must not cost all that come after it.
                 log.exception("a turn failed")
-                self._sleep(self._backoff.delay_s())
+                self._drain.wait(self._backoff.delay_s())
 
     def _turn(self, progress: Progress) -> None:
         self._outbox.resend()
@@ -110,11 +124,11 @@ class Worker:
             claim = self._api.claim(lease_s=min(self._habits.lease_s, FIRST_LEASE_S), wait_s=self._habits.wait_s)
         except Unreachable as error:
             log.warning("no claim: %s", error)
-            self._sleep(self._backoff.delay_s(error.retry_after_s))
+            self._drain.wait(self._backoff.delay_s(error.retry_after_s))
             return None
         except Refused as error:
             log.error("claim refused: %s", error)
-            self._sleep(self._backoff.delay_s())
+            self._drain.wait(self._backoff.delay_s())
             return None
         if claim is None:
             self._rest(time.monotonic() - began)
@@ -125,7 +139,7 @@ class Worker:
         if self._habits.wait_s and held_s >= self._habits.wait_s / 2:
             self._backoff.reset()
         else:
-            self._sleep(self._backoff.delay_s())
+            self._drain.wait(self._backoff.delay_s())
 
     def _sleep(self, seconds: float) -> bool:
         return not self._stop.wait(seconds)
@@ -175,6 +189,8 @@ class Worker:
             return lambda: None
 
         def ask(paused_s: float) -> Claim | None:
+            if self._drain.is_set():
+                return None
             return self._api.give_way(claim, lease_s=min(self._habits.lease_s, FIRST_LEASE_S), paused_s=paused_s)
 
         def judge(urgent: Claim) -> None:

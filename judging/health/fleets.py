@@ -1,0 +1,102 @@
+"""How much work each fleet has, and whether it starts members for it. Autoscalers read the first from /metrics."""
+
+from collections.abc import Callable, Iterable
+from dataclasses import dataclass
+from uuid import UUID
+
+from django.conf import settings
+from django.db import connection
+
+from config.shared.database import Clock
+from config.shared.hooks import Hook
+from judging.health.waits import silence_limits
+from judging.transactions import one_read, one_transaction
+from runners.models import IS_FLEET, Runner, pools_of
+
+AWAITED_POOLS = Hook[Callable[[], Iterable[str]]]()
+"""Each returns the pools in which work is about to arrive. Their fleets keep a member ready."""
+
+MOST_COUNTED = 10_000
+"""Of the jobs with one lane, version and language. No fleet is larger."""
+
+# The conditions are those of claim.sql. Only the next job of a thread can be claimed, so its siblings start no more members.
+# BETWEEN makes the planner take the right index.
+_LOADS = """
+SELECT f.id, f.name, f.tags, s.gets_work,
+    (SELECT coalesce(sum(h.depth), 0)::int FROM judging_lane l, judge_waiting_needs(l.id) w, LATERAL (
+        SELECT count(*) AS depth FROM (
+            SELECT FROM judging_thread t WHERE t.lane_id = l.id AND t.claimable AND t.head_needs BETWEEN w.needs AND w.needs
+            ORDER BY t.head_needs, t.head_priority, t.head_place, t.head LIMIT %(most)s) o) h
+        WHERE s.gets_work AND l.active AND l.paused_at IS NULL
+            AND l.problem_type = ANY (f.problem_types) AND l.external = f.external
+            AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+            AND judge_fits(w.needs, l.config, f.generation, f.features, f.languages, f.missing_languages) IN ('yes', 'unread')),
+    (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
+    judge_members(f.id, %(silent)s, %(connected)s, %(most)s),
+    f.member_due_at IS NOT NULL, coalesce(f.member_due_at <= judge_now(), false)
+FROM runners_runner f LEFT JOIN judging_installation i ON i.id = 1, LATERAL (
+    SELECT f.state = 'approved' AND f.paused_at IS NULL AND coalesce(i.level, 'open') = 'open'
+        AND (i.external_judging IS TRUE OR NOT f.external) AS gets_work) s
+WHERE f.max_members IS NOT NULL ORDER BY f.name
+"""
+
+
+@dataclass(frozen=True, slots=True)
+class Load:
+    """A fleet's work. `members` are those that answer. `is_late`: it has had work and no member for too long."""
+
+    fleet: UUID
+    name: str
+    pools: frozenset[str]
+    claimable: int
+    held: int
+    members: int
+    is_awaited: bool
+    is_timed: bool
+    is_late: bool
+
+    @property
+    def demand(self) -> int:
+        """Return how many jobs it could work on at once."""
+        return max(self.claimable + self.held, int(self.is_awaited))
+
+    @property
+    def lacks_members(self) -> bool:
+        return self.demand > 0 and self.members == 0
+
+
+def loads(*, most: int = MOST_COUNTED) -> list[Load]:
+    """Return the load of every fleet, revoked ones too, by name. Without fleets it takes one query."""
+    with connection.cursor() as cursor:
+        cursor.execute(_LOADS, {"most": most, **silence_limits()})
+        rows = cursor.fetchall()
+    if not rows:
+        return []
+    awaited = {pool for find in AWAITED_POOLS for pool in find()}
+    found = []
+    for fleet, name, tags, gets_work, claimable, held, members, is_timed, is_late in rows:
+        pools = frozenset(pools_of(tags))
+        load = Load(
+            fleet=fleet,
+            name=name,
+            pools=pools,
+            claimable=claimable,
+            held=held,
+            members=members,
+            is_awaited=gets_work and not pools.isdisjoint(awaited),
+            is_timed=is_timed,
+            is_late=is_late,
+        )
+        found.append(load)
+    return found
+
+
+def time_starts() -> None:
+    """Give each fleet that has work and no member a deadline for one. Until then, pages take its being at zero as normal."""
+    with one_read():
+        changed = [load for load in loads(most=1) if load.lacks_members != load.is_timed]
+    for load in changed:
+        due_at = Clock() + settings.LIMITS.fleet_start if load.lacks_members else None
+        with one_transaction():
+            unchanged = Runner.objects.filter(IS_FLEET, id=load.fleet, member_due_at__isnull=not load.is_timed)
+            unchanged.update(member_due_at=due_at)

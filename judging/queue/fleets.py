@@ -1,0 +1,113 @@
+"""add_fleet, replace_fleet_token, resize_fleet: an operator approves a whole group of runners once.
+
+A fleet is a row among the runners, so the verbs of `runners.py` pause, retag and revoke it.
+"""
+
+import re
+import secrets
+from collections.abc import Iterable
+from datetime import timedelta
+from uuid import UUID
+
+from django.conf import settings
+from django.db import IntegrityError
+from django.db.models import Q
+
+from config.shared.database import Clock
+from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, FleetTokenWrong, NotFound
+from judging.transactions import one_transaction
+from runners import keys
+from runners.agent.packages.features import FEATURES
+from runners.agent.problem_types import PROBLEM_TYPES
+from runners.models import IS_FLEET, FleetToken, Runner, RunnerState
+from runners.registration import clean_tags, note_pools
+
+USUAL_SIZE = 1000
+LARGEST_SIZE = 10_000
+TOKEN_PREFIX = "assize_fleet_"
+OLD_TOKEN_LASTS = timedelta(hours=24)
+
+# The name is a label of a metric, and autoscalers use it in the names of their own objects.
+_NAME = re.compile(r"[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?")
+
+
+def add_fleet(name: str, *, tags: Iterable[str] = (), max_members: int = USUAL_SIZE) -> tuple[UUID, str]:
+    """Return a new fleet and its token, which is told this once. Raises FleetNameUnusable, FleetSizeUnusable, what `clean_tags` raises."""
+    if not _NAME.fullmatch(name):
+        raise FleetNameUnusable
+    _check_size(max_members)
+    kept = clean_tags(tags, limits=settings.LIMITS)
+    # Random bytes without a private half: no machine can log in as the fleet itself.
+    unusable_key = secrets.token_bytes(keys.KEY_BYTES)
+    try:
+        with one_transaction():
+            note_pools(kept)
+            fleet = Runner.objects.create(
+                fingerprint=keys.fingerprint(unusable_key),
+                public_key=unusable_key,
+                name=name,
+                tags=kept,
+                max_members=max_members,
+                # Until a member says otherwise, it judges what our runner does, in any language. Else no work would wake it.
+                problem_types=list(PROBLEM_TYPES),
+                features=sorted(FEATURES),
+                state=RunnerState.APPROVED,
+                approved_at=Clock(),
+            )
+            return fleet.id, _new_token(fleet)
+    except IntegrityError as error:
+        raise FleetNameUnusable(f"There is a fleet called {name} already.") from error
+
+
+def replace_fleet_token(fleet: UUID, *, old_lasts: timedelta = OLD_TOKEN_LASTS) -> str:
+    """Return a new token. The present one admits runners for `old_lasts` more, and members stay. Raises NotFound, FleetRevoked."""
+    with one_transaction():
+        row = _lock(fleet)
+        row.fleet_tokens.exclude(expires_at=None).delete()
+        row.fleet_tokens.update(expires_at=Clock() + old_lasts)
+        return _new_token(row)
+
+
+def resize_fleet(fleet: UUID, *, max_members: int) -> None:
+    """Set the largest size. Members beyond it stay. Raises NotFound, FleetRevoked, FleetSizeUnusable."""
+    _check_size(max_members)
+    with one_transaction():
+        _lock(fleet)
+        Runner.objects.filter(id=fleet).update(max_members=max_members)
+
+
+def lock_by_token(token: str) -> Runner:
+    """Lock the fleet that a token admits to, in the caller's transaction. Raises FleetTokenWrong, FleetRevoked."""
+    valid = FleetToken.objects.filter(Q(expires_at=None) | Q(expires_at__gt=Clock()), digest=keys.digest(token))
+    fleet = valid.values_list("fleet", flat=True).first()
+    if fleet is None:
+        raise FleetTokenWrong
+    try:
+        row = _lock(fleet)
+    except NotFound as error:
+        raise FleetTokenWrong from error
+    # The token may have been replaced while this waited for the lock.
+    if not valid.exists():
+        raise FleetTokenWrong
+    return row
+
+
+def _lock(fleet: UUID) -> Runner:
+    """Lock a fleet. Whatever changes the set of its members takes this lock first."""
+    row = Runner.objects.select_for_update(no_key=True).filter(IS_FLEET, id=fleet).first()
+    if row is None:
+        raise NotFound("There is no such fleet.")
+    if row.state == RunnerState.REVOKED:
+        raise FleetRevoked(f"The fleet {row.name} was revoked.")
+    return row
+
+
+def _check_size(max_members: int) -> None:
+    if not 1 <= max_members <= LARGEST_SIZE:
+        raise FleetSizeUnusable
+
+
+def _new_token(fleet: Runner) -> str:
+    text = TOKEN_PREFIX + secrets.token_hex(32)
+    FleetToken.objects.create(fleet=fleet, digest=keys.digest(text))
+    return text

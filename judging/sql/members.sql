@@ -1,0 +1,9 @@
+-- How many members of a fleet answer (answers.sql), counted up to p_most. NULL counts all.
+CREATE OR REPLACE FUNCTION judge_members(p_fleet uuid, p_silent interval, p_connected interval, p_most integer DEFAULT NULL)
+RETURNS integer LANGUAGE plpgsql STABLE AS $$
+BEGIN
+    RETURN (SELECT count(*) FROM (
+        SELECT FROM runners_runner m WHERE m.fleet_id = p_fleet AND m.state = 'approved'
+            AND judge_answers(m.id, m.product, m.last_seen_at, p_silent, p_connected) LIMIT p_most) answering);
+END
+$$;
