@@ -78,6 +78,8 @@ def test_a_full_width_comma_separates_below_headings():
         ("First name,Last name,Email\nAda,Lovelace,ada@example.org", "Ada Lovelace"),
         ("Surname,Given name\nLovelace,Ada", "Ada Lovelace"),
         ("Vorname;Name\nAda;Lovelace", "Ada Lovelace"),
+        ("Name;Klasse;Vorname\nLovelace;7b;Ada", "Ada Lovelace"),
+        ("Nom;Classe;Prénom\nLovelace;7b;Ada", "Ada Lovelace"),
         ("Name,School,First name\nOwls,Elm,Ada", "Owls"),
         ("Nom;Prénom\nLovelace;Ada", "Ada Lovelace"),
         ("Cognome;Nome\nLovelace;Ada", "Ada Lovelace"),
@@ -175,3 +177,23 @@ def test_a_number_in_full_width_digits_is_a_number():
     lines, _ = teams_in("teams.tsv", f"teams\t1\n７{TEAM[1:]}")
 
     assert lines[0].number_of_team == 7
+
+
+@pytest.mark.parametrize("heading", ["Class", "Klasse", "Classe", "Klasa", "Класс", "班级", "Turma"])
+def test_a_pupils_class_is_the_group(heading):
+    assert [(line.name, line.groups) for line in read(f"Name;{heading}\nAda;7b")] == [("Ada", ["7b"])]
+
+
+def test_a_row_for_each_member_gives_each_team_once():
+    lines = read("Team,First name,Last name,School\nOwls,Ada,Oak,Elm\nOwls,Bo,Ash,Elm\nOtters,Cy,Fir,Elm\nOwls,Di,Yew,Port")
+
+    assert [(line.name, line.affiliation, line.details) for line in lines] == [
+        ("Owls", "Elm", ["One team with line 3"]),
+        ("Otters", "Elm", []),
+        ("Owls", "Port", []),
+    ]
+
+
+@pytest.mark.parametrize("text", ["Name,Email\nAda,a@example.org\nAda,b@example.org", "Team,Student,Login\nOwls,Ada,ada\nOwls,Bo,bo"])
+def test_namesakes_and_members_with_their_own_logins_stay_apart(text):
+    assert len(read(text)) == 2

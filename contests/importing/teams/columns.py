@@ -32,6 +32,8 @@ TITLES = {
 }
 NAMING = frozenset({"name", "login", "first_name", "last_name"})
 """A table needs one of these."""
+PERSONS_NAMES = frozenset({"full_name", "any_name", "first_name", "last_name", "leading_last_name"})
+"""Kinds of heading."""
 REPEATABLE = frozenset({"group", "last_name"})
 
 SAME_LETTERS = str.maketrans("ıłđøيىكة", "ildoییکه", "ـʼ_")  # noqa: RUF001
@@ -113,7 +115,7 @@ def _columns_of_name(places: dict[str, int]) -> dict[int, str]:
         return {any_name: "name"}
     # Far from the other part, it is rather the team's name: "Name,Login,Password,First name".
     other_part = last if first is None else first
-    if any_name is not None and other_part is not None and abs(any_name - other_part) > 1 + ("middle_name" in places):
+    if any_name is not None and other_part is not None and not _are_neighbours(any_name, other_part, places):
         return {any_name: "name"}
     if "full_name" in places:
         return {places["full_name"]: "name"}
@@ -124,6 +126,19 @@ def _columns_of_name(places: dict[str, int]) -> dict[int, str]:
         (places.get("second_last_name"), "last_name"),
     ]
     return {place: column for place, column in parts if place is not None}
+
+
+def _are_neighbours(first: int, second: int, places: dict[str, int]) -> bool:
+    """Return True if only a middle name or a class stands between two columns, as in "Name;Klasse;Vorname"."""
+    between = set(range(min(first, second) + 1, max(first, second)))
+    return between <= {places.get("middle_name"), places.get("group")}
+
+
+def lists_members(cells: Sequence[str], columns: Sequence[str]) -> bool:
+    """Return True if the team's name is under a heading that says "team", and another heading is for a person's name."""
+    kinds = [KINDS.get(word) for word in _known_words(cells)]
+    names_team = ("name", "name") in zip(kinds, columns, strict=False)
+    return names_team and not PERSONS_NAMES.isdisjoint(kinds)
 
 
 def heading_score(cells: Sequence[str]) -> int:

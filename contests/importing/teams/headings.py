@@ -25,7 +25,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "login, username, login name, user, account",
         "password": "password",
         "seat": "seat, desk, room, location",
-        "group": "group, groups, category, site, division",
+        "group": "group, groups, category, site, division, class",
         "label": "label, team label",
         "icpc_id": "ICPC id, external id, reservation id",
         "country": "country, country code",
@@ -45,7 +45,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "Benutzername, Benutzer",
         "password": "Passwort, Kennwort",
         "seat": "Platz, Raum",
-        "group": "Gruppe, Kategorie",
+        "group": "Gruppe, Kategorie, Klasse",
         "country": "Land",
     },
     "Spanish": {
@@ -59,7 +59,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "usuario, nombre de usuario",
         "password": "contraseña",
         "seat": "asiento, sala, aula",
-        "group": "grupo, categoría, sede",
+        "group": "grupo, categoría, sede, clase",
         "country": "país",
     },
     "Portuguese": {
@@ -72,6 +72,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "universidade, instituição, escola, faculdade",
         "login": "utilizador, nome de usuário",
         "password": "senha, palavra-passe",
+        "group": "turma",
     },
     "French": {
         "name": "équipe, équipes, nom de l'équipe, nom d'équipe",
@@ -84,7 +85,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "identifiant, utilisateur, nom d'utilisateur",
         "password": "mot de passe",
         "seat": "salle",
-        "group": "groupe, catégorie",
+        "group": "groupe, catégorie, classe",
         "country": "pays",
     },
     "Italian": {
@@ -96,7 +97,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "scuola, università, istituto, ateneo",
         "login": "utente, nome utente",
         "seat": "postazione, posto",
-        "group": "gruppo",
+        "group": "gruppo, classe",
         "country": "paese, nazione",
     },
     "Dutch": {
@@ -111,7 +112,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "gebruikersnaam, gebruiker",
         "password": "wachtwoord",
         "seat": "zitplaats, lokaal, zaal",
-        "group": "groep",
+        "group": "groep, klas",
     },
     "Swedish, Norwegian and Danish": {
         "name": "lagnamn, lagnavn, holdnavn, lag, hold",
@@ -121,7 +122,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "skola, skole, universitet",
         "login": "användarnamn, brukernavn, brugernavn",
         "password": "lösenord, passord, adgangskode",
-        "group": "grupp",
+        "group": "grupp, klass",
     },
     "Polish": {
         "name": "drużyna, zespół, nazwa drużyny, nazwa zespołu",
@@ -134,7 +135,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "użytkownik, nazwa użytkownika",
         "password": "hasło",
         "seat": "stanowisko",
-        "group": "grupa, kategoria",
+        "group": "grupa, kategoria, klasa",
         "country": "kraj, państwo",
     },
     "Czech and Slovak": {
@@ -148,7 +149,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "uživatel, uživatelské jméno, přihlašovací jméno",
         "password": "heslo",
         "seat": "místnost, učebna",
-        "group": "skupina",
+        "group": "skupina, třída, trieda",
         "country": "země, krajina",
     },
     "Hungarian": {
@@ -160,7 +161,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "iskola, egyetem, intézmény",
         "login": "felhasználónév",
         "password": "jelszó",
-        "group": "csoport",
+        "group": "csoport, osztály",
         "country": "ország",
     },
     "Romanian": {
@@ -171,6 +172,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "școală, universitate, liceu",
         "login": "utilizator",
         "password": "parolă",
+        "group": "clasă",
     },
     "Russian": {
         "name": "команда, команды, название команды",
@@ -183,7 +185,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "логин, пользователь, имя пользователя",
         "password": "пароль",
         "seat": "аудитория, рабочее место",
-        "group": "группа, категория",
+        "group": "группа, категория, класс",
         "country": "страна",
     },
     "Ukrainian": {
@@ -196,7 +198,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation": "університет, навчальний заклад, заклад освіти, ЗВО, ВНЗ, організація",
         "login": "логін, користувач, ім'я користувача",
         "seat": "аудиторія",
-        "group": "група, категорія",
+        "group": "група, категорія, клас",
         "country": "країна",
     },
     "Greek": {
@@ -219,7 +221,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "kullanıcı, kullanıcı adı",
         "password": "şifre",
         "seat": "koltuk",
-        "group": "grup, kategori",
+        "group": "grup, kategori, sınıf",
         "country": "ülke",
     },
     "Arabic": {
@@ -271,7 +273,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "nama pengguna, pengguna",
         "password": "kata sandi",
         "seat": "kursi, ruang, ruangan",
-        "group": "kelompok",
+        "group": "kelompok, kelas",
         "country": "negara",
     },
     "Vietnamese": {
@@ -285,7 +287,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "tên đăng nhập, tài khoản",
         "password": "mật khẩu",
         "seat": "phòng thi, chỗ ngồi",
-        "group": "nhóm",
+        "group": "nhóm, lớp",
         "country": "quốc gia",
     },
     "Thai": {
@@ -308,7 +310,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "用户名, 账号, 帐号, 登录名, 帳號, 使用者名稱",
         "password": "密码, 密碼",
         "seat": "座位, 座位号, 机位, 座位號",
-        "group": "组别, 分组, 类别, 組別, 分組",
+        "group": "组别, 分组, 类别, 組別, 分組, 班级, 班級",
         "country": "国家, 國家",
     },
     "Japanese": {
@@ -321,7 +323,7 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "ユーザー名, ユーザ名, ログイン名, ログインID, アカウント",
         "password": "パスワード",
         "seat": "座席, 席",
-        "group": "グループ, 部門",
+        "group": "グループ, 部門, クラス",
         "country": "国, 国名",
     },
     "Korean": {
@@ -334,10 +336,10 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "아이디, 사용자명, 사용자 이름, 계정",
         "password": "비밀번호, 암호",
         "seat": "좌석, 자리",
-        "group": "그룹, 부문",
+        "group": "그룹, 부문, 학급",
         "country": "국가",
     },
 }
 
-AMBIGUOUS = "tim, time, ten, ho, doi, ad, adi, n, lp, lag, hold, nev, first, last, truong, 성"
+AMBIGUOUS = "tim, time, ten, ho, doi, ad, adi, n, lp, lag, hold, nev, first, last, truong, klas, lop, 성"
 """These are also names, logins or other languages' words. They are headings only beside another heading of their language."""

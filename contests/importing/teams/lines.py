@@ -2,13 +2,13 @@
 
 import re
 import unicodedata
-from collections import Counter
+from collections import Counter, defaultdict
 from collections.abc import Iterator
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from contests.errors import PackageRefused
 from contests.importing.teams import spreadsheet_errors
-from contests.importing.teams.columns import API_TITLES, NAME_PARTS, NAMING, REPEATABLE, TITLES, has_last_name_first
+from contests.importing.teams.columns import API_TITLES, NAME_PARTS, NAMING, REPEATABLE, TITLES, has_last_name_first, lists_members
 from contests.importing.teams.table import UNNAMED, Row, Table
 from judging.text import FORMULA, has_control_character
 
@@ -67,8 +67,28 @@ def lines_of(table: Table) -> list[Line]:
     if table.has_headings and has_last_name_first(table.rows[0].cells):
         name_parts.reverse()
     lines = [_line(row, table, name_parts) for row in table.teams]
+    if table.has_headings and lists_members(table.rows[0].cells, table.columns):
+        lines = _each_team_once(lines)
     _mark_repeats(lines)
     return lines
+
+
+def _each_team_once(lines: list[Line]) -> list[Line]:
+    """Join the rows of a team's members. They must agree in all that is taken in, so nothing is lost."""
+    teams: list[Line] = []
+    namesakes: defaultdict[tuple[str, str, str], list[Line]] = defaultdict(list)
+    others: defaultdict[int, list[str]] = defaultdict(list)
+    for line in lines:
+        earlier = namesakes[line.name, line.login, line.affiliation]
+        if earlier and replace(line, number=earlier[-1].number) == earlier[-1]:
+            others[earlier[-1].number].append(str(line.number))
+        else:
+            earlier.append(line)
+            teams.append(line)
+    for team in teams:
+        if numbers := others[team.number]:
+            team.warnings.append(f"One team with line {', '.join(numbers)}")
+    return teams
 
 
 def _line(row: Row, table: Table, name_parts: list[str]) -> Line:
