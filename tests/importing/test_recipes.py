@@ -82,6 +82,19 @@ def test_another_correct_solution_replaces_a_model_solution_that_does_not_compil
     assert (root / "data/secret/2-all/large_1.ans").read_text() == "900\n"
 
 
+@pytest.mark.slow
+@pytest.mark.box
+def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runner, tmp_path):
+    kept = {"tests/small_1.in": "7 7\n", "tests/small_1.diff": "14\n", "tests/large_1.in": "8 8\n"}
+    second = {"tests/TESTSET": f"{RIME['tests/TESTSET']}script_generator(src='more.py3')"}
+    second["tests/more.py3"] = "open('large_1.in', 'w').write('600 700\\n')"
+    root, notes = generate(runner, tmp_path, RIME | kept | second)
+
+    assert inputs_of(root) == {"1 2\n", "20 30\n", "600 700\n"}
+    assert {path.read_text() for path in root.glob("data/**/*.ans")} == {"3\n", "50\n", "1300\n"}
+    assert "a generator has replaced earlier tests of the same name: large_1, small_1." in notes
+
+
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

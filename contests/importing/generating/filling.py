@@ -23,6 +23,7 @@ from runners.agent.packages.zip_reader import Archive, open_archive
 from runners.agent.text import printable
 
 EMPTY_ANSWER = "warning: The solution printed nothing for"
+REPLACED = "As in Rime, a generator has replaced earlier tests of the same name:"
 MAX_WARNINGS = 20
 WARNING_CHARACTERS = 600
 
@@ -33,7 +34,7 @@ def fill_in_tests(root: Path, result: Path) -> list[str]:
     with refusing(), open_archive(result, max_entries=MAX_ENTRIES) as archive:
         found, warnings = _read_report(archive, plan)
         plan = replace(plan, tests=[*plan.tests, *found])
-        _open_folders(root, plan, found)
+        warnings += _open_folders(root, plan, found)
         _write_tests(root, archive, plan.places)
     _allow_largest_answer(root, plan)
     _remove_plan(root)
@@ -64,11 +65,11 @@ def _found_test(document: Any, plan: Plan) -> PlannedTest:
         raise ValueError("a test has no folder or no name")
     inputs = [f"{folder}/{name}.in" for folder in folders]
     answers = [f"{folder}/{name}.ans" for folder in folders] if plan.solution else []
-    return PlannedTest(int(str(document["number"])), "", inputs, answers, command=[name], from_file="")
+    return PlannedTest(int(str(document["number"])), "", inputs, answers, command=[str(document["name"])], from_file="")
 
 
-def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> None:
-    """Replace each open folder's one placeholder by those of the tests that were found."""
+def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> list[str]:
+    """Replace each open folder's one placeholder by those of the tests that were found. Return notes."""
     if sum(len(test.inputs) for test in found) > MAX_ENTRIES // 2:
         raise Invalid("tests", [f"There are more than the limit of {MAX_ENTRIES // 2:,} tests"])
     if len({test.number for test in plan.tests}) < len(plan.tests):
@@ -77,14 +78,20 @@ def _open_folders(root: Path, plan: Plan, found: list[PlannedTest]) -> None:
     for path in placeholders:
         path.unlink(missing_ok=True)
         path.with_suffix(".ans").unlink(missing_ok=True)
-    for path in (root / name for test in found for name in test.inputs):
-        if path.exists():
-            raise Invalid("tests", [f"Two tests are called {path.stem}"])
-        path.touch()
-        path.with_suffix(".ans").touch()
+    replaced = set()
+    for test in found:
+        for path in (root / name for name in test.inputs):
+            if path.exists():
+                # Rime's generators write over what is in their folder. Two names that only became equal here are two tests.
+                if not plan.writers or path.stem != test.command[0]:
+                    raise Invalid("tests", [f"Two tests are called {path.stem}"])
+                replaced.add(path.stem)
+            path.touch()
+            path.with_suffix(".ans").touch()
     for folder in (path.parent for path in placeholders):
         if folder.name != "sample" and not any(folder.glob("*.in")):
             raise Invalid("tests", [f"No test was generated for {folder.relative_to(root)}"])
+    return [f"{REPLACED} {listed(sorted(replaced))}."] if replaced else []
 
 
 def _write_tests(root: Path, archive: Archive, places: dict[str, list[str]]) -> None:
