@@ -13,6 +13,7 @@ from runners.agent.errors import Invalid
 from runners.agent.packages.formats import KINDS, type_of
 from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests, domjudge, pairs, polygon, tps, write_files
 from tests.support.other_systems import boca, fps, hydro, sinol, uoj
+from tests.support.recipes import CMS, RIME, TPS
 
 THEMIS = '<ExamInformation Name="sum" UseStdIn="true" UseStdOut="true" TimeLimit="1" MemoryLimit="256"/>'
 ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
@@ -59,6 +60,12 @@ FOLDERS = ["", "", "managers/", "lib/", "sol/", "solutions/", "gen/", "files/", 
 GRADERS = ["grader", "Grader", "sum_grader", "stub", "implementer", "manager"]
 CHECKERS = ["checker", "check", "chk", "spj", "judge", "compare", "output_validator", "interactor", "scorer"]
 ENDINGS = [".cpp", ".c", ".py", ".java", ".pas", ".sh"]
+MISLEADING_NAMES = ["verify", "validator", "notes", "analysis_2", "solution_tester", "build", "answer"]
+CHECKER_TEXTS = {
+    ".cpp": '#include "testlib.h"\nint main(int n, char **words) { registerTestlibCmd(n, words); }\n',
+    ".c": 'int main(int argc, char **argv) { FILE *team = fopen(argv[2], "r"), *jury = fopen(argv[3], "r"); }\n',
+    ".py": "import sys\nteam, jury = open(sys.argv[2]).read(), open(sys.argv[3]).read()\n",
+}
 KEYS = ["in_file", "result_file", "stack_limit", "cpu_seconds", "points_per_test", "checker_path", "grader_file", "epsilon", "zeitlimit"]
 
 
@@ -67,6 +74,11 @@ def add_program(names):
         return {chance.choice(FOLDERS) + chance.choice(names) + chance.choice(ENDINGS): "int main() { return 0; }\n"}
 
     return change
+
+
+def add_misnamed_checker(chance, *_):
+    ending = chance.choice(list(CHECKER_TEXTS))
+    return {chance.choice(FOLDERS) + chance.choice(MISLEADING_NAMES) + ending: CHECKER_TEXTS[ending]}
 
 
 def add_answer(chance, _files, answer, *_):
@@ -109,11 +121,43 @@ def test_nothing_that_could_decide_a_verdict_is_passed_over_in_silence(tmp_path,
     silent = []
     for seed in seeds:
         chance = random.Random(seed)
-        for at, change in enumerate((add_program(GRADERS), add_program(CHECKERS), add_answer, add_key)):
+        for at, change in enumerate((add_program(GRADERS), add_program(CHECKERS), add_answer, add_key, add_misnamed_checker)):
             added = change(chance, *problem)
             if reading(tmp_path / f"{seed}-{at}", files | added) == (contents, warnings):
                 silent.append((seed, *added))
     assert silent == []
+
+
+@pytest.mark.parametrize("files", [CMS, TPS, RIME], ids=["CMS", "TPS", "Rime"])
+@pytest.mark.parametrize("seeds", [range(2), pytest.param(range(2, 20), marks=pytest.mark.slow)], ids=["few", "many"])
+def test_a_program_is_not_passed_over_beside_a_recipe_either(tmp_path, files, seeds):
+    before = reading(tmp_path / "valid", files)
+    silent = []
+    for seed in seeds:
+        chance = random.Random(seed)
+        for at, change in enumerate((add_program(GRADERS), add_program(CHECKERS), add_misnamed_checker)):
+            added = change(chance)
+            if reading(tmp_path / f"{seed}-{at}", files | added) == before:
+                silent.append((seed, *added))
+    assert silent == []
+
+
+@pytest.mark.parametrize(
+    "added",
+    [
+        ["notes_checker.cpp"],
+        ["tags.h"],
+        ["grader.o"],
+        ["lib/Grader.class"],
+        ["time_limit.txt"],
+        ["more/tags-1.in", "more/tags-1.out"],
+    ],
+    ids=lambda added: added[0],
+)
+def test_a_name_that_only_looks_harmless_gets_a_warning(tmp_path, added):
+    _, warnings = reading(tmp_path, cms() | dict.fromkeys(added, "7 7\n"))
+
+    assert added[0] in " ".join(warnings)
 
 
 def test_a_cms_task_keeps_the_grader_and_the_attachments_in_folders_of_other_names(tmp_path):

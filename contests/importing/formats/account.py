@@ -11,7 +11,7 @@ from enum import Enum
 from pathlib import Path
 
 from contests.importing.formats import pairs
-from contests.importing.formats.programs import HEADERS, family_of
+from contests.importing.formats.programs import HEADERS, family_of, mentions
 from contests.importing.formats.source import Source, files_below, listed, natural
 from runners.agent.packages.harmless_settings import HARMLESS_KEY
 
@@ -22,9 +22,12 @@ JURY_WORD = re.compile(
 )
 """In the name of a program that could take part in judging, or of its folder."""
 
+JUDGING_CODE = rb"\bregister(?:TestlibCmd|Interaction|Checker|Manager)\s*\(|(?:open|stream\s+\w+)\s*[({]\s*(?:sys\.)?argv\s*\[\s*3\s*\]"
+"""A program starts as one of testlib's judges, or opens a third file, as a checker does. Validators and generators do neither."""
+
 PREPARING_WORD = re.compile(
     r"(?<![a-z])(?:(?:in|out|test|data|case)?gen(?:er[a-z]*|s)?|(?:input[-_]?)?val(?:id[a-z]*)?|verif[a-z]*|vis(?:uali[sz]er)?s?"
-    r"|make[a-z]*|mk[a-z]*|build|doall|wipe|stress|plot|testlib|templates?|skeleton|starter|constraints|limiti?)(?![a-z])|inwer|ingen",
+    r"|make[a-z]*|mk[a-z]*|build|doall|wipe|stress|plot|testlib|templates?|skeleton|starter|constraints|limiti)(?![a-z])|inwer|ingen",
     re.IGNORECASE,
 )
 """In the name of a file that makes, validates or shows tests, or of its folder. The tests themselves say all that it could."""
@@ -36,7 +39,7 @@ TEXT_FOLDER = re.compile(
 """Its programs draw pictures, and its tests are printed in the statement."""
 
 OTHER_SOURCES = frozenset({*HEADERS, ".sh", ".bash", ".bat", ".cmd", ".ps1", ".pl", ".php", ".lua", ".scala", ".swift", ".nim", ".jl"})
-BINARIES = frozenset({".exe", ".dll", ".jar", ".so"})
+BINARIES = frozenset({".exe", ".dll", ".jar", ".so", ".o", ".class"})
 HARMLESS_ENDINGS = """
     pdf md tex html htm doc docx odt rtf rst typ ppt pptx css sty cls bib ftl
     png jpg jpeg gif svg webp bmp eps asy ipe mp dot drawio ttf otf woff woff2
@@ -70,11 +73,16 @@ def is_like_jury_program(name: Path) -> bool:
     """Return True if a file's name, or that of its folder, is one for a checker or a grader. `name` is below the problem."""
     if name.suffix and not is_program(name) and name.suffix.lower() not in BINARIES:
         return False
-    if name.name == "testlib.h" or HARMLESS_NAME.fullmatch(name.name):
+    if name.name == "testlib.h" or (not name.suffix and HARMLESS_NAME.fullmatch(name.name)):
         return False
     if JURY_WORD.search(name.stem):
         return True
     return any(map(JURY_WORD.search, name.parts[:-1])) and not PREPARING_WORD.search(name.stem)
+
+
+def has_judging_code(path: Path) -> bool:
+    """Return True for the source of a checker or an interactor, whatever it is called."""
+    return bool(family_of(path)) and path.suffix not in HEADERS and mentions(path, JUDGING_CODE)
 
 
 def is_for_preparing(name: Path) -> bool:
@@ -119,7 +127,9 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
     by_kind: defaultdict[Kind, list[Path]] = defaultdict(list)
     for path in sorted(unused, key=lambda path: natural(str(path))):
         name = path.relative_to(source.root)
-        is_built = not is_program(path) and (not path.suffix or path.suffix.lower() in BINARIES) and path.with_suffix("") in sources
+        # Java calls the file of an inner class Grader$1.class.
+        built_from = path.with_name(path.stem.partition("$")[0] or path.stem)
+        is_built = (not path.suffix or path.suffix.lower() in BINARIES) and built_from in sources
         if str(name) in warned or path in answers:
             continue
         if path in rivals:
@@ -127,9 +137,9 @@ def _by_kind(unused: list[Path], source: Source) -> defaultdict[Kind, list[Path]
             continue
         if is_built or path in source.explained:
             kind = Kind.HARMLESS
-        elif is_like_jury_program(name):
+        elif is_like_jury_program(name) or has_judging_code(path):
             kind = Kind.JURY_PROGRAM
-        elif path in source.carried or path in source.spare or HARMLESS_NAME.fullmatch(path.name):
+        elif path in source.carried or path in source.spare:
             kind = Kind.HARMLESS
         else:
             kind = _kind_by_name(name, is_input=path in inputs)
@@ -144,7 +154,9 @@ def _kind_by_name(name: Path, *, is_input: bool) -> Kind:
         return Kind.HARMLESS if is_helper else Kind.TEST
     if is_for_preparing(name):
         return Kind.HARMLESS
-    return Kind.PROGRAM if is_program(name) else Kind.UNKNOWN
+    if is_program(name):
+        return Kind.PROGRAM
+    return Kind.HARMLESS if HARMLESS_NAME.fullmatch(name.name) else Kind.UNKNOWN
 
 
 class _Originals:

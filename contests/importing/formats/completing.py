@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from contests.importing.formats import plain
-from contests.importing.formats.account import JURY_WORD, is_for_preparing, is_like_jury_program
+from contests.importing.formats.account import JURY_WORD, has_judging_code, is_for_preparing, is_like_jury_program
 from contests.importing.formats.includes import with_headers
 from contests.importing.formats.problem import Problem, Solution
 from contests.importing.formats.programs import COMPILERS, family_of
@@ -42,7 +42,7 @@ def _add_solutions(problem: Problem, source: Source) -> None:
     names = {source.root.name.casefold()}
     if isinstance(problem.name, str):
         names.add(problem.name.casefold())
-    programs = [path for path in source.files_by_ending(family_of) if path not in taken]
+    programs = [path for path in source.files_by_ending(family_of) if path not in taken and not has_judging_code(path)]
     guessed = [path for path in programs if _is_like_solution(path.relative_to(source.root), names)]
     kept += [Solution(path, "other") for path in guessed[:MAX_GUESSED_SOLUTIONS]]
     if guessed[MAX_GUESSED_SOLUTIONS:]:
@@ -52,8 +52,10 @@ def _add_solutions(problem: Problem, source: Source) -> None:
 
 
 def _is_like_checker(path: Path, source: Source) -> bool:
-    is_original = not path.is_relative_to(source.scratch)
-    return is_original and bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
+    if path.is_relative_to(source.scratch):
+        return False
+    is_named_so = bool(JURY_WORD.search(path.stem)) and not SOLUTION_WORD.search(path.stem)
+    return is_named_so or has_judging_code(path)
 
 
 def _is_like_solution(name: Path, problem_names: set[str]) -> bool:
