@@ -38,6 +38,7 @@ RIME = {
 RECIPES_OF = {
     "CMS": CMS,
     "task-maker": CMS | {"gen/GEN": None, "gen/cases.gen": CASES, "task.yaml": None, "task.yaml.orig": CMS["task.yaml"]},
+    "CMS with task.yml": CMS | {"task.yaml": None, "task.yml": CMS["task.yaml"]},
     "CMS with files": CMS | {"task.yaml": cms("")["task.yaml"], "sol/solution.py": f"import sys\nsys.stdin = open('input.txt')\n{ADD}"},
     "CMS with only its sample": CMS | {"input/input0.txt": "1 2\n", "output/output0.txt": "3\n"},
     "TPS": TPS,

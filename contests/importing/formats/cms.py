@@ -16,6 +16,9 @@ from contests.importing.formats.recipes import Recipe
 from contests.importing.formats.source import Source, Unconvertible, limit, listed, number, sequence
 from contests.importing.formats.statements import language_code, named_statements
 
+SETTINGS_FILES = ("task.yaml", "task.yaml.orig", "task.yml")
+"""task-maker writes task.yaml from task.yaml.orig, so repositories keep only the latter."""
+
 OLD_KEYS = {"nome_breve": "name", "nome": "title", "timeout": "time_limit", "memlimit": "memory_limit"}
 OTHER_SPELLINGS = {"input_file": "infile", "output_file": "outfile"}
 """Of other loaders. They count only where CMS's own key is missing."""
@@ -34,8 +37,7 @@ MAX_PATTERN_OPERATORS = 8
 
 
 def read(source: Source) -> Problem:
-    # task-maker writes task.yaml from task.yaml.orig, so repositories keep only the latter.
-    settings = "task.yaml.orig" if source.find("task.yaml.orig") and not source.find("task.yaml") else "task.yaml"
+    settings = next((name for name in SETTINGS_FILES if source.find(name)), SETTINGS_FILES[0])
     task = {OLD_KEYS.get(key, key): value for key, value in source.settings(settings).items()}
     for spelling, key in OTHER_SPELLINGS.items():
         if spelling in task and key not in task:

@@ -45,12 +45,16 @@ MARKERS = {
     "problem.xml": Format.POLYGON,
     "task.yaml": Format.CMS,
     "task.yaml.orig": Format.CMS,
+    "task.yml": Format.CMS,
     "init.yml": Format.DMOJ,
     "problem.json": Format.TPS,
     "description/problem.info": Format.BOCA,
     "problem.conf": Format.UOJ,
     ITEM_FILE: Format.FPS,
 }
+ONLY_BESIDE = {"task.yml": "gen/GEN"}
+"""CMS does not read this spelling, and build servers do. So it counts only beside another file of CMS."""
+
 ICPC_FOLDERS = ("data", "problem_statement", "statement", "submissions", "generators", "input_validators", "input_format_validators")
 OWN_CONFIG_KEY = re.compile(r"""(?m)(?:^|[{,]\s*)["']?(?:groups|limits|overrideLimits|modelSolutions?)["']?\s*:|-(?:io|only)@|image@""")
 OTHER_CONFIG_KEY = re.compile(r"(?mi)^(?:time|memory)(?:[-_]?limits?)?\s*:")
@@ -102,7 +106,7 @@ def _marked_format(folder: Path) -> Format | None:
 
 
 def _markers_in(folder: Path) -> Iterator[str]:
-    return (name for name in MARKERS if (folder / name).exists())
+    return (name for name in MARKERS if (folder / name).exists() and (folder / ONLY_BESIDE.get(name, name)).exists())
 
 
 def _is_hydro(folder: Path) -> bool:
