@@ -95,6 +95,14 @@ def test_as_in_rime_a_generator_overwrites_an_earlier_test_of_the_same_name(runn
     assert "a generator has replaced earlier tests of the same name: large_1, small_1." in notes
 
 
+def test_a_solution_of_rime_keeps_the_macros_of_its_flags(tmp_path):
+    solution = {"right/SOLUTION": "cxx_solution(src='main.cc', flags=['-O2', '-DMOD=7', '-DFAST'])", "right/main.cc": "int main() {}"}
+    package, _ = converted(tmp_path, RIME | {"right/main.py": None} | solution)
+
+    programs = [package.root / read_plan(package.root).solution.source, package.root / "submissions/accepted/right.cc"]
+    assert {path.read_text() for path in programs} == {"#define MOD 7\n#define FAST 1\nint main() {}"}
+
+
 @pytest.mark.parametrize(
     ("files", "reason"),
     [

@@ -4,7 +4,7 @@ import codecs
 import hashlib
 import re
 import tempfile
-from collections.abc import Container
+from collections.abc import Container, Iterable
 from pathlib import Path, PurePosixPath
 
 from contests.importing.formats.source import MAX_TEXT_MB, Source, Unconvertible
@@ -23,8 +23,13 @@ def _name(found: re.Match[bytes]) -> str:
     return (found[1] or found[2]).decode(errors="replace").replace("\\", "/")
 
 
-def with_headers(path: Path, source: Source, *, provided: Container[str] = (), first_lines: bytes = b"") -> Path:
-    """Return a source in C or C++ that needs no headers of the problem but the `provided` ones. It keeps its file's name."""
+def with_headers(path: Path, source: Source, *, provided: Container[str] = (), macros: Iterable[str] = ()) -> Path:
+    """Return a source in C or C++ that needs no headers of the problem but the `provided` ones. It keeps its file's name.
+
+    `macros` are what a compiler's `-D` takes. The source then defines them itself.
+    """
+    values = (macro.partition("=") for macro in macros)
+    first_lines = "".join(f"#define {macro} {value or 1}\n" for macro, _, value in values).encode()
     original = _read(path, source)
     text = first_lines + _Expansion(source, provided).of(path, above=())
     if text == original:

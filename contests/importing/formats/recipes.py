@@ -211,9 +211,7 @@ class Recipe:
             raise self.refusal(f"the {role} {self.source.name(path)} is in {lacking} runners lack")
         content = path
         if family_of(name) in COMPILERS:
-            values = (macro.partition("=") for macro in macros)
-            defined = "".join(f"#define {macro} {value or 1}\n" for macro, _, value in values)
-            content = with_headers(path, self.source, provided=set(provided), first_lines=defined.encode())
+            content = with_headers(path, self.source, provided=set(provided), macros=macros)
             if role != "solution" and "testlib.h" in (Path(header).name for header in included_names(content.read_bytes())):
                 raise self.refusal(f"the {role} {self.source.name(path)} needs testlib.h, which is not among the dropped files")
         self.source.carried.discard(path)

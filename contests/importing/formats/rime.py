@@ -245,7 +245,10 @@ def _solutions(source: Source) -> dict[str, Solution]:
         copy = source.scratch / f"{safe_name(settings.parent.name)}{ending}"
         if copy.exists():
             copy = copy.with_stem(f"{copy.stem}-{len(solutions)}")
-        shutil.copyfile(with_headers(programs[0], source) if family_of(copy) in COMPILERS else programs[0], copy)
+        content = programs[0]
+        if family_of(copy) in COMPILERS:
+            content = with_headers(content, source, macros=_macros(declared[0]) if declared else ())
+        shutil.copyfile(content, copy)
         source.used.add(programs[0])
         solutions[settings.parent.name] = Solution(copy, _expected(calls))
     return solutions
