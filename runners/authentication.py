@@ -15,10 +15,14 @@ from runners.models import BearerToken, Nonce, Runner, RunnerState
 # The database's clock decides what has expired; a spent nonce is a deleted row, so two calls cannot both spend it.
 _SPEND = "DELETE FROM runners_nonce WHERE digest = %s RETURNING fingerprint, expires_at <= judge_now()"
 _CHALLENGE = """
-INSERT INTO runners_nonce (digest, fingerprint, expires_at) VALUES (%s, %s, judge_now() + %s::interval) RETURNING expires_at
+INSERT INTO runners_nonce (digest, fingerprint, expires_at)
+SELECT %(digest)s, fingerprint, judge_now() + %(life)s::interval FROM runners_runner WHERE fingerprint = %(owner)s RETURNING expires_at
 """
+_KEY = "SELECT id, public_key, state FROM runners_runner WHERE fingerprint = %s"
+# The lock keeps the runner from being forgotten under its new token.
 _TOKEN = """
-INSERT INTO runners_bearertoken (digest, runner_id, expires_at) VALUES (%s, %s, judge_now() + %s::interval) RETURNING expires_at
+INSERT INTO runners_bearertoken (digest, runner_id, expires_at)
+SELECT %(digest)s, id, judge_now() + %(life)s::interval FROM runners_runner WHERE id = %(owner)s FOR KEY SHARE RETURNING expires_at
 """
 
 
@@ -32,10 +36,10 @@ class Secret:
 
 def challenge(fingerprint: str) -> Secret:
     """A fresh nonce for a known key, pending and revoked ones too. Raises NotFound for an unknown one."""
-    if not Runner.objects.filter(fingerprint=fingerprint).exists():
+    nonce = _issue(_CHALLENGE, fingerprint, settings.LIMITS.nonce)
+    if nonce is None:
         raise NotFound
-    nonce = keys.new_secret()
-    return Secret(nonce, _insert(_CHALLENGE, keys.digest(nonce), fingerprint, settings.LIMITS.nonce))
+    return nonce
 
 
 def spend(nonce: str | None, fingerprint: str) -> None:
@@ -59,16 +63,23 @@ def token(fingerprint: str, *, nonce: str, signature: str) -> Secret:
     SignatureWrong.
     """
     spend(nonce, fingerprint)
-    runner = Runner.objects.filter(fingerprint=fingerprint).first()
-    signed = runner is not None and keys.signed(bytes(runner.public_key), nonce, signature)
-    if runner is None or runner.state != RunnerState.APPROVED:
+    with prepared_cursor() as cursor:
+        cursor.execute(_KEY, [fingerprint])
+        found = cursor.fetchone()
+    if found is None:
+        raise RunnerNotApproved
+    runner, public_key, state = found
+    signed = keys.signed(bytes(public_key), nonce, signature)
+    if state != RunnerState.APPROVED:
         if signed:  # it asks again and again until an operator allows it
             Runner.objects.filter(fingerprint=fingerprint, state=RunnerState.PENDING).update(last_seen_at=Clock())
         raise RunnerNotApproved
     if not signed:
         raise SignatureWrong
-    text = keys.new_secret()
-    return Secret(text, _insert(_TOKEN, keys.digest(text), runner.id, settings.LIMITS.token))
+    issued = _issue(_TOKEN, runner, settings.LIMITS.token)
+    if issued is None:
+        raise RunnerNotApproved
+    return issued
 
 
 def drop_expired() -> int:
@@ -78,11 +89,13 @@ def drop_expired() -> int:
     return nonces + tokens
 
 
-def _insert(statement: str, digest: bytes, owner: str | UUID, life: timedelta) -> datetime:
-    with connection.cursor() as cursor:
-        cursor.execute(statement, [digest, owner, str(life)])
-        expires_at: datetime = cursor.fetchone()[0]
-    return expires_at
+def _issue(statement: str, owner: str | UUID, life: timedelta) -> Secret | None:
+    """Store the hash of a new secret. Return None if there is no such runner."""
+    text = keys.new_secret()
+    with prepared_cursor() as cursor:
+        cursor.execute(statement, {"digest": keys.digest(text), "owner": owner, "life": str(life)})
+        row = cursor.fetchone()
+    return Secret(text, row[0]) if row else None
 
 
 # A runner on the channel that fetches its files over REST is still on the channel. Who was not seen for so long that

@@ -69,26 +69,20 @@ class Introduction:
             raise KeyLength
         return raw
 
-    def declared(self) -> dict[str, Any]:
-        """Return the columns that say what it can judge."""
+    def refreshed(self) -> dict[str, Any]:
+        """Return what every registration writes again; state, id and tags are not among it."""
         return {
+            "name": self.name,
             "product": self.product,
             "version": self.version,
             "problem_types": list(self.problem_types),
             "external": self.external,
             "machine": self.machine,
-            **_abilities(self.product, self.version, self.machine),
-        }
-
-    def refreshed(self) -> dict[str, Any]:
-        """Return what every registration writes again; state, id and tags are not among it."""
-        return {
-            "name": self.name,
             "address": self.address,
             "last_seen_at": Clock(),
             "transport": Transport.REST,
             "connected_since": Clock(),
-            **self.declared(),
+            **_abilities(self.product, self.version, self.machine),
         }
 
 

@@ -9,6 +9,7 @@ from rest_framework.request import Request
 
 from judging import queue
 from judging.api import openapi_types
+from judging.api.authentication import standing
 from judging.api.base import ApiView, document, reading
 from judging.api.openapi import OPEN, described
 from judging.api.openapi_types import NAME_LENGTH, PROBLEM_TYPE_LENGTH, PROBLEM_TYPES, PRODUCT_LENGTH, VERSION_LENGTH
@@ -25,10 +26,20 @@ MACHINE_BYTES = 16 * 1024
 _FINGERPRINT = re.compile(r"[0-9a-f]{64}")
 
 
-class Registration(ApiView):
-    """A key introduces itself. Closed while the server drains: what it could do next is closed as well."""
+class Handshake(ApiView):
+    """A call of a runner that has no token yet. A whole fleet can make these at once."""
 
     throttle_classes = [NetworkThrottle]
+
+    def maintenance(self, request: Request) -> tuple[str, str]:
+        """Return the same by the runners' prepared statement, which costs a fraction of the time."""
+        found = standing(request)
+        return found.level, found.reason
+
+
+class Registration(Handshake):
+    """A key introduces itself. Closed while the server drains: what it could do next is closed as well."""
+
     throttle_scope = "register"
     shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
 
@@ -52,10 +63,9 @@ class Registration(ApiView):
         return document(Registered(runner_id=runner.id, fingerprint=runner.fingerprint, state=runner.state, channel_key=channel_key))
 
 
-class Challenges(ApiView):
+class Challenges(Handshake):
     """Something to sign."""
 
-    throttle_classes = [NetworkThrottle]
     throttle_scope = "challenge"
 
     @described(
@@ -75,10 +85,9 @@ class Challenges(ApiView):
         return document(Challenge(nonce=secret.text, expires_at=instant(secret.expires_at)))
 
 
-class Tokens(ApiView):
+class Tokens(Handshake):
     """The handshake."""
 
-    throttle_classes = [NetworkThrottle]
     throttle_scope = "token"
 
     @described(

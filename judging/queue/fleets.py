@@ -11,10 +11,9 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db import IntegrityError
-from django.db.models import Q
 
 from config.shared.database import Clock
-from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, FleetTokenWrong, NotFound
+from judging.errors import FleetNameUnusable, FleetRevoked, FleetSizeUnusable, NotFound
 from judging.transactions import one_transaction
 from runners import keys
 from runners.agent.packages.features import FEATURES
@@ -74,22 +73,6 @@ def resize_fleet(fleet: UUID, *, max_members: int) -> None:
     with one_transaction():
         _lock(fleet)
         Runner.objects.filter(id=fleet).update(max_members=max_members)
-
-
-def lock_by_token(token: str) -> Runner:
-    """Lock the fleet that a token admits to, in the caller's transaction. Raises FleetTokenWrong, FleetRevoked."""
-    valid = FleetToken.objects.filter(Q(expires_at=None) | Q(expires_at__gt=Clock()), digest=keys.digest(token))
-    fleet = valid.values_list("fleet", flat=True).first()
-    if fleet is None:
-        raise FleetTokenWrong
-    try:
-        row = _lock(fleet)
-    except NotFound as error:
-        raise FleetTokenWrong from error
-    # The token may have been replaced while this waited for the lock.
-    if not valid.exists():
-        raise FleetTokenWrong
-    return row
 
 
 def _lock(fleet: UUID) -> Runner:

@@ -1,19 +1,24 @@
-"""join, leave, forget_gone: runners come into a fleet and go, without an operator."""
+"""join, leave, forget_gone: runners come into a fleet and go, without an operator.
 
-from collections.abc import Collection
+A thousand can join or leave in a minute, in the process that also serves claims. So the usual path is prepared SQL: building
+the same queries with the ORM took several times as long as running them.
+"""
+
 from contextlib import suppress
-from typing import Any
+from datetime import datetime
+from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
 from django.db import IntegrityError
-from django.db.models import BooleanField, Exists, F, OuterRef, Q, QuerySet
-from django.db.models.expressions import RawSQL
+from django.db.models import Q
 
-from config.shared.database import Clock
+from config.shared.database import Clock, prepared_cursor
 from judging.errors import (
     FleetForeign,
     FleetFull,
+    FleetRevoked,
+    FleetTokenWrong,
     JobStateWrong,
     LeaseStale,
     NotAMember,
@@ -21,9 +26,8 @@ from judging.errors import (
     RunnerRevoked,
     StorageBusy,
 )
-from judging.models import Job, RunnerAttachment
+from judging.models import Job
 from judging.queue.claim import undo_delivery
-from judging.queue.fleets import lock_by_token
 from judging.queue.release import release
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
@@ -33,13 +37,49 @@ from runners.registration import Introduction, prove
 
 IN_A_SWEEP = 200
 _LEAVING_TRIES = 3
-_ANSWERS = "judge_answers(runners_runner.id, runners_runner.product, runners_runner.last_seen_at, %s, %s)"
+
+_IS_KNOWN = "SELECT EXISTS (SELECT FROM runners_runner WHERE fingerprint = %s)"
+_LOCK = "SELECT FROM runners_runner f JOIN runners_fleettoken t ON t.fleet_id = f.id WHERE t.digest = %s FOR NO KEY UPDATE OF f"
+# A statement of its own, so that it sees the members and tokens that were committed while the lock was awaited.
+_FLEET = """
+SELECT f.id, f.name, f.state, f.max_members, (SELECT count(*) FROM runners_runner m WHERE m.fleet_id = f.id AND m.state = 'approved'),
+    f.tags, f.paused_at, f.paused_reason, f.paused_by
+FROM runners_runner f JOIN runners_fleettoken t ON t.fleet_id = f.id
+WHERE t.digest = %s AND coalesce(t.expires_at > judge_now(), true)
+"""
+_REMEMBER = """
+UPDATE runners_runner f SET product = m.product, version = m.version, problem_types = m.problem_types, external = m.external,
+    machine = m.machine, generation = m.generation, languages = m.languages, missing_languages = m.missing_languages,
+    features = m.features, joined_at = judge_now(), member_due_at = NULL
+FROM runners_runner m WHERE m.id = %s AND f.id = m.fleet_id
+"""
+_FORGET_SILENT = """
+SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
+    WHERE m.fleet_id = %(fleet)s AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)))
+"""
+_FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
+_FORGET_ONE = "SELECT m.fleet_id, judge_forget_members(m.fleet_id, ARRAY[m.id]) FROM runners_runner m WHERE m.id = %s"
 
 
-def answering() -> RawSQL:
-    """Return the condition that a runner answers, for the outermost query on runners."""
-    limits = settings.LIMITS
-    return RawSQL(_ANSWERS, (limits.silent_after, limits.connected_within), BooleanField())
+class _Fleet(NamedTuple):
+    """A locked fleet. `members` counts the approved ones."""
+
+    id: UUID
+    name: str
+    state: str
+    max_members: int
+    members: int
+    tags: list[str]
+    paused_at: datetime | None
+    paused_reason: str
+    paused_by: str
+
+
+def _ask(statement: str, values: Any) -> Any:
+    """Run a statement, and return its first row if it has one."""
+    with prepared_cursor() as cursor:
+        cursor.execute(statement, values)
+        return cursor.fetchone() if cursor.description else None
 
 
 def join(said: Introduction, *, token: str) -> Runner:
@@ -49,33 +89,44 @@ def join(said: Introduction, *, token: str) -> Runner:
     """
     raw = said.key()
     fingerprint = keys.fingerprint(raw)
-    same_key = Runner.objects.filter(fingerprint=fingerprint)
     with one_read():
-        is_known = same_key.exists()
+        [is_known] = _ask(_IS_KNOWN, [fingerprint])
         if is_known:
             prove(said, raw, fingerprint)
-    # Reading the declaration takes a while, and all who join wait for one lock.
-    declared, own = said.declared(), said.refreshed()
+    columns = said.refreshed()
     try:
         with one_transaction():
-            fleet = lock_by_token(token)
-            known = same_key.select_for_update().first() if is_known else None
+            fleet = _lock(token)
+            known = Runner.objects.select_for_update().filter(fingerprint=fingerprint).first() if is_known else None
             if known is None or _is_newcomer(known, fleet):
                 _make_room(fleet)
-                own |= _decisions_of(fleet)
+                columns |= _decisions_of(fleet)
             if known is None:
-                member = Runner.objects.create(fingerprint=fingerprint, public_key=raw, **own)
+                member = Runner.objects.create(fingerprint=fingerprint, public_key=raw, **columns)
             else:
-                same_key.update(**own)
-                member = same_key.get()
-            Runner.objects.filter(id=fleet.id).update(**declared, joined_at=Clock(), member_due_at=None)
+                Runner.objects.filter(id=known.id).update(**columns)
+                member = Runner.objects.get(id=known.id)
+            _ask(_REMEMBER, [member.id])
     except IntegrityError as error:
         # Another call has registered this key meanwhile. The next try must sign.
         raise StorageBusy from error
     return member
 
 
-def _is_newcomer(known: Runner, fleet: Runner) -> bool:
+def _lock(token: str) -> _Fleet:
+    """Lock the fleet that a token admits to. Raises FleetTokenWrong, FleetRevoked."""
+    digest = keys.digest(token)
+    _ask(_LOCK, [digest])
+    row = _ask(_FLEET, [digest])
+    if row is None:
+        raise FleetTokenWrong
+    fleet = _Fleet(*row)
+    if fleet.state == RunnerState.REVOKED:
+        raise FleetRevoked(f"The fleet {fleet.name} was revoked.")
+    return fleet
+
+
+def _is_newcomer(known: Runner, fleet: _Fleet) -> bool:
     """Return True for a key that waits for approval, False for a member. Raises RunnerRevoked, FleetForeign."""
     if known.state == RunnerState.REVOKED:
         raise RunnerRevoked
@@ -84,9 +135,9 @@ def _is_newcomer(known: Runner, fleet: Runner) -> bool:
     return known.state == RunnerState.PENDING
 
 
-def _decisions_of(fleet: Runner) -> dict[str, Any]:
+def _decisions_of(fleet: _Fleet) -> dict[str, Any]:
     return {
-        "fleet": fleet,
+        "fleet_id": fleet.id,
         "state": RunnerState.APPROVED,
         "approved_at": Clock(),
         "tags": fleet.tags,
@@ -96,33 +147,32 @@ def _decisions_of(fleet: Runner) -> dict[str, Any]:
     }
 
 
-def _make_room(fleet: Runner) -> None:
-    """Raise FleetFull unless the locked fleet can take one more. A killed member must not keep its replacement out."""
-    assert fleet.max_members is not None
-    members = Runner.objects.filter(fleet=fleet, state=RunnerState.APPROVED)
-    if members.count() < fleet.max_members:
+def _make_room(fleet: _Fleet) -> None:
+    """Raise FleetFull unless the fleet can take one more. A killed member must not keep its replacement out."""
+    if fleet.members < fleet.max_members:
         return
-    _forget(fleet.id, members.exclude(answering()))
-    if members.count() >= fleet.max_members:
+    limits = settings.LIMITS
+    [forgotten] = _ask(_FORGET_SILENT, {"fleet": fleet.id, "silent": limits.silent_after, "connected": limits.connected_within})
+    if fleet.members - forgotten >= fleet.max_members:
         raise FleetFull(f"The fleet {fleet.name} has reached its largest size of {fleet.max_members}.")
 
 
 def leave(member: UUID) -> None:
     """Forget a member that signs off. A job that it still holds goes back as after a release. Raises NotAMember."""
-    own = Runner.objects.filter(id=member, state=RunnerState.APPROVED)
     for _ in range(_LEAVING_TRIES):
         with one_transaction():
-            row = own.only("fleet").first()
-            if row is None:
+            found = _ask(_FORGET_ONE, [member])
+            if found is None:
                 return
-            if row.fleet_id is None:
+            fleet, forgotten = found
+            if fleet is None:
                 raise NotAMember
-            if _forget(row.fleet_id, own):
+            if forgotten:
                 return
             # A claim of its own that still waits must not get the job again.
             BearerToken.objects.filter(runner=member).delete()
             ChannelKey.objects.filter(runner=member).delete()
-            held = list(_held().filter(runner=member).values_list("id", "token", "heard"))
+            held = list(Job.objects.filter(runner=member, state=JobState.RUNNING).values_list("id", "token", "heard"))
         for job, token, is_heard in held:
             _give_back(job, token=token, member=member, is_heard=is_heard)
 
@@ -138,46 +188,15 @@ def _give_back(job: UUID, *, token: UUID | None, member: UUID, is_heard: bool) -
 
 
 def forget_gone() -> int:
-    """Forget the members that have long been silent and hold no job, and return their number.
-
-    A member that was revoked alone stays, or its key could join again.
-    """
-    is_silent = Q(last_seen_at__lt=Clock() - settings.LIMITS.member_gone)
+    """Forget the members that have long been silent and hold no job, and return their number."""
     may_go = Q(state=RunnerState.APPROVED) | Q(fleet__state=RunnerState.REVOKED)
-    gone = Runner.objects.filter(is_silent, may_go, fleet__isnull=False)
+    silent = Runner.objects.filter(may_go, fleet__isnull=False, last_seen_at__lt=Clock() - settings.LIMITS.member_gone)
+    by_fleet: dict[UUID, list[UUID]] = {}
     with one_read():
-        fleets = set(gone.values_list("fleet", flat=True))
+        for fleet, member in silent.exclude(held_jobs__state=JobState.RUNNING).values_list("fleet", "id")[:IN_A_SWEEP]:
+            by_fleet.setdefault(fleet, []).append(member)
     forgotten = 0
-    for fleet in fleets:
+    for fleet, members in by_fleet.items():
         with one_transaction():
-            forgotten += _forget(fleet, gone.filter(fleet=fleet))
+            forgotten += _ask(_FORGET, [fleet, members])[0]
     return forgotten
-
-
-def _held() -> QuerySet[Job]:
-    """Return the running jobs that need their runner. One whose outcome is stored does not."""
-    return Job.objects.filter(state=JobState.RUNNING, outcome=None)
-
-
-def _forget(fleet: UUID, members: QuerySet[Runner]) -> int:
-    """Remove those of these members that hold no job, and return their number. Runs in the caller's transaction."""
-    list(Runner.objects.select_for_update(no_key=True).filter(id=fleet).values_list("id"))
-    without_job = ~Exists(_held().filter(runner=OuterRef("id")))
-    # FOR UPDATE waits for a claim that is under way, so only a later statement is sure to see its job.
-    candidates = members.filter(without_job).select_for_update(of=["self"]).order_by("id")
-    locked = list(candidates.values_list("id", flat=True)[:IN_A_SWEEP])
-    jobs_done = dict(Runner.objects.filter(without_job, id__in=locked).values_list("id", "jobs_done"))
-    if not jobs_done:
-        return 0
-    _pass_on_files(jobs_done.keys(), fleet)
-    if judged := sum(jobs_done.values()):
-        Runner.objects.filter(id=fleet).update(jobs_done=F("jobs_done") + judged)
-    Runner.objects.filter(id__in=list(jobs_done)).delete()
-    return len(jobs_done)
-
-
-def _pass_on_files(members: Collection[UUID], fleet: UUID) -> None:
-    """Give the fleet the files that members sent about themselves. As with any runner, one replaces that of the same name."""
-    for attachment in RunnerAttachment.objects.filter(runner__in=members).order_by("created_at"):
-        RunnerAttachment.objects.filter(runner=fleet, name=attachment.name).delete()
-        RunnerAttachment.objects.filter(id=attachment.id).update(runner=fleet)

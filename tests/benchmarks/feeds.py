@@ -86,7 +86,7 @@ async def _beside(port: int, logins: list[str], token: str, *, judged: int, time
     readers = [reader for _, reader in opened]
     await _caught_up(readers, judged)
     wire = await Wire.open(port, token)
-    seconds = [await _judge_one(wire) for _ in range(times)]
+    seconds = [await judge_one(wire) for _ in range(times)]
     await _caught_up(readers, judged + times)
     for connection in (wire, *(transport for transport, _ in opened)):
         connection.close()
@@ -102,7 +102,7 @@ async def _caught_up(readers: list[Reader], verdicts: int) -> None:
         await asyncio.sleep(0.05)
 
 
-async def _judge_one(wire: Wire) -> float:
+async def judge_one(wire: Wire) -> float:
     """Return the seconds that the claim took."""
     await asyncio.sleep(random.uniform(0, 2 * PAUSE_SECONDS))
     began = time.perf_counter()

@@ -12,6 +12,7 @@ from tests.benchmarks.caches import caches
 from tests.benchmarks.channels import channels
 from tests.benchmarks.claims import claims
 from tests.benchmarks.feeds import feeds
+from tests.benchmarks.fleets import fleets
 from tests.benchmarks.hall import hall
 from tests.benchmarks.imports import imports
 from tests.benchmarks.last_hour import last_hour
@@ -52,6 +53,7 @@ SCENARIOS = {
     "channels": Scenario("channels that poll, and work that fits one of them", channels),
     "stalls": Scenario("a claim, a submission and a page beside connections that stand still, against the same alone", stalls),
     "feeds": Scenario("a claim beside a hundred open event feeds of its contest, against the same alone", feeds),
+    "fleets": Scenario("a claim while a thousand members join a fleet and leave again, against the same alone", fleets),
     "hall": Scenario("five hundred contestants who log in and submit, alone and beside strangers who log in and hang up", hall),
     "scoreboard": Scenario("the scoreboard and a team's page after a verdict, against a tenth of the teams", scoreboard),
     "caches": Scenario("teams' pages and their streams with each home-made cache switched off, against with it", caches),

@@ -14,11 +14,14 @@ from django.db import connection
 
 from config.backup import postgres, restore, stored
 from config.backup.archive import verified
+from judging import queue
 from judging.files import run_outputs, uploads
 from judging.files.blobs import blob_name, local_path
 from judging.files.garbage import remove_unattached
 from judging.models import Job, StoredFile, Submission
+from runners.models import Runner
 from tests import factories
+from tests.support.fleets import Fleet
 from tests.support.ledger import damage, equal, role_of_application
 from tests.support.operating import run, store_in
 from tests.support.queue import report
@@ -235,3 +238,17 @@ def test_a_backup_neither_overwrites_a_file_nor_leaves_half_of_one(tmp_path, els
             with pytest.raises(CommandError, match=cause):
                 run("backup", f"{tmp_path}/{target}")
     assert list(tmp_path.iterdir()) == [tmp_path / "old.zip"]
+
+
+@pytest.mark.slow
+def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file, elsewhere):
+    fleet = Fleet.add(tags=["exam"])
+    fleet.join()
+    run("backup", file)
+
+    with elsewhere():
+        restored(file)
+        Runner.objects.update(last_seen_at="2020-01-01T00:00Z")
+        assert queue.forget_gone() == 1
+        assert fleet.join().box.runner.tags == ["exam"]
+        equal()
