@@ -23,6 +23,7 @@ groups:
       - alert: AssizePoolWithoutRunners
         expr: >-
           max without (instance) (assize_queue_length) > 0 and max without (instance) (assize_pool_runners) == 0
+          unless max without (instance) (assize_pool_starting_fleets) > 0
           unless on (job) assize_maintenance == 1
         for: 2m
         labels:
@@ -30,6 +31,15 @@ groups:
         annotations:
           summary: Jobs wait in the pool {{ $labels.pool }}, and none of its runners is working.
           description: Start, approve or resume a runner of this pool.
+
+      - alert: AssizeFleetNotStarting
+        expr: max without (instance) (assize_fleet_demand) > 0 and max without (instance) (assize_fleet_members) == 0
+        for: 7m
+        labels:
+          severity: critical
+        annotations:
+          summary: The fleet {{ $labels.fleet }} has work, and no member has joined for it.
+          description: Check its autoscaler, and the log of a runner that tries to join.
 
       - alert: AssizeLongWait
         expr: >-

@@ -21,6 +21,8 @@ class RunnerDocument(Document):
     external = serializers.BooleanField()
     tags = serializers.ListField(child=serializers.CharField())
     state = serializers.CharField()
+    fleetId = serializers.UUIDField(source="fleet_id", allow_null=True, help_text="The fleet that it is a member of.")
+    maxMembers = serializers.IntegerField(source="max_members", allow_null=True, help_text="Only a fleet has it.")
     connected = serializers.SerializerMethodField()
     jobsDone = serializers.IntegerField(source="jobs_done")
     registeredAt = Instant(source="registered_at")

@@ -6,7 +6,11 @@ from typing import Any
 from uuid import UUID
 
 from django.contrib.auth import get_user_model
+from django.db.models import OuterRef, Subquery
 
+from judging.ledger.covered import FLEET_MEMBER
+from judging.models import LedgerRecord
+from judging.rules.states import RecordType
 from runners.models import Runner
 
 
@@ -19,17 +23,29 @@ class Actor:
 
 
 def actors(words: Iterable[str]) -> dict[str, Actor]:
-    """The actors by how the ledger calls them; two queries for any number."""
+    """The actors by how the ledger calls them; at most three queries for any number."""
     known = [(word, *word.partition(":")[::2]) for word in set(words)]
-    runners = Runner.objects.in_bulk([UUID(id_) for _, kind, id_ in known if kind == "runner" and is_uuid(id_)])
+    ids = {UUID(id_) for _, kind, id_ in known if kind == "runner" and is_uuid(id_)}
+    runners = {id_: Actor(runner.name, runner) for id_, runner in Runner.objects.in_bulk(ids).items()}
+    runners |= _former_members(ids - runners.keys())
     users = get_user_model()._default_manager.in_bulk([id_ for _, kind, id_ in known if kind == "user" and id_.isdecimal()])
     return {word: _actor(word, kind, id_, runners, users) for word, kind, id_ in known}
 
 
-def _actor(word: str, kind: str, id_: str, runners: dict[Any, Runner], users: dict[Any, Any]) -> Actor:
+def _former_members(ids: set[UUID]) -> dict[UUID, Actor]:
+    """Return those of these forgotten runners that were members of a fleet, as the ledger tells of them."""
+    records = LedgerRecord.objects.filter(job__in=ids, type=RecordType.CHANGED, data__table=FLEET_MEMBER.name)
+    fleet = Runner.objects.filter(id=OuterRef("thread")).values("name")
+    left = records.filter(data__was__has_key="fingerprint").annotate(fleet=Subquery(fleet))
+    return {
+        member: Actor(f"{data['was'].get('name', '')} (was in {fleet or 'a forgotten fleet'})")
+        for member, data, fleet in left.values_list("job", "data", "fleet")
+    }
+
+
+def _actor(word: str, kind: str, id_: str, runners: dict[UUID, Actor], users: dict[Any, Any]) -> Actor:
     if kind == "runner" and is_uuid(id_):
-        runner = runners.get(UUID(id_))
-        return Actor(runner.name if runner else f"runner {id_[-12:]} (forgotten)", runner)
+        return runners.get(UUID(id_)) or Actor(f"runner {id_[-12:]} (forgotten)")
     if kind == "user" and id_.isdecimal():
         return Actor(users[int(id_)].get_username() if int(id_) in users else f"user {id_}")
     return Actor({"reaper": "the reaper", "system": "the server"}.get(word, word))

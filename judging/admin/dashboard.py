@@ -93,6 +93,7 @@ def _live() -> dict[str, Any]:
         overtime=sum(_is_over_time(job, counts.now) for job in running),
         blame=blamed,
         paused=queries.paused_runners(),
+        late_fleets=queries.late_fleets(),
     )
     fleet_now = _total(fleet)
     return {

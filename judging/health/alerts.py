@@ -103,6 +103,7 @@ class Facts:
     overtime: int = 0
     blame: Blame = NOBODY
     paused: tuple[PausedRunner, ...] = ()
+    late_fleets: tuple[tuple[UUID, str], ...] = ()
 
 
 def alarms(facts: Facts) -> list[Alarm]:
@@ -124,6 +125,8 @@ def _of_the_ledger(facts: Facts) -> Iterable[Alarm]:
 
 def _of_the_fleet(facts: Facts) -> Iterable[Alarm]:
     yield from facts.stuck
+    for fleet, name in facts.late_fleets:
+        yield Alarm(f"The fleet {name} has work, but no member has joined for it. Check its autoscaler.", Mend.RUNNERS, row=str(fleet))
     for runner in facts.paused:
         yield Alarm(f"{runner.name} is paused. {_short(runner.reason)}", Mend.RUNNERS, red=False, row=str(runner.id))
     for each in facts.blame.runners:

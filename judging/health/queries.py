@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import datetime
 from typing import Any
+from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
@@ -17,6 +18,7 @@ from judging.models import Delivery, Job, Lane
 from judging.models.submissions import PRIVATE_WORK
 from judging.rules.failures import LEASE_RAN_OUT
 from judging.rules.states import JobState, Priority
+from judging.text import many
 from runners.models import IS_FLEET, Runner, RunnerState
 from runners.silence import is_silent
 
@@ -143,6 +145,15 @@ def _fleet_counted_as(fleet: Any) -> tuple[str, ...]:
     return ("approved", "at_zero") if fleet.can_start(fleet.now) else ("approved",)
 
 
+def fleet_state(fleet: Any) -> tuple[str, str]:
+    """Return in a few words how a fleet that was read `with_contact` is doing, and their tone."""
+    if answers(fleet):
+        return many(fleet.members_answering, "member"), "good"
+    if fleet.member_due_at is None:
+        return "at zero", "off"
+    return ("starting", "busy") if fleet.can_start(fleet.now) else ("no member starts", "bad")
+
+
 def has_gone(runner: Any) -> bool:
     """Return True for a silent member of a fleet that holds no job. That is no fault: its fleet replaces it."""
     return runner.fleet_id is not None and runner.granted is None and not answers(runner)
@@ -152,6 +163,12 @@ def paused_runners() -> tuple[PausedRunner, ...]:
     """Return those that are paused. A paused fleet stands for its members."""
     paused = Runner.objects.filter(state=RunnerState.APPROVED, fleet__paused_at=None).exclude(paused_at=None).order_by("-paused_at")
     return tuple(PausedRunner(*row) for row in paused.values_list("id", "name", "paused_reason")[:PAUSED_CAP])
+
+
+def late_fleets() -> tuple[tuple[UUID, str], ...]:
+    """Return the id and name of each fleet that has had work and no member for too long."""
+    late = Runner.objects.filter(IS_FLEET, member_due_at__lte=Clock()).order_by("name")
+    return tuple(late.values_list("id", "name"))
 
 
 def counts() -> Counts:

@@ -94,7 +94,10 @@ class PoolPages(Page):
     def shown(self, pool: Any) -> dict[str, Any]:
         self.complete([pool])
         members = Runner.objects.filter(pool_usage.serves(pool.name), fleet=None).exclude(state=RunnerState.REVOKED).order_by("name", "id")
-        runners = [(runner, queries.answers(runner)) for runner in queries.with_contact(members)]
+        runners = [
+            (runner, queries.answers(runner), queries.fleet_state(runner) if runner.is_fleet else None)
+            for runner in queries.with_contact(members)
+        ]
         waiting = Job.objects.filter(state=JobState.QUEUED, lane__pools__contains=[pool.name])
         jobs = list(waiting.select_related("lane__problem", "submission", "thread").order_by("priority", "place")[:MOST_WAITING])
         why = waits.why(jobs)

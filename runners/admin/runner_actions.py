@@ -28,6 +28,11 @@ def _live(row: Runner) -> bool:
     return row.state != RunnerState.REVOKED
 
 
+def _on_its_own(row: Runner) -> bool:
+    """Return False for a member, about which its fleet decides."""
+    return row.fleet_id is None
+
+
 def _address(request: HttpRequest, runner: UUID) -> str:
     """Say where a runner connects with its key."""
     slug = Runner.objects.values_list("slug", flat=True).get(id=runner)
@@ -89,7 +94,7 @@ class Keys(Watched):
         form=Resuming,
         icon="play_arrow",
         variant=ActionVariant.PRIMARY,
-        fits=lambda row: _approved(row) and row.paused_at is not None,
+        fits=lambda row: _approved(row) and row.paused_at is not None and not (row.fleet and row.fleet.paused_at),
     )
     def resume(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.resume_runner(row.id)
@@ -125,7 +130,7 @@ class Keys(Watched):
         submit="Retag this runner",
         form=Retagging,
         icon="sell",
-        fits=_live,
+        fits=lambda row: _live(row) and _on_its_own(row),
     )
     def retag(self, request: HttpRequest, row: Runner, said: Said) -> str:
         kept = queue.retag(row.id, tags=said["tags"])
@@ -149,7 +154,7 @@ class Keys(Watched):
         submit="Make a key",
         form=ChannelKeying,
         icon="vpn_key",
-        fits=_approved,
+        fits=lambda row: _approved(row) and _on_its_own(row) and not row.is_fleet,
     )
     def channel_key(self, request: HttpRequest, row: Runner, said: Said) -> Secret:
         key = queue.replace_channel_key(row.id, by=actor(request))

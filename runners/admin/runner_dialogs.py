@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from django import forms
 from django.db import connection
+from django.db.models import Q, QuerySet
 from django.utils.html import format_html
 from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 
@@ -53,11 +54,20 @@ def record_of(runner: Runner) -> Record:
         return Record(*cursor.fetchone())
 
 
+def held_by(runners: Iterable[Runner]) -> QuerySet[Job]:
+    """Return the jobs that these runners hold, and those of the members of these fleets."""
+    ids = [runner.id for runner in runners]
+    return Job.objects.filter(Q(runner__in=ids) | Q(runner__fleet__in=ids), state=JobState.RUNNING)
+
+
 def alone(runner: Runner, *, pools: Iterable[str] | None = None) -> Squad:
-    """A runner as a squad of one, with the pools it has or would have."""
+    """A runner or a fleet as a squad of its own, with the pools it has or would have."""
     serves = frozenset(pools_of(runner.pools if pools is None else pools))
-    works = runner.state == RunnerState.APPROVED and runner.paused_at is None
-    return Squad(frozenset(runner.problem_types), runner.external, serves, approved=int(works))
+    approved = int(runner.state == RunnerState.APPROVED and runner.paused_at is None)
+    if runner.is_fleet or runner.fleet_id:
+        rows = Runner.objects.filter(Q(id=runner.id) | Q(fleet=runner), state=RunnerState.APPROVED)
+        approved = sum("approved" in queries.counted_as(row) for row in queries.with_contact(rows))
+    return Squad(frozenset(runner.problem_types), runner.external, serves, approved=approved)
 
 
 def newly_stranded(leaving: list[Squad], joining: list[Squad]) -> list[Need]:
@@ -67,7 +77,7 @@ def newly_stranded(leaving: list[Squad], joining: list[Squad]) -> list[Need]:
     return stranded(served, [*without(fleet, leaving), *joining])
 
 
-class Fleet(Dialog):
+class AboutRunners(Dialog):
     """A dialog about one runner or several."""
 
     @property
@@ -81,7 +91,7 @@ class Fleet(Dialog):
         return "" if isinstance(self.row, list) else self.row.name
 
 
-class Approval(Fleet):
+class Approval(AboutRunners):
     """Ask if the operator compared the fingerprints."""
 
     compared = forms.BooleanField(
@@ -108,17 +118,17 @@ def _left_without(runners: list[Runner]) -> Iterable[object]:
         )
 
 
-class Pausing(Note, Fleet):
+class Pausing(Note, AboutRunners):
     """Show the jobs that they still finish, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
-        held = Job.objects.filter(runner__in=[runner.id for runner in self.runners], state=JobState.RUNNING).count()
+        held = held_by(self.runners).count()
         if held:
             yield f"{many(held, 'job')} being judged now, to be finished first."
         yield from _left_without(self.runners)
 
 
-class Resuming(Note, Fleet):
+class Resuming(Note, AboutRunners):
     """Show why the runners were paused."""
 
     def effects(self) -> Iterable[object]:
@@ -127,12 +137,16 @@ class Resuming(Note, Fleet):
                 yield format_html("{} was paused: {}", runner.name, runner.paused_reason)
 
 
-class Revocation(Sworn, Fleet):
+class Revocation(Sworn, AboutRunners):
     """Ask why the key is revoked. Show the jobs that go back, and the work that no other runner could judge."""
 
     def effects(self) -> Iterable[object]:
-        held = Job.objects.filter(runner=self.row, state=JobState.RUNNING).select_related("lane__problem", "submission")
+        held = held_by(self.runners).select_related("lane__problem", "submission")
         jobs = list(held.order_by("claimed_at")[: MOST_NAMED + 1])
+        if self.row.is_fleet:
+            yield "Its token and all its members are revoked too."
+        elif self.row.fleet_id:
+            yield "This keeps nobody out: whoever has the fleet's token can join with a new key. Replace the token, or revoke the fleet."
         if not jobs:
             yield "It holds no lease now."
         for job in jobs[:MOST_NAMED]:
@@ -142,7 +156,7 @@ class Revocation(Sworn, Fleet):
         yield from _left_without(self.runners)
 
 
-class ChannelKeying(Note, Fleet):
+class ChannelKeying(Note, AboutRunners):
     """Say what becomes of the channel key that the runner has."""
 
     def effects(self) -> Iterable[object]:
@@ -173,16 +187,16 @@ class ChannelNewcomer(PoolChoice, Note):
         return types
 
 
-class Forgetting(Note, Fleet):
+class Forgetting(Note, AboutRunners):
     """Confirm that a revoked key is forgotten."""
 
 
-class Retagging(PoolChoice, Note, Fleet):
+class Retagging(PoolChoice, Note, AboutRunners):
     """The pools of a runner or of several; with none at all it serves `default`."""
 
     def effects(self) -> Iterable[object]:
         """Yield how many runners, what they hold, and how much of what waits they may take now."""
-        held = Job.objects.filter(runner__in=[runner.id for runner in self.runners], state=JobState.RUNNING).count()
+        held = held_by(self.runners).count()
         yield f"{many(len(self.runners), 'runner')}; {many(held, 'job')} being judged now, to be finished first."
         waiting = waits.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)

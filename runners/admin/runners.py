@@ -1,11 +1,11 @@
 """Runners: keys that wait for approval first, and what each runner is and holds."""
 
-from typing import Any
+from typing import Any, cast
 from uuid import UUID
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
-from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, Value, When
+from django.db.models import Case, Count, F, OuterRef, Q, QuerySet, Subquery, Sum, Value, When
 from django.db.models.functions import Coalesce
 from django.http import FileResponse, Http404, HttpRequest, HttpResponse
 from django.template.response import TemplateResponse
@@ -16,19 +16,20 @@ from config.shared.admin.base import column
 from config.shared.database import Clock
 from judging.admin.actors import actors
 from judging.files.file_responses import saved
-from judging.health import blame
-from judging.health.queries import answers, with_contact
+from judging.health import blame, fleets
+from judging.health.queries import answers, fleet_state, with_contact
 from judging.markup.json_preview import document
 from judging.models import Delivery, Job, RunnerAttachment
 from judging.rules.states import JobState
+from runners.admin.fleet_actions import Fleets
 from runners.admin.pool_usage import serves
-from runners.admin.runner_actions import Keys
-from runners.admin.runner_dialogs import record_of
+from runners.admin.runner_dialogs import held_by, record_of
 from runners.admin.setup import setup_for
-from runners.models import Pool, Runner, RunnerState
+from runners.models import IS_FLEET, Pool, Runner, RunnerState
 
 MOST_DELIVERIES = 30
 MOST_PENDING = 20
+MOST_MEMBERS = 20
 APPROVE = "runners.approve_runner"
 READ_FILES = "judging.view_runnerattachment"
 
@@ -78,15 +79,40 @@ class InPool(DropdownFilter):
         return queryset.filter(serves(pool))
 
 
+class InFleet(DropdownFilter):
+    """The members of one fleet. Without a choice, a fleet's row stands for its members."""
+
+    title = "members of a fleet"
+    parameter_name = "members"
+
+    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
+        return [(name, name) for name in Runner.objects.filter(IS_FLEET).order_by("name").values_list("name", flat=True)]
+
+    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
+        if self.value():
+            return queryset.filter(fleet__name=self.value())
+        if request.GET.get("q", "").strip():
+            return queryset
+        # An operator must be able to find the one member that was paused.
+        is_paused_alone = Q(paused_at__isnull=False, fleet__paused_at=None, state=RunnerState.APPROVED)
+        return queryset.filter(Q(fleet=None) | is_paused_alone)
+
+
+def _connection(row: Any) -> object:
+    if row.is_fleet:
+        return html.badge(*fleet_state(row))
+    return html.part("runners/connection_cell", row=row, connected=answers(row))
+
+
 @admin.register(Runner)
-class RunnerPages(Keys):
+class RunnerPages(Fleets):
     """Every key that ever introduced itself and was not forgotten."""
 
     change_form_template = "operators/runners/detail.html"
     change_list_template = "operators/runners/list.html"
     list_before_template = "operators/runners/intro.html"
     list_display: Any = ["name_and_key", "standing", "judges", "pools", "seen", "holds", "done"]
-    list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, ("external", BooleanRadioFilter)]
+    list_filter: Any = [("state", ChoicesCheckboxFilter), Connected, Paused, InPool, InFleet, ("external", BooleanRadioFilter)]
     list_filter_submit = True
     search_fields = ("name", "fingerprint")
     search_help_text = "A name or a fingerprint"
@@ -130,29 +156,57 @@ class RunnerPages(Keys):
         together = "".join(term.split()).lower()
         return queryset.filter(Q(name__icontains=term) | Q(fingerprint__startswith=together)) if term else queryset, False
 
+    def complete(self, rows: list[Any]) -> None:
+        """Add to each fleet what its members hold and have done."""
+        for row in rows:
+            if row.is_fleet:
+                row.held = held_by([row]).count()
+                row.jobs_done += row.members.aggregate(done=Sum("jobs_done", default=0))["done"]
+
     name_and_key = column("Runner", "runners/name_cell")
     standing = column("State", "runners/state_cell")
     judges = column("Can judge", lambda row: html.pools(row.problem_types[:4], external=row.external))
     pools = column("Pools", lambda row: html.pools(sorted(row.pools)))
-    seen = column("Connection", lambda row: html.part("runners/connection_cell", row=row, connected=answers(row)))
+    seen = column("Connection", _connection)
     holds = column("Leases", lambda row: str(row.held))
     done = column("Jobs done", lambda row: f"{row.jobs_done:,}")
 
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *more: Any, **options: Any) -> HttpResponse:
+        """Give a fleet its own template."""
+        response: Any = super().render_change_form(request, context, *more, **options)
+        if context["original"].is_fleet:
+            response.template_name = "operators/runners/fleet.html"
+        return cast("HttpResponse", response)
+
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         """One runner: its key, what it declares and holds, what it did lately."""
+        shown = {
+            "title": row.name,
+            "runner": row,
+            "paused_by": actors([row.paused_by])[row.paused_by].name,
+            "machine": document(row.machine),
+            "attachments": list(row.attachments.select_related("file")),
+        }
+        return shown | (self._of_fleet(request, row) if row.is_fleet else self._of_runner(row))
+
+    def _of_fleet(self, request: HttpRequest, row: Any) -> dict[str, Any]:
+        self.complete([row])
+        members = self.get_queryset(request).filter(fleet=row)[:MOST_MEMBERS]
+        return {
+            "connection": _connection(row),
+            "load": next((load for load in fleets.loads() if load.fleet == row.id), None),
+            "members": [(member, answers(member)) for member in members],
+        }
+
+    def _of_runner(self, row: Any) -> dict[str, Any]:
         held = Job.objects.filter(runner=row, state=JobState.RUNNING).select_related("lane__problem", "submission").annotate(now=Clock())
         lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
         return {
-            "title": row.name,
-            "runner": row,
             "connected": answers(row),
-            "paused_by": actors([row.paused_by])[row.paused_by].name,
-            "machine": document(row.machine),
             "held": list(held.order_by("lease_until")[:100]),
             "deliveries": list(lately[:MOST_DELIVERIES]),
             "record": record_of(row),
             "blamed": next((each for each in blame.lately().runners if each.id == row.id), None),
-            "attachments": list(row.attachments.select_related("file")),
         }
 
     def download(self, request: HttpRequest, runner: UUID, file: UUID, **kwargs: Any) -> FileResponse:

@@ -86,6 +86,9 @@ ACTS = {
         "channel_key": "A",
         "forget": "A",
         "add_for_channel": "A",
+        "add_fleet": "AC",
+        "fleet_token": "AC",
+        "resize_fleet": "AC",
     },
     "runners.Pool": {"rename": "AC", "retag_runners": "AC"},
     "contests.Activity": {
@@ -151,7 +154,7 @@ NO_QUESTION = {
     "judging.Lane": {"resume"},
     "judging.Problem": {"image_key"},
     "judging.Installation": {"reopen", "external_on", "external_off", "sweep_now"},
-    "runners.Runner": {"pause", "resume", "retag", "channel_key", "forget", "pause_many", "resume_many", "retag_many"},
+    "runners.Runner": {"pause", "resume", "retag", "channel_key", "fleet_token", "forget", "pause_many", "resume_many", "retag_many"},
     "contests.Activity": {"retag", "give_back"},
     "contests.Assignment": {"set_limit", "hide_output"},
     "contests.Round": {"retag", "remove"},

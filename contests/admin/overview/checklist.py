@@ -9,6 +9,7 @@ from django.utils.html import format_html
 
 from config.shared.admin import html
 from contests.access import is_frozen, who_sees_the_scoreboard
+from contests.admin.overview.attention import serves
 from contests.admin.problems.rows import Row, tried, unused_points
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
@@ -25,6 +26,7 @@ from contests.submissions.rejudgings import held_rejudgings
 from judging.health import queries
 from judging.health.why_waiting import Need, strength
 from judging.text import many
+from runners.models import IS_FLEET, Runner, RunnerState
 
 
 def allowed(checks: Iterable[Check], user: Any) -> list[Check]:
@@ -138,9 +140,17 @@ def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
         return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
     if not connected and (rows or any(squad.at_zero for squad in fleet)):
-        return Check(DONE, "A fleet starts runners when there is work", "", machines)
+        return _at_zero(contest, machines)
     words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
     return Check(DONE if connected else WRONG, words, "" if connected else "Runners", machines)
+
+
+def _at_zero(contest: Activity, address: str) -> Check:
+    """Return the line for a contest that relies on fleets without members. Only a member proves that token and machines work."""
+    fleets = Runner.objects.filter(serves(contest), IS_FLEET, state=RunnerState.APPROVED, paused_at=None)
+    if fleets.exclude(joined_at=None).exists():
+        return Check(DONE, "A fleet starts runners when there is work", "", address)
+    return Check(WARNING, "No runner has joined the fleet yet: send a submission to try it", "Runners", address)
 
 
 def _languages(contest: Activity) -> Iterator[Check]:

@@ -5,7 +5,7 @@ from datetime import datetime, timedelta
 from statistics import median_low
 from typing import Any
 
-from django.db.models import F, Prefetch
+from django.db.models import F, Prefetch, Q
 from django.http import HttpRequest, HttpResponse
 
 from config.shared.admin import html
@@ -144,6 +144,8 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     """Return the machines of this contest with their state in a few words and its colour."""
     running = Job.objects.filter(state=JobState.RUNNING)
     approved = queries.with_contact(Runner.objects.filter(serves(viewer.contest), state=RunnerState.APPROVED))
+    # A fleet stands for its idle members.
+    approved = approved.filter(Q(fleet=None) | Q(granted__isnull=False))
     runners = approved.prefetch_related(Prefetch("held_jobs", running)).order_by("name")[:60]
     held = {runner.id: next(iter(runner.held_jobs.all()), None) for runner in runners}
     own = viewer.contest.submissions.select_related("team", "assignment").only("contest", "team", "assignment")
@@ -152,7 +154,10 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
     for runner in runners:
         job = held[runner.id]
         away = not queries.answers(runner)
-        if job:
+        if runner.is_fleet and not runner.paused_at:
+            words, tone = queries.fleet_state(runner)
+            state = (words, "alarm" if tone == "bad" else tone)
+        elif job:
             state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id), by_name=is_class(viewer.contest)), "busy")
         else:
             lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
