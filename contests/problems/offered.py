@@ -35,7 +35,8 @@ def offered(contest: Activity) -> list[Language]:
     needs = {need_of(lane) for lane in Lane.objects.filter(assignment__round__activity=contest)}
     machines = [
         _languages_of(runner.machine) if runner.product == PRODUCT else None
-        for runner in Runner.objects.filter(state=RunnerState.APPROVED)
+        # A fleet stands for its members, however many there are.
+        for runner in Runner.objects.filter(state=RunnerState.APPROVED, fleet=None)
         if any(Squad(frozenset(runner.problem_types), runner.external, runner.pools).takes(need) for need in needs)
     ]
     return [language for language in allowed(contest) if not machines or any(had is None or language.id in had for had in machines)]

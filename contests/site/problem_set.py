@@ -36,7 +36,7 @@ SELECT md5(ROW({SERVER_RUN},
             JOIN judging_lane l ON l.id = a.lane_id
         WHERE r.activity_id = %(contest)s ORDER BY a.id),
     ARRAY(SELECT DISTINCT md5(ROW(n.product, n.machine, n.problem_types, n.external, n.tags)::text)
-        FROM runners_runner n WHERE n.state = '{RunnerState.APPROVED}' ORDER BY 1))::text)
+        FROM runners_runner n WHERE n.state = '{RunnerState.APPROVED}' AND n.fleet_id IS NULL ORDER BY 1))::text)
 """
 
 

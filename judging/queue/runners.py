@@ -1,6 +1,6 @@
 """approve, pause, resume, revoke, retag, forget: an operator decides what a runner may judge, and its jobs follow.
 
-Said of a fleet, each also applies to its members. It changes the fleet's row first: a runner that joins waits for that row's lock.
+Said of a fleet, each also applies to its members. It locks the fleet's row first: a runner that joins waits for that row's lock.
 """
 
 from collections.abc import Iterable

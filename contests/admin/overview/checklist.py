@@ -4,6 +4,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from typing import Any
 
+from django.db.models import Q
 from django.urls import reverse
 from django.utils.html import format_html
 
@@ -140,14 +141,14 @@ def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
         return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
     if not connected and (rows or any(squad.at_zero for squad in fleet)):
-        return _at_zero(contest, machines)
+        return _at_zero(serves(contest) if rows else Q(), machines)
     words = f"{many(connected, 'runner')} {'can judge every problem' if rows else 'answers' if connected == 1 else 'answer'}"
     return Check(DONE if connected else WRONG, words, "" if connected else "Runners", machines)
 
 
-def _at_zero(contest: Activity, address: str) -> Check:
+def _at_zero(in_its_pools: Q, address: str) -> Check:
     """Return the line for a contest that relies on fleets without members. Only a member proves that token and machines work."""
-    fleets = Runner.objects.filter(serves(contest), IS_FLEET, state=RunnerState.APPROVED, paused_at=None)
+    fleets = Runner.objects.filter(in_its_pools, IS_FLEET, state=RunnerState.APPROVED, paused_at=None)
     if fleets.exclude(joined_at=None).exists():
         return Check(DONE, "A fleet starts runners when there is work", "", address)
     return Check(WARNING, "No runner has joined the fleet yet: send a submission to try it", "Runners", address)

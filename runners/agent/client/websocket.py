@@ -45,6 +45,7 @@ class ChannelApi(Api):
         self._server = server.rstrip("/").replace("http", "ws", 1)
         self._key = key
         self._given_key = ""
+        self._refused_key: str | None = None
         self._machine: Mapping[str, Any] = {}
         self._one = threading.RLock()
         self._running: Claim | None = None
@@ -168,7 +169,10 @@ class ChannelApi(Api):
             self._line = self._open.enter_context(opened)
         except InvalidStatus as error:
             if self._key is None and error.response.status_code in (401, 403):
-                raise NotEnrolled("the server no longer accepts this member's channel key") from error
+                # The first refusal makes the worker pause. Otherwise a proxy that refuses WebSockets would have it register in a loop.
+                if self._refused_key == self._given_key:
+                    raise NotEnrolled("the server no longer accepts this member's channel key") from error
+                self._refused_key = self._given_key
             raise _refusal(error) from error
         except (InvalidHandshake, InvalidURI, OSError, TimeoutError) as error:
             raise Unreachable(f"the channel: {tls.describe(error)}") from error
