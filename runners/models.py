@@ -140,7 +140,8 @@ class Runner(models.Model):
     missing_languages = ArrayField(models.TextField(), null=True, editable=False)
     features = ArrayField(models.TextField(), null=True, editable=False)
     fleet = models.ForeignKey("self", on_delete=models.CASCADE, null=True, editable=False, related_name="members")
-    max_members = models.PositiveIntegerField(null=True, editable=False)
+    # Without a CHECK, which each report would compile anew. `judging/queue/fleets.py` checks the size.
+    max_members = models.IntegerField(null=True, editable=False)
     joined_at = models.DateTimeField(null=True, editable=False)
     member_due_at = models.DateTimeField(null=True, editable=False)
 
@@ -163,7 +164,6 @@ class Runner(models.Model):
                 | (~Q(state=RunnerState.REVOKED) & Q(revoked_at__isnull=True)),
             ),
             models.UniqueConstraint(name="fleet_name_once", fields=["name"], condition=IS_FLEET),
-            models.CheckConstraint(name="fleet_is_no_member", condition=~IS_FLEET | Q(fleet=None)),
         ]
         indexes = [models.Index(name="runner_by_state", fields=["state", "last_seen_at"])]
 

@@ -194,6 +194,7 @@ def forget_gone() -> int:
     by_fleet: dict[UUID, list[UUID]] = {}
     with one_read():
         for fleet, member in silent.exclude(held_jobs__state=JobState.RUNNING).values_list("fleet", "id")[:IN_A_SWEEP]:
+            assert fleet is not None
             by_fleet.setdefault(fleet, []).append(member)
     forgotten = 0
     for fleet, members in by_fleet.items():

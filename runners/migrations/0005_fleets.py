@@ -33,7 +33,7 @@ class Migration(migrations.Migration):
         migrations.AddField(
             model_name='runner',
             name='max_members',
-            field=models.PositiveIntegerField(editable=False, null=True),
+            field=models.IntegerField(editable=False, null=True),
         ),
         migrations.AddField(
             model_name='runner',
@@ -43,10 +43,6 @@ class Migration(migrations.Migration):
         migrations.AddConstraint(
             model_name='runner',
             constraint=models.UniqueConstraint(condition=models.Q(('max_members__isnull', False)), fields=('name',), name='fleet_name_once'),
-        ),
-        migrations.AddConstraint(
-            model_name='runner',
-            constraint=models.CheckConstraint(condition=models.Q(models.Q(('max_members__isnull', False), _negated=True), ('fleet', None), _connector='OR'), name='fleet_is_no_member'),
         ),
         migrations.AddField(
             model_name='fleettoken',
