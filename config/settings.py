@@ -293,9 +293,14 @@ PROXIES = number("ASSIZE_PROXIES", 0)
 if PROXIES:
     SECURE_PROXY_SSL_HEADER = ("HTTP_X_FORWARDED_PROTO", "https")
 
+IN_MEMORY = "django.core.cache.backends.locmem.LocMemCache"
 # What is counted about callers, by each process for itself: handshakes, and wrong passwords. Django's default of 300 entries
 # would let three hundred addresses make it forget.
-CACHES = {"default": {"BACKEND": "django.core.cache.backends.locmem.LocMemCache", "OPTIONS": {"MAX_ENTRIES": 100_000}}}
+CACHES = {
+    "default": {"BACKEND": IN_MEMORY, "OPTIONS": {"MAX_ENTRIES": 100_000}},
+    # Apart, so that what `{% cache %}` keeps never pushes out a count of wrong passwords.
+    "template_fragments": {"BACKEND": IN_MEMORY, "LOCATION": "fragments", "OPTIONS": {"MAX_ENTRIES": 10_000}},
+}
 
 LOGIN_URL = "login"
 SESSION_COOKIE_SECURE = PRODUCTION

@@ -2,6 +2,7 @@
 
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import cached_property
 from typing import cast
 from urllib.parse import urlencode
 
@@ -40,7 +41,6 @@ class BoardPage:
 
     @property
     def links(self) -> "PageLinks":
-        # A template remembers these if its output is short. So they must hold nothing of a long query that the output lacks.
         query = self.query.copy()
         for name in ("q", "page"):
             query.pop(name, None)
@@ -56,7 +56,7 @@ class BoardPage:
         return number if self.search or number != self.page.number else None
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class PageLinks:
     """All that the search and the links to other pages depend on. `total` counts the teams that were found."""
 
@@ -68,6 +68,11 @@ class PageLinks:
     query_string: str
 
     @property
+    def before_page(self) -> str:
+        """Return the query of a link to another page, up to `page=`."""
+        return f"{self.query_string}&" if self.query_string else ""
+
+    @cached_property
     def page(self) -> "Page[int]":
         return Paginator(range(self.total), self.page_size).page(self.number)
 

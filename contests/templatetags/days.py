@@ -4,8 +4,10 @@ from datetime import datetime
 
 from django import template
 from django.utils.formats import date_format
+from django.utils.html import format_html
 from django.utils.safestring import SafeString, mark_safe
 from django.utils.timezone import localtime
+from django.utils.translation import gettext
 
 from contests.models.options import is_class
 from contests.site.viewer import Viewer
@@ -43,3 +45,12 @@ def contest_minute(at: datetime, viewer: Viewer) -> int | None:
         return None
     removed = tuple((stop.starts_at - start, stop.ends_at - start) for stop in viewer.interruptions)
     return Rules(duration=None, removed=removed).played(at - start) // MINUTE
+
+
+@register.simple_tag
+def minute_element(at: datetime, viewer: Viewer) -> str:
+    """Return the minute of the contest as HTML; nothing where it has none."""
+    minute = contest_minute(at, viewer)
+    if minute is None:
+        return ""
+    return format_html("<small>{}</small>", gettext("minute %(minute)s") % {"minute": minute})
