@@ -15,7 +15,8 @@ from judging.rejudging import Wanted
 from tests import factories
 
 LINK = re.compile(r'(?:href|hx-get)="([^"#]+)')
-NOT_PAGES = ("/static/", "/admin/logout", "/api/")
+# The manual has its own tests, and to ask for it would begin to render it.
+NOT_PAGES = ("/static/", "/admin/logout", "/api/", "/manual/")
 ENOUGH = 150
 
 
