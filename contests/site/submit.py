@@ -23,7 +23,6 @@ from contests.site.languages import ANOTHER, endings, guessed, name_of
 from contests.site.parts import PartState
 from contests.site.problem_set import read_problem_set
 from contests.site.viewer import Viewer
-from contests.site.widgets import HiddenInput, Select
 from contests.site.wording import translated
 from contests.submissions.sources import MAX_FILES, Source, main_first, store_sources
 from contests.submissions.submit import is_repeat, submit
@@ -48,17 +47,17 @@ class SubmitForm(forms.Form):
 
     file = forms.FileField(label=gettext_lazy("File"), required=False, allow_empty_file=True)
     code = forms.CharField(label=gettext_lazy("Code"), required=False, strip=False, widget=forms.Textarea)
-    problem = forms.ChoiceField(label=gettext_lazy("Problem"), required=False, widget=Select)
-    language = forms.ChoiceField(label=gettext_lazy("Language"), required=False, widget=Select)
+    problem = forms.ChoiceField(label=gettext_lazy("Problem"), required=False)
+    language = forms.ChoiceField(label=gettext_lazy("Language"), required=False)
     # A double click, or a page sent again after a lost connection, is the same submission.
-    key = forms.CharField(widget=HiddenInput, max_length=64)
+    key = forms.CharField(widget=forms.HiddenInput, max_length=64)
     # The letter of the problem's page that the form stands on: the team is led back to it.
-    page = forms.CharField(widget=HiddenInput, max_length=64, required=False)
+    page = forms.CharField(widget=forms.HiddenInput, max_length=64, required=False)
     # What the letters in `problem` and `page` stood for when the form was made.
-    letters = forms.CharField(widget=HiddenInput, required=False)
-    file_name = forms.CharField(widget=HiddenInput, max_length=255, required=False)
+    letters = forms.CharField(widget=forms.HiddenInput, required=False)
+    file_name = forms.CharField(widget=forms.HiddenInput, max_length=255, required=False)
     # The question that the form has asked the team: sending the same again means yes.
-    asked = forms.CharField(widget=HiddenInput, max_length=160, required=False)
+    asked = forms.CharField(widget=forms.HiddenInput, max_length=160, required=False)
 
     def __init__(
         self, viewer: Viewer, data: QueryDict | None = None, files: Any = None, *, problem: str = "", program: tuple[str, str] = ("", "")

@@ -8,7 +8,6 @@ from functools import partial
 from itertools import cycle
 from unittest import mock
 
-from django import forms
 from django.core.handlers.wsgi import WSGIHandler
 from django.test import override_settings
 
@@ -17,7 +16,7 @@ from config.shared.prepared import prepared
 from contests.access import EVERYTHING, Role
 from contests.models import Participant
 from contests.scoreboard.board import board_of
-from contests.site import board_rows, cells, problem_set, viewer, widgets
+from contests.site import board_rows, cells, problem_set, viewer
 from contests.site.live import rows
 from contests.site.live.memo import Memo
 from contests.site.live.subscription import PageKind, Reader, Subscription
@@ -61,11 +60,6 @@ def _rank_anew(_language, *, is_blank):
 CACHES = (
     Cache("@prepared", (TEAM, PROBLEM), ((prepared, "__call__", _compiled_anew),)),
     Cache("the problem set", (TEAM, PROBLEM), ((viewer, "problem_set_of", problem_set.read_problem_set),)),
-    Cache(
-        "our widgets",
-        (TEAM,),
-        ((widgets.Select, "render", forms.Select.render), (widgets.HiddenInput, "render", forms.HiddenInput.render)),
-    ),
     Cache("the rendered results", (BOARD,), ((cells, "_results", cells._results.__wrapped__),)),
     Cache("the rendered ranks", (BOARD_POLL,), ((cells, "_rank_renderer", _rank_anew),)),
     Cache("RenderedRows", (BOARD_POLL,), ((rows.RenderedRows, "_results_in", _looked_up_anew),)),
