@@ -109,10 +109,10 @@ class ClientWithNeeds(Channel, Operators):
         with self.store.lock:
             swept = super().sweep()
             self._open_rejudgings()
+            self._cancel_runs()
             self._follow_generating()
             self._carry_over()
             self._lend_to_generating()
-            self._cancel_runs()
             return swept
 
     def _generating(self, lane: Id) -> Generating | None:

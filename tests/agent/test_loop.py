@@ -475,7 +475,13 @@ def test_a_registration_the_server_will_never_take_stops_the_agent(server, start
 @pytest.mark.slow
 def test_a_held_empty_claim_is_asked_again_at_once_and_a_quick_one_after_a_pause(server, start, monkeypatch):
     pauses = []
-    monkeypatch.setattr(Worker, "_sleep", lambda worker, seconds: pauses.append(seconds))
+    delay_s = backoff.Backoff.delay_s
+
+    def note_pause(*arguments):
+        pauses.append(delay_s(*arguments))
+        return 0
+
+    monkeypatch.setattr(backoff.Backoff, "delay_s", note_pause)
 
     start(wait_s=1)
     server.until(lambda: len(server.called("claim")) > 3)

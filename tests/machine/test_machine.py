@@ -58,6 +58,20 @@ def test_database_and_model_end_the_same_of_two_leases_that_lapse_together(on_da
         state.teardown()
 
 
+def test_both_cancel_an_overdue_run_that_a_new_version_could_take(still_clock):
+    twins = Twins(still_clock)
+    lane = twins.make("lane")
+    twins.do("publish", lane, time_limit=False)
+    run = twins.do("start_run", lane, author=twins.make("unknown"))
+    twins.forward(3600)
+    twins.do("publish", lane)
+
+    twins.do("sweep")
+
+    twins.compare()
+    assert twins.do("job", run.job).state == "cancelled"
+
+
 def test_neither_keeps_the_error_of_a_lost_run_whose_submission_was_withdrawn(still_clock):
     twins = Twins(still_clock)
     twins.do("submit", twins.make("lane", cap=1))

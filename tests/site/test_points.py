@@ -4,6 +4,7 @@ import csv
 import io
 import json
 from importlib import import_module
+from unittest.mock import Mock
 
 import pytest
 from django.core.files.uploadedfile import SimpleUploadedFile
@@ -11,6 +12,7 @@ from django.db import connection
 from django.test import Client
 
 from config.shared.database import database_now
+from config.shared.errors import StorageUnavailable
 from contests import publishing
 from contests.access import EVERYTHING
 from contests.models import Activity, Assignment, ManualVerdict, PointsCorrection
@@ -294,15 +296,15 @@ def test_another_version_supersedes_results_only_if_it_changes_points(settings):
     assert publishing.superseded(published) == "superseded by changes since"
 
 
-def test_points_are_compared_only_when_the_packages_have_been_read():
+def test_points_are_compared_only_when_the_packages_have_been_read(monkeypatch):
     olympiad = Olympiad(with_subtasks(small=30, large=70))
     olympiad.scores(olympiad.otters, 30, 70)
     olympiad.replace(with_subtasks(small=3, large=7))
     PointsCorrection.objects.create(assignment=olympiad.problem)
     VersionFacts.objects.all().delete()
-    assert compare_points() == []
-
-    fill_missing_facts()
+    with monkeypatch.context() as while_away:
+        while_away.setattr("judging.files.facts._read_stored", Mock(side_effect=StorageUnavailable("away")))
+        assert compare_points() == []
 
     assert compare_points() == [olympiad.contest]
     assert "Otters from 100 to 10." in olympiad.overview

@@ -23,13 +23,15 @@ class Command(BaseCommand):
         """Prune, and say what was removed."""
         # A database that cannot be reached is then explained in a sentence, and not logged by the first verb.
         connection.ensure_connection()
+        # First, so that the same holds for a database without tables.
+        secrets = drop_expired()
         jobs = self.prune_jobs(options)
         said, failures = _do_daily_work()
         jobs += sum(removed.count for removed in said if isinstance(removed, JobsRemoved))
         call_command("clearsessions")
         # Last, because the work above leaves files that nothing refers to.
         files = collect_unattached()
-        self.stdout.write(f"{jobs} jobs, {drop_expired()} expired secrets and {files} unattached files removed")
+        self.stdout.write(f"{jobs} jobs, {secrets} expired secrets and {files} unattached files removed")
         for sentence in said:
             if sentence and isinstance(sentence, str):
                 self.stdout.write(sentence)
