@@ -7,6 +7,7 @@ from pathlib import Path
 import pytest
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.sandbox import systemd
 from runners.agent.sandbox.cgroup import Group1, Group2, Hierarchy1, Hierarchy2, mounted, waited_ns
 from runners.agent.sandbox.hierarchy import find_hierarchy
 
@@ -180,6 +181,31 @@ def test_at_the_top_of_what_a_container_sees_there_is_nothing_above_to_hand_down
     assert hierarchy == Hierarchy2(v2)
     assert (v2 / "agent" / "cgroup.procs").read_text() == str(os.getpid())
     assert not (v2.parent / "cgroup.subtree_control").exists()
+
+
+@pytest.mark.parametrize("leaf", ["", "/agent"], ids=["first process", "a later one"])
+@pytest.mark.parametrize(
+    ("said", "container"),
+    [
+        ("/", "/kubepods/pod1/runner"),
+        (None, "/kubepods.slice/kubepods-pod1.slice/cri-containerd-1.scope"),
+        ("/", "/system.slice/docker-1.scope"),
+        ("/", ""),
+    ],
+)
+def test_a_container_keeps_its_runs_below_its_own_group_whatever_else_it_sees(v2, monkeypatch, said, container, leaf):
+    monkeypatch.setattr(os, "geteuid", lambda: 0)
+    monkeypatch.setattr(systemd, "is_running", lambda: False)
+    group = v2 / container.strip("/")
+    group.mkdir(parents=True, exist_ok=True)
+
+    assert find_hierarchy(said, mountinfo=V2.format(top=v2), own=container + leaf or "/") == Hierarchy2(group)
+
+
+def test_under_systemd_the_top_is_still_the_top(v2, monkeypatch):
+    monkeypatch.setattr(systemd, "is_running", lambda: True)
+
+    assert find_hierarchy("/", mountinfo=V2.format(top=v2), own="/system.slice/assize.service") == Hierarchy2(v2)
 
 
 def test_a_group_that_was_not_given_the_controllers_is_refused(v2):

@@ -6,6 +6,9 @@ from pathlib import Path
 from runners.agent.sandbox import cgroup, systemd
 from runners.agent.sandbox.cgroup import AGENT_LEAF, Hierarchy1, Hierarchy2
 
+PODS = "kubepods"
+"""Part of the path of every group that Kubernetes makes for a container."""
+
 
 def open_hierarchy(parent: str | None = None) -> cgroup.Hierarchy:
     """Return the place for this agent's groups, ready to use. Raises Unavailable.
@@ -41,11 +44,19 @@ def _controllers(unified: Path) -> set[str]:
 
 
 def _parent2(unified: Path, parent: str | None, own: str | None) -> Path:
-    """Return what was asked; else the agent's own group. Root takes one at the top unless its own is delegated."""
+    """Return what was asked; else the agent's own group. Root takes one at the top unless its own is delegated, or a pod's.
+
+    "/" is the top of the agent's container. A privileged pod sees all groups of its node, and the top of those would be
+    outside the pod's limits and shared with its neighbours. So where no systemd owns the groups, "/" is the agent's own.
+    """
+    path = own if own is not None else cgroup.own_path()
+    group = unified / path.removesuffix(f"/{AGENT_LEAF}").strip("/")
+    if parent == "/" and not systemd.is_running() and group.is_dir():
+        return group
     if parent:
         return unified / parent.strip("/")
-    path = own if own is not None else cgroup.own_path()
-    group = unified / path.strip("/").removesuffix(f"/{AGENT_LEAF}")
-    if os.geteuid() == 0 and not (systemd.is_marked_delegated(group) and set(cgroup.NEEDED) <= _controllers(group)):
-        return unified / cgroup.PARENT
-    return group
+    if os.geteuid() != 0 or PODS in path:
+        return group
+    if systemd.is_marked_delegated(group) and set(cgroup.NEEDED) <= _controllers(group):
+        return group
+    return unified / cgroup.PARENT

@@ -19,6 +19,11 @@ ANSWER_WITHIN_S = 30.0
 REMEDY = f"log in as this user on a machine with systemd and dbus-user-session, or {cgroup.REMEDY}"
 
 
+def is_running() -> bool:
+    """Return True if systemd has started this system. In a container that is the container's system, not its host's."""
+    return Path("/run/systemd/system").is_dir()
+
+
 def is_delegated(group: Path) -> bool:
     """Return True if this user can make groups below this one, and memory kills there stop nothing else. Raises Unavailable."""
     if not os.access(group, os.W_OK):
