@@ -25,8 +25,8 @@ http {
 """
 
 
-def from_conda_forge(name):
-    return shutil.which(name) or pytest.skip(f"needs {name}: micromamba install -c conda-forge {name}")
+def from_conda_forge(name, *, package=None):
+    return shutil.which(name) or pytest.skip(f"needs {name}: micromamba install -c conda-forge {package or name}")
 
 
 def free_ports():

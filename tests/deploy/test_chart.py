@@ -1,0 +1,187 @@
+"""The Helm chart, rendered by Helm and read by a real API server. `.ci/cluster` runs it on a whole cluster."""
+
+import json
+import subprocess
+from contextlib import ExitStack
+
+import pytest
+import yaml
+
+from config.standalone.parts import JOBS
+from runners.agent import VERSION
+from runners.agent.cli import parser
+from tests.support.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
+from tests.support.patience import until
+
+pytestmark = pytest.mark.slow
+
+CHART = DEPLOY / "chart"
+REQUIRED = {"host": "judge.example.org", "images": {"server": "registry.example.org/server:1", "runner": "registry.example.org/runner:1"}}
+FLEETS = {
+    "fixed": {"tokenSecret": "one", "minReplicas": 2, "nodeSelector": {"runners": "yes"}, "tolerations": [{"operator": "Exists"}]},
+    "own": {"tokenSecret": "two", "autoscaler": "hpa", "minReplicas": 0, "workers": 3, "drainSeconds": 100, "settings": {"A": "$(B)"}},
+}
+KEDA = {"fleets": {"main": {"tokenSecret": "one", "autoscaler": "keda", "minReplicas": 0}}}
+
+
+@pytest.fixture
+def helm(tmp_path):
+    def template(values):
+        command = [from_conda_forge("helm", package="kubernetes-helm"), "template", "assize", CHART, "--namespace=default", "--values=-"]
+        return subprocess.run(command, input=json.dumps(values), env={"HOME": str(tmp_path)}, capture_output=True, text=True, check=False)
+
+    return template
+
+
+@pytest.fixture
+def render(helm):
+    """`render(values)` returns the objects by their kind and name."""
+
+    def objects(values):
+        done = helm(REQUIRED | values)
+        assert done.returncode == 0, done.stderr
+        return {f"{one['kind']}/{one['metadata']['name']}": one for one in yaml.safe_load_all(done.stdout) if one}
+
+    return objects
+
+
+@pytest.fixture
+def kubectl(tmp_path):
+    """The client of an API server on loopback, which has no nodes and no controllers."""
+    client = from_conda_forge("kubectl", package="kubernetes-client")
+    cert, key = certificate(tmp_path)
+    (tmp_path / "tokens").write_text("token,admin,admin,system:masters\n")
+    log = tmp_path / "log"
+
+    with ExitStack() as stack:
+        options = {"cwd": tmp_path, "env": {}, "stderr": stack.enter_context(log.open("w"))}
+        port, peers = free_ports()
+        store = f"http://127.0.0.1:{port}"
+        etcd = [from_conda_forge("etcd"), "--unsafe-no-fsync", f"--listen-peer-urls=http://127.0.0.1:{peers}"]
+        stack.enter_context(listening([*etcd, f"--listen-client-urls={store}", f"--advertise-client-urls={store}"], port, **options))
+
+        port, _ = free_ports()
+        server = [
+            from_conda_forge("kube-apiserver", package="kubernetes-server"),
+            *(f"--etcd-servers={store}", f"--secure-port={port}", "--bind-address=127.0.0.1"),
+            *("--advertise-address=127.0.0.1", "--endpoint-reconciler-type=none", "--service-cluster-ip-range=10.96.0.0/24"),
+            *(f"--tls-cert-file={cert}", f"--tls-private-key-file={key}", "--token-auth-file=tokens", "--authorization-mode=RBAC"),
+            *(f"--service-account-key-file={cert}", f"--service-account-signing-key-file={key}", "--service-account-issuer=test"),
+            *("--allow-privileged", "--feature-gates=HPAScaleToZero=true"),
+        ]
+        process = stack.enter_context(listening(server, port, **options))
+        login = [f"--server=https://127.0.0.1:{port}", f"--certificate-authority={cert}", "--token=token"]
+
+        def call(*arguments, objects=()):
+            assert process.poll() is None, log.read_text()[-2000:]
+            given = yaml.safe_dump_all(objects)
+            command = [client, *login, *arguments]
+            return subprocess.run(command, input=given, env={"HOME": str(tmp_path)}, capture_output=True, text=True, check=False)
+
+        until(lambda: call("get", "--raw=/readyz").returncode == 0, 300, pause=1)
+        until(lambda: call("get", "namespace/default").returncode == 0, pause=1)
+        yield call
+
+
+def pod_of(workload):
+    spec = workload["spec"].get("jobTemplate", workload)["spec"]
+    return spec["template"]["spec"]
+
+
+def workloads(objects):
+    return {name: pod_of(one) for name, one in objects.items() if one["kind"] in {"Deployment", "Job", "CronJob"}}
+
+
+def test_an_api_server_accepts_the_chart_and_would_refuse_a_misspelt_field(render, kubectl):
+    # Helm's own dry run lets unknown fields pass.
+    dry_run = ("apply", "--dry-run=server", "--validate=strict", "--filename=-")
+    objects = render({"fleets": FLEETS, "ingress": {"className": "nginx"}, "images": REQUIRED["images"] | {"pullSecrets": ["registry"]}})
+
+    done = kubectl(*dry_run, objects=objects.values())
+    assert (done.returncode, done.stderr) == (0, "")
+    assert done.stdout.count("(server dry run)") == len(objects)
+
+    pod_of(objects["Deployment/assize-site"])["enableServiceLink"] = False
+    assert "enableServiceLink" in kubectl(*dry_run, objects=[objects["Deployment/assize-site"]]).stderr
+
+
+@pytest.mark.parametrize(
+    ("values", "named"),
+    [
+        ({"host": ""}, "host"),
+        ({"images": {"server": ""}}, "server"),
+        ({"site": {"replica": 3}}, "replica"),
+        ({"fleets": {"main": {}}}, "tokenSecret"),
+        ({"fleets": {"main": {"tokenSecret": "one", "drainSecond": 5}}}, "drainSecond"),
+        ({"fleets": {"main": {"tokenSecret": "one", "autoscaler": "hpa", "minReplicas": 11}}}, "more minReplicas than maxReplicas"),
+    ],
+)
+def test_a_wrong_value_is_refused_by_its_name(helm, values, named):
+    done = helm(REQUIRED | values)
+
+    assert done.returncode != 0
+    assert named in done.stderr
+
+
+def test_only_runners_are_privileged_and_each_pod_gets_only_its_own_secrets(render):
+    pods = workloads(render({"fleets": FLEETS}))
+    runners = {"Deployment/assize-fleet-fixed", "Deployment/assize-fleet-own"}
+
+    assert {name for name, pod in pods.items() if pod["containers"][0]["securityContext"].get("privileged")} == runners
+    assert {name for name, pod in pods.items() if "assize-site" not in str(pod)} == runners
+    assert {name for name, pod in pods.items() if "assize-owner" in str(pod)} == {"Job/assize-migrate"}
+    assert not any(pod["automountServiceAccountToken"] for pod in pods.values())
+    assert all(pod["containers"][0]["resources"]["limits"].keys() == {"cpu", "memory"} for pod in pods.values())
+
+
+def test_runners_call_servers_of_their_own_and_may_reach_no_others(render):
+    objects = render({"fleets": FLEETS, "settings": {"ASSIZE_HOSTS": "old.example.org"}})
+    runner = objects["Deployment/assize-fleet-own"]["spec"]["template"]
+    server = objects["Deployment/assize-runner-api"]["spec"]["template"]
+    policy = objects["NetworkPolicy/assize-runners"]["spec"]
+    paths = objects["Ingress/assize"]["spec"]["rules"][0]["http"]["paths"]
+
+    assert "--server=http://assize-runner-api:8000" in runner["spec"]["containers"][0]["args"]
+    hosts = {"name": "ASSIZE_HOSTS", "value": "judge.example.org,assize-runner-api,old.example.org"}
+    assert hosts in server["spec"]["containers"][0]["env"]
+    assert policy["podSelector"]["matchLabels"].items() <= runner["metadata"]["labels"].items()
+    to_servers, to_dns = policy["egress"]
+    assert to_servers["to"] == [{"podSelector": {"matchLabels": server["metadata"]["labels"]}}]
+    assert {port["port"] for port in to_dns["ports"]} == {53}
+    assert {path["path"]: path["backend"]["service"]["name"] for path in paths} == {
+        "/": "assize-site",
+        "/api/v1/runner": "assize-runner-api",
+        "/v0/runners": "assize-runner-api",
+    }
+
+
+def test_a_fleet_has_time_to_drain_and_leaves_its_size_to_its_autoscaler(render):
+    objects = render({"fleets": FLEETS})
+    pod = pod_of(objects["Deployment/assize-fleet-own"])
+    asked = parser().parse_args(pod["containers"][0]["args"])
+    scaler = objects["HorizontalPodAutoscaler/assize-fleet-own"]["spec"]
+
+    assert (asked.workers, asked.drain_seconds, pod["terminationGracePeriodSeconds"]) == (3, 100, 130)
+    assert (scaler["minReplicas"], scaler["metrics"][0]["external"]["target"]["averageValue"]) == (0, "3")
+    assert "replicas" not in objects["Deployment/assize-fleet-own"]["spec"]
+    assert objects["Deployment/assize-fleet-fixed"]["spec"]["replicas"] == 2
+
+
+def test_keda_is_told_the_fleets_demand_and_the_token_for_it(render):
+    objects = render(KEDA)
+    scaler = objects["ScaledObject/assize-fleet-main"]["spec"]
+    (trigger,) = scaler["triggers"]
+    login = objects[f"TriggerAuthentication/{trigger['authenticationRef']['name']}"]["spec"]
+
+    assert scaler["minReplicaCount"] == 0
+    assert trigger["metadata"]["url"] == "http://assize-site.default.svc:8000/metrics"
+    assert trigger["metadata"]["valueLocation"] == 'assize_fleet_demand{fleet="main"}'
+    assert login["secretTargetRef"] == [{"parameter": "token", "name": "assize-site", "key": "ASSIZE_METRICS_TOKEN"}]
+
+
+def test_the_chart_has_the_products_version_and_periodic_commands(render):
+    chart = yaml.safe_load((CHART / "Chart.yaml").read_text())
+    commands = [pod["containers"][0]["command"] for name, pod in workloads(render({})).items() if name.startswith("CronJob/")]
+
+    assert (chart["version"], chart["appVersion"]) == (VERSION, VERSION)
+    assert sorted(" ".join(command) for command in commands) == sorted(f"assize {job}" for job in JOBS)
