@@ -18,3 +18,6 @@ UPDATE bench_floor f SET taken = true FROM picked WHERE f.id = picked.id RETURNI
 ENQUEUE = """
 INSERT INTO bench_floor (said) VALUES ('one more') RETURNING id
 """
+FINISH = """
+UPDATE bench_floor SET said = 'done' WHERE id = %s AND taken
+"""

@@ -1,4 +1,4 @@
-"""Claims and reports over HTTP by fifty runners, against a view that does nothing but authenticate them."""
+"""Claims and reports over HTTP by fifty runners, against a view that does nothing but authenticate them, and against plain queues."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ import time
 from collections.abc import Awaitable, Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime
+from functools import partial
 
 from judging.ledger.audit import audit
-from tests.benchmarks import load
+from tests.benchmarks import load, plain_queues
 from tests.benchmarks.measure import Figure, Spread, in_turn, ratio
 from tests.benchmarks.scratch import direct
 from tests.benchmarks.server import Server, serving
@@ -34,14 +35,20 @@ def pairs(address: str, size: Size) -> Iterator[Figure]:
         wanted = int(_RATE * size.seconds * (size.rounds + 1))
         load.queued(straight, into, wanted, lane_of=lambda place: into.lanes[place % 8], begin=datetime.now(UTC))
         _rate(server, crew, 1.0, _pair)
-        calls, bare, done = in_turn(
-            *(lambda act=act: _rate(server, crew, size.seconds, act) for act in (_noop(NOOP), _noop(BARE), _pair)), rounds=size.rounds
+        plain_queues.create(straight)
+        calls, bare, done, statements, library = in_turn(
+            *(partial(_rate, server, crew, size.seconds, act) for act in (_noop(NOOP), _noop(BARE), _pair)),
+            partial(plain_queues.skip_locked_rate, address, size.seconds),
+            partial(plain_queues.procrastinate_rate, address, size.seconds),
+            rounds=size.rounds,
         )
     outcome = audit()
     case = f"claim + report, {size.runners} runners, against half of"
     yield _figure(f"{case} a DRF view", done, calls, least=0.8)
     proof = f"afterwards the audit says: {outcome.words}"
-    yield replace(_figure(f"{case} one on the runners' way", done, bare), note=proof)
+    yield replace(_figure(f"{case} one on the runners' way", done, bare, least=0.8), note=proof)
+    for name, plain in (("bare SKIP LOCKED statements", statements), ("procrastinate", library)):
+        yield Figure("pairs", f"the same, against {name} without HTTP or ledger", "pairs/s", done, plain, ratio(done, plain))
 
 
 def _figure(case: str, done: Spread, calls: Spread, *, least: float | None = None) -> Figure:
