@@ -418,6 +418,8 @@ STATEMENT_WAIT_SECONDS = 300 if TESTING else 2
 WORKER_DELAY_SECONDS = None if TESTING else 3
 # ASSIZE_TICKER_SECONDS: how often each server process sweeps for lapsed leases; 0 leaves it to cron alone.
 TICKER_SECONDS = number("ASSIZE_TICKER_SECONDS", 5)
+# ASSIZE_FOR_RUNNERS: the proxy sends this server only the runners' calls, so it reads no scoreboards at its start.
+FOR_RUNNERS = switch("ASSIZE_FOR_RUNNERS")
 # ASSIZE_THREADS_<NAME>: the threads of a server process, each holding at most one connection while it works. None of them
 # ever waits for a client. Submissions get as many again as `pages`. While all of ASSIZE_DB_POOL_MAX are in use, a thread waits.
 SERVER_THREADS = {

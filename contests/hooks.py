@@ -6,7 +6,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
-from config.shared.registry import COMPANIONS, METRICS, PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import COMPANIONS, METRICS, PANELS, PERIODIC, WARM_UP, Every, Panel, Periodic
 from contests import audited
 from contests.accounts.login_addresses import delete_old_logins
 from contests.admin.answers import WithContests
@@ -16,6 +16,7 @@ from contests.models.options import is_class
 from contests.pools.awaited import awaited_pools
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
+from contests.scoreboard.warm_up import read_running_contests
 from contests.submissions import retention
 from contests.submissions.erase import finish_erasing
 from contests.submissions.export_files import remove_old_exports
@@ -31,6 +32,7 @@ from judging.text import many
 covered.TABLES += audited.TABLES
 ANSWERS.add(WithContests())
 COMPANIONS.add(supervisor)
+WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 ALARMS.add(alarms_of_contests)
 AWAITED_POOLS.add(awaited_pools)

@@ -11,7 +11,7 @@ x-server: &server
   environment: &settings
     DATABASE_URL: postgresql://assize:${ASSIZE_SITE_PASSWORD:?}@database/assize
     ASSIZE_SECRET_KEY: ${ASSIZE_SECRET_KEY:?}
-    ASSIZE_HOSTS: ${ASSIZE_HOST:?},server
+    ASSIZE_HOSTS: ${ASSIZE_HOST:?},server,server-for-runners
     ASSIZE_PUBLIC_URL: https://${ASSIZE_HOST:?}
     ASSIZE_PROXIES: "1"
   networks: [default, database]
@@ -56,6 +56,13 @@ services:
     <<: *server
     stop_grace_period: 30s
 
+  server-for-runners:
+    <<: *server
+    stop_grace_period: 30s
+    environment:
+      <<: *settings
+      ASSIZE_FOR_RUNNERS: "1"
+
   jobs:
     <<: *server
     command: [python, -m, config.deploy.jobs]
@@ -65,7 +72,7 @@ services:
       context: ../..
       dockerfile: config/deploy/Dockerfile
       target: runner
-    command: [run, --server, "http://server:8000", --state, /state, --name, runner-1, --cgroup, /]
+    command: [run, --server, "http://server-for-runners:8000", --state, /state, --name, runner-1, --cgroup, /]
     # The sandbox makes namespaces and control groups.
     privileged: true
     cgroup: private
@@ -81,6 +88,7 @@ services:
       ASSIZE_HOST: ${ASSIZE_HOST:?}
       ASSIZE_TLS: ${ASSIZE_TLS:-}
       ASSIZE_UPSTREAM: server:8000
+      ASSIZE_UPSTREAM_FOR_RUNNERS: server-for-runners:8000
     ports:
       - "80:80"
       - "443:443"

@@ -63,15 +63,17 @@ start_site() {
   assize migrate
   assize collectstatic --noinput
   install_jobs /etc/cron.d/assize
-  install -m 0644 "$deploy/assize.service" /etc/systemd/system/
+  install -m 0644 "$deploy/assize.service" "$deploy/assize-for-runners.service" /etc/systemd/system/
   systemctl daemon-reload
-  systemctl enable assize
-  systemctl restart assize
+  systemctl enable assize assize-for-runners
+  systemctl restart assize assize-for-runners
 }
 
 start_proxy() {
   if [ ! -e /etc/caddy/assize ] || [ -n "$tls" ]; then
     sed "s/{\$ASSIZE_HOST}/$host/; s/{\$ASSIZE_TLS}/$tls/" "$deploy/Caddyfile" >/etc/caddy/assize
+  elif ! grep -q @runners /etc/caddy/assize; then
+    echo "/etc/caddy/assize was kept. To give runners their own server, copy the block @runners from $deploy/Caddyfile" >&2
   fi
   grep -qx 'import /etc/caddy/assize' /etc/caddy/Caddyfile || printf '\nimport /etc/caddy/assize\n' >>/etc/caddy/Caddyfile
   systemctl restart caddy

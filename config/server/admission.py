@@ -1,7 +1,7 @@
 """The order in which requests get the pages' threads, and which of them a busy process refuses.
 
-Python runs one thread at a time, so every page that is rendered slows down submissions and runners' calls. Those have threads of
-their own and never wait here. A refusal is made on the event loop, and costs about a hundredth of a page.
+Python runs one thread at a time, so every page that is rendered slows down submissions. Those have threads of their own,
+as runners' calls do, and never wait here. A refusal is made on the event loop, and costs about a hundredth of a page.
 """
 
 import asyncio

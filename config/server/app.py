@@ -167,6 +167,7 @@ class Application:
                     self._app, client_of=self._client_of, newcomers=self._newcomers, sweep=self._sweep, undo=self._undo
                 )
                 self._process.begin()
+                await self._process.warm_up()
                 await send({"type": "lifespan.startup.complete"})
             else:
                 if self._process is not None:

@@ -17,7 +17,7 @@ from django.conf import settings
 from django.db.models import F, QuerySet
 from django.http import QueryDict
 
-from config.server.mass_writing import Updates, WritingRound
+from config.server.mass_writing import Updates, write_to_all
 from config.server.server_sent import Connection, Event
 from config.server.stream_readers import StreamReaders
 from config.server.threads import Pools, in_thread
@@ -75,7 +75,6 @@ class PageStreams:
 
     def __init__(self, app: Wsgi, pools: Pools, hub: notify.Hub, updates: Updates) -> None:
         self._pool = pools.shared
-        self._is_urgent_served = pools.is_urgent_served
         self._hub = hub
         self._updates = updates
         self._readers = StreamReaders(app, pools)
@@ -179,7 +178,7 @@ class PageStreams:
     @contextmanager
     def _joined(self, slug: str, wanted: Subscription, connection: Connection) -> Iterator[WatchedContest]:
         if slug not in self._contests:
-            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._is_urgent_served, self._with_priority)
+            self._contests[slug] = WatchedContest(slug, self._call, self._period, self._with_priority)
             self._polling[slug] = asyncio.create_task(self._contests[slug].keep_polling(), context=Context())
         self._pinging = self._pinging or asyncio.create_task(self._keep_pinging(), context=Context())
         contest, team = self._contests[slug], wanted.reader.team
@@ -222,7 +221,7 @@ class PageStreams:
                 reader.ping = self._ping
             await asyncio.sleep(PING_WAIT_SECONDS)
             waiting = (reader for reader in self._open if reader.ping)
-            await WritingRound(self._is_urgent_served).write(waiting, Connection.send_ping)
+            await write_to_all(waiting, Connection.send_ping)
 
     def _new_ping(self) -> Event:
         """A ping shows that the stream is alive. It says over how many seconds the pages should spread what they all do at once."""

@@ -25,7 +25,7 @@ from config.server.shared_pages import SharedPages
 from config.server.threads import Pools, in_thread, run_verb
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
-from config.shared.registry import COMPANIONS, Every
+from config.shared.registry import COMPANIONS, WARM_UP, Every
 from judging.notify import Event, Hub, Listener, attach
 
 COLLECTING = (5_000, 2, 200)
@@ -36,6 +36,9 @@ TURN_SECONDS = 0.0005
 """How long a thread may keep Python's interpreter from the others. Python's own 5 ms are for programs with one busy thread. A call of
 a runner changes between loop, thread and database half a dozen times; each time it would wait that long for a page that is being
 rendered, or for a sweep."""
+
+WARM_UP_SECONDS = 45
+"""Then a process accepts connections anyway: gunicorn kills one that is silent for a minute."""
 
 UPKEEP_SECONDS = 60
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
@@ -65,7 +68,7 @@ class ServerProcess:
         self._app = app
         self._sweep = sweep
         self.pools = Pools.start()
-        self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.is_urgent_served)
+        self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.submissions.is_busy)
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
         self.updates = Updates()
         self._holders: dict[type, Any] = {}
@@ -109,6 +112,13 @@ class ServerProcess:
             companion.start()
         _heed(lambda: self.hub.loop.call_soon_threadsafe(self.hub.stop))
 
+    async def warm_up(self) -> None:
+        """Wait until pages can be served at once. Meanwhile the other processes take the connections, or they wait in the kernel."""
+        if settings.FOR_RUNNERS:
+            return
+        reading = self.hub.loop.run_in_executor(self.pools.shared, run_verb, "config.server.process.warm_up")
+        await asyncio.wait({reading}, timeout=WARM_UP_SECONDS)
+
     async def end(self) -> None:
         """Let go of everything; waits have been answered by now."""
         self.hub.stop()
@@ -133,6 +143,11 @@ class ServerProcess:
         while settings.TICKER_SECONDS:
             await asyncio.sleep(random.uniform(0.75, 1.25) * UPKEEP_SECONDS)
             await self.hub.loop.run_in_executor(self.pools.files, run_verb, "judging.queue.periodic.run_periodic", Every.MINUTE)
+
+
+def warm_up() -> None:
+    for read in WARM_UP:
+        read()
 
 
 def take_turns() -> None:

@@ -59,7 +59,7 @@ class Pools:
     `shared` works for many readers at once. They must not wait in line with a thousand teams' own pages.
     """
 
-    calls: Pool
+    calls: ThreadPoolExecutor
     again: ThreadPoolExecutor
     files: ThreadPoolExecutor
     pages: ThreadPoolExecutor
@@ -87,10 +87,6 @@ class Pools:
         if path.startswith(RUNNER_PREFIXES):
             return self.calls
         return self.submissions if method == "POST" and SUBMISSIONS.fullmatch(path) else self.pages
-
-    def is_urgent_served(self) -> bool:
-        """Return True while a submission or a runner's call is under way. All other work gives way to these."""
-        return self.calls.is_busy() or self.submissions.is_busy()
 
     def stop(self) -> None:
         """Begin nothing more."""

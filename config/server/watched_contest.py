@@ -11,7 +11,7 @@ from itertools import filterfalse
 from operator import methodcaller
 from typing import Any, NamedTuple, TypeVar
 
-from config.server.mass_writing import WritingRound
+from config.server.mass_writing import write_to_all
 from config.server.server_sent import Connection, State, Update, Version
 from contests.site.live.subscription import Subscription
 from contests.site.live.watch import MOST_TEAMS_A_POLL, BoardPageKey, ContestWatch, Poll
@@ -46,7 +46,6 @@ class WatchedContest:
         slug: str,
         call: Callable[[Callable[[], Any]], Awaitable[Any]],
         period: Callable[[], float],
-        is_urgent_served: Callable[[], bool] = lambda: False,
         with_priority: Callable[[], AbstractContextManager[None]] = nullcontext,
     ) -> None:
         self.readers: dict[Subscription, dict[Connection, None]] = {}
@@ -54,7 +53,6 @@ class WatchedContest:
         self.is_blind = False
         self._call = call
         self._period = period
-        self._is_urgent_served = is_urgent_served
         self._with_priority = with_priority
         self._watch = ContestWatch(slug)
         self._polls = 0
@@ -148,16 +146,15 @@ class WatchedContest:
 
     async def _tell(self, changed: set[Subscription]) -> None:
         """Send the changes, and then their first events to new readers."""
-        writing = WritingRound(self._is_urgent_served)
         for wanted in changed:
             # Readers come and go during the round.
             if wanted in self._pages:
                 settled = filterfalse(self._arrivals.__contains__, self.readers[wanted])
-                await writing.write(settled, methodcaller("offer", self._update_of(wanted)))
+                await write_to_all(settled, methodcaller("offer", self._update_of(wanted)))
         for (wanted, is_whole), readers in self._take_arrivals().items():
             if wanted in self._pages:
                 update = self._update_of(wanted) if is_whole else Update([self._pages[wanted]])
-                await writing.write(readers, methodcaller("offer", update))
+                await write_to_all(readers, methodcaller("offer", update))
 
     def _take_arrivals(self) -> dict[tuple[Subscription, bool], list[Connection]]:
         """Return the new readers that can be served, by their page and by whether its rows are ready too.

@@ -85,6 +85,9 @@ class Companion(Protocol):
 
 COMPANIONS = Hook[Companion]()
 
+WARM_UP = Hook[Callable[[], object]]()
+"""What a new server process reads into its memory before it accepts connections."""
+
 METRICS = Hook[Collector]()
 """Further figures for /metrics."""
 

@@ -16,6 +16,12 @@ class Listener:
     host: str
     port: int
 
+    @classmethod
+    def on_free_port(cls) -> "Listener":
+        """Return an address that only this machine reaches."""
+        with socket.create_server((LOOPBACK, 0)) as probe:
+            return cls(LOOPBACK, probe.getsockname()[1])
+
     @property
     def local_url(self) -> str:
         return f"http://{LOOPBACK if self.host == EVERYWHERE else self.host}:{self.port}"

@@ -79,9 +79,7 @@ class Supervisor:
         setup = first_administrator.new_link()
         self._serve(urls[0])
         if with_runner:
-            self._parts.append(
-                LocalRunner(self._listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say)
-            )
+            self._judge()
         self._parts.append(PeriodicJobs(self._logs, self._say))
         self._obtain_pandoc()
         self._announce(urls, setup)
@@ -153,6 +151,16 @@ class Supervisor:
             programs=[site.child],
             say=self._say,
         )
+
+    def _judge(self) -> None:
+        """The runner gets a server of its own, so that its calls share no interpreter with pages. It asks until that answers."""
+        listener = Listener.on_free_port()
+        argv = [*ASSIZE, "serve", "--port", str(listener.port), "--workers", "1"]
+        server = Part("The runner's server", argv, log=self._logs / "runner-server.log", say=self._say)
+        server.env = {"ASSIZE_FOR_RUNNERS": "1"}
+        self._parts.append(server)
+        server.check()
+        self._parts.append(LocalRunner(listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say))
 
     def _obtain_pandoc(self) -> None:
         """Download it now: the hall may have no internet when a statement needs it."""

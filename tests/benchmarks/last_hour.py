@@ -7,7 +7,7 @@ import time
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Awaitable, Callable, Iterator
-from concurrent.futures import Executor, ProcessPoolExecutor
+from concurrent.futures import Future, ProcessPoolExecutor
 from dataclasses import dataclass, field
 from functools import partial
 from http.client import HTTPConnection
@@ -35,8 +35,6 @@ CROWDS = {"small": (200, 100, 20, 3), "medium": (10_000, 5_000, 1_000, 40), "ful
 VERDICTS_A_SECOND = 10
 VISIT_SECONDS = 300
 """Each open page is also loaded anew so often, as when its reader follows a link. A team then reads any of its pages."""
-FIRST_TRIES = 10
-"""On a slow machine, a new process needs more than one request to read the contest."""
 SETTLING_SECONDS = 2
 NAP_SECONDS = 0.003
 """The readers look at their sockets only so often. If they waited on them, each of the server's writes would pay for waking them."""
@@ -97,7 +95,7 @@ class Crowd:
 
 
 def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figure]:
-    """The readers, the runner and the database share the machine with the server's processes."""
+    """The readers, the runner and the database share the machine with the servers. As shipped, runners have their own."""
     teams, _, _, seconds = CROWDS[size.name]
     name = "last-hour" if processes == 1 else f"last-hour-{processes}"
     contest = large_contest(address, teams=teams, each=10)
@@ -106,13 +104,17 @@ def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figur
     connections.close_all()
     with (
         serving(address, processes=processes, ASSIZE_SECRET_KEY=settings.SECRET_KEY) as server,
+        serving(address, ASSIZE_SECRET_KEY=settings.SECRET_KEY, ASSIZE_FOR_RUNNERS="1") as for_runners,
         ProcessPoolExecutor(1, get_context("fork")) as runner,
     ):
-        usual = runner.submit(_judge, server.port, contest, usual_work).result()
         crowd = Crowd(server.port)
-        first = uvloop.run(_first_scoreboard(crowd))
-        connecting, judged, busy = uvloop.run(_play(crowd, server, contest, size, runner=runner, work=work))
+        uvloop.run(crowd.load("first", f"{PAGE}/scoreboard"))
+        (first,) = crowd.waits["first"]
+        judge = partial(runner.submit, _judge, for_runners.port, contest)
+        usual = judge(usual_work).result()
+        connecting, judged, busy = uvloop.run(_play(crowd, server, contest, size, judge=partial(judge, work)))
         megabytes = server.kilobytes / 1000
+    yield _single(name, f"{teams:,} teams: until a new process accepts connections", "s", server.seconds_to_start)
     yield _single(name, f"{teams:,} teams: the first scoreboard of a new process", "s", first)
     yield _single(name, "all streams come back, as after a restart", "s", connecting)
     yield from _figures(name, crowd, judged, usual)
@@ -128,7 +130,7 @@ def _figures(name: str, crowd: Crowd, judged: Judged, usual: Judged) -> Iterator
         yield Figure(name, f"99 % of {len(waits):,} {kind}", "s", Spread.of(waits), None, percentile(waits, 99), most=0.5)
     yield _single(name, "the slowest page", "s", max(map(max, crowd.waits.values()), default=0), most=2.0)
     sides = Spread.of(judged.claims), Spread.of(usual.claims)
-    yield Figure(name, "a claim, against one without readers", "ms", *sides, ratio(*sides), most=1.5)
+    yield Figure(name, "a claim, against one without readers", "ms", *sides, ratio(*sides), most=1.2)
     yield _single(name, "wrong answers and lost streams", "", crowd.wrong, most=0)
     yield _single(name, "verdicts that an open scoreboard lacks", "", delays.count(float("inf")), most=0)
 
@@ -137,18 +139,8 @@ def _single(name: str, case: str, unit: str, value: float, most: float | None = 
     return Figure(name, case, unit, Spread.of([value]), None, value, most=most)
 
 
-async def _first_scoreboard(crowd: Crowd) -> float:
-    began = time.monotonic()
-    for _ in range(FIRST_TRIES):
-        crowd.wrong = 0
-        await crowd.load("first", f"{PAGE}/scoreboard")
-        if not crowd.wrong:
-            break
-    return time.monotonic() - began
-
-
 async def _play(
-    crowd: Crowd, server: Server, contest: LargeContest, size: Size, *, runner: Executor, work: list[tuple[UUID, UUID]]
+    crowd: Crowd, server: Server, contest: LargeContest, size: Size, *, judge: Callable[[], Future[Judged]]
 ) -> tuple[float, Judged, float]:
     """Return the seconds until all streams were open, the runner's times, and the share of a core that the server took."""
     _, boards, desks, seconds = CROWDS[size.name]
@@ -168,7 +160,7 @@ async def _play(
     visits = [partial(crowd.load, "scoreboards", f"{PAGE}/scoreboard?{query}") for query in random.sample(queries, int(boards * share) + 1)]
     visitors = random.sample(cookies, int(desks * share) + 1)
     visits += [partial(crowd.load, "pages of teams", random.choice(_pages_of_a_team()), cookie) for cookie in visitors]
-    judging = asyncio.wrap_future(runner.submit(_judge, server.port, contest, work))
+    judging = asyncio.wrap_future(judge())
     napping = asyncio.create_task(_keep_napping())
     judged, busy, _ = await asyncio.gather(judging, asyncio.to_thread(server.busy, seconds), _spread(visits, seconds))
     napping.cancel()

@@ -2,11 +2,12 @@
 
 import io
 import itertools
+import os
 import signal
 import socket
 import ssl
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 import httpx
@@ -119,9 +120,40 @@ def test_a_proxy_passes_logins_and_huge_uploads_and_refuses_programs_plain_http(
             until(lambda: largest_open_file(server, tmp_path) > 2 << 20)
 
 
+@pytest.mark.parametrize("proxy", [nginx, caddy])
+def test_runners_get_their_own_server_and_the_sites_while_that_is_away(proxy, start, tmp_path):
+    site, for_runners = start(), start(ASSIZE_FOR_RUNNERS="1")
+    bearer = factories.box().bearer
+
+    def claim():
+        return client.post("/api/v1/runner/jobs/claim", json={"waitSeconds": 0}, headers=bearer, timeout=10).status_code
+
+    with proxy(tmp_path, [site.port], for_runners.port) as (url, _), browser(url, tmp_path) as client:
+        with standing_still(site):
+            assert claim() == 204
+        with standing_still(for_runners):
+            assert client.get("/api/v1/health").status_code == 200
+        for_runners.end(signal.SIGTERM)
+        assert claim() == 204
+
+
+@contextmanager
+def standing_still(server):
+    """The server takes connections, and answers none."""
+    os.kill(worker_of(server), signal.SIGSTOP)
+    try:
+        yield
+    finally:
+        os.kill(worker_of(server), signal.SIGCONT)
+
+
+def worker_of(server):
+    return int(Path(f"/proc/{server.process.pid}/task/{server.process.pid}/children").read_text().split()[0])
+
+
 def largest_open_file(server, folder):
     """An upload under way waits in a file without a name."""
-    worker = Path(f"/proc/{server.process.pid}/task/{server.process.pid}/children").read_text().split()[0]
+    worker = worker_of(server)
     sizes = [0]
     for descriptor in Path(f"/proc/{worker}/fd").iterdir():
         with suppress(OSError):

@@ -24,14 +24,17 @@ def test_compose_opens_only_the_proxy_and_keeps_the_owners_password_from_the_sit
 
     assert {name for name, service in services.items() if "ports" in service} == {"caddy"}
     assert {name for name, service in services.items() if "assize_owner_password" in str(service)} == {"database", "migrate"}
-    assert parser().parse_args(services["runner"]["command"]).server == "http://server:8000"
+    assert parser().parse_args(services["runner"]["command"]).server == "http://server-for-runners:8000"
     for service in services.values():
         assert all(Path(volume["source"]).is_file() for volume in service["volumes"] if volume["type"] == "bind")
         if build := service.get("build"):
             assert f" AS {build['target']}\n" in Path(build["context"], build["dockerfile"]).read_text()
 
 
-@pytest.mark.parametrize("unit", [DEPLOY / "assize.service", PROJECT / "runners/agent/assize-runner.service"], ids=["site", "runner"])
+UNITS = [DEPLOY / "assize.service", DEPLOY / "assize-for-runners.service", PROJECT / "runners/agent/assize-runner.service"]
+
+
+@pytest.mark.parametrize("unit", UNITS, ids=lambda unit: unit.stem)
 def test_systemd_understands_the_unit(unit, tmp_path):
     needs.programs("systemd-analyze", install="systemd")
     copy = tmp_path / unit.name

@@ -43,6 +43,7 @@ settings.configure(
     },
     DATA_UPLOAD_MAX_MEMORY_SIZE=2**20,
     TICKER_SECONDS=0.3,
+    FOR_RUNNERS=False,
     WORKER_DELAY_SECONDS=None,
     PROXIES=0,
     SERVER_THREADS={"calls": 7, "again": 3, "files": 2, "pages": 3, "logins": 1, "ticks": 1},

@@ -7,7 +7,7 @@ from itertools import count
 import pytest
 
 from config.server import mass_writing, shared_pages
-from config.server.mass_writing import WRITES_A_TURN, Updates, WritingRound
+from config.server.mass_writing import WRITES_A_TURN, Updates, write_to_all
 from config.server.server_sent import Connection, Event, Update, Version
 from config.server.shared_pages import SharedPages
 from contests.site.live.rows import RowsState
@@ -52,26 +52,17 @@ def test_a_kept_page_expires(monkeypatch):
     assert two_answers("public", is_crowded=True) == [b"1", b"2"]
 
 
-def test_writing_waits_for_a_runners_call(monkeypatch):
-    monkeypatch.setattr(mass_writing, "GIVING_WAY_SECONDS", 600)
-    written, seen_by_the_call = [], []
+def test_other_callers_are_served_between_the_writes_to_a_crowd():
+    written, seen_by_the_caller = [], []
 
-    def is_urgent_served():
-        seen_by_the_call.append(len(written))
-        return len(seen_by_the_call) < 3
+    async def write_beside_a_caller():
+        asyncio.get_running_loop().call_soon(lambda: seen_by_the_caller.append(len(written)))
+        await write_to_all(range(3 * WRITES_A_TURN), written.append)
 
-    asyncio.run(WritingRound(is_urgent_served).write(range(WRITES_A_TURN + 1), written.append))
+    asyncio.run(write_beside_a_caller())
 
-    assert seen_by_the_call == [WRITES_A_TURN] * 3
-    assert len(written) == WRITES_A_TURN + 1
-
-
-def test_runners_that_never_rest_do_not_stop_the_writing():
-    written = []
-
-    asyncio.run(WritingRound(lambda: True).write(range(10 * WRITES_A_TURN), written.append))
-
-    assert len(written) == 10 * WRITES_A_TURN
+    assert seen_by_the_caller == [WRITES_A_TURN]
+    assert len(written) == 3 * WRITES_A_TURN
 
 
 def test_a_page_waits_until_all_updates_are_over_but_not_for_ever(monkeypatch):

@@ -184,7 +184,7 @@ def test_while_first_events_are_late_new_streams_are_refused_and_afterwards_take
     monkeypatch.setattr(watched_contest.WatchedContest, "keep_polling", never_polled)
 
     async def play():
-        pools = SimpleNamespace(shared=None, pages=None, is_urgent_served=bool)
+        pools = SimpleNamespace(shared=None, pages=None)
         streams = page_streams.PageStreams(None, pools, SimpleNamespace(stopping=False), Updates())
         answers = asyncio.Queue()
 

@@ -35,6 +35,14 @@ def free_ports():
 
 
 @contextmanager
+def refusing_port():
+    """A port that we hold without listening, as that of a server that is away."""
+    with socket.socket() as held:
+        held.bind(("127.0.0.1", 0))
+        yield held.getsockname()[1]
+
+
+@contextmanager
 def listening(command, port, **options):
     def is_up():
         assert process.poll() is None, f"{command[0]} did not start"
@@ -67,15 +75,19 @@ def certificate(folder):
 
 
 @contextmanager
-def nginx(folder, ports):
-    """Run the shipped file with only addresses and paths changed. Yield the HTTPS and the HTTP address."""
+def nginx(folder, ports, for_runners=None):
+    """Run the shipped file with only addresses and paths changed. Yield the HTTPS and the HTTP address.
+
+    Without a port `for_runners`, their server is away.
+    """
     needs.programs("nginx", install="nginx")
     certificate(folder)
     secure, plain = free_ports()
     site = (DEPLOY / "nginx.conf").read_text()
-    (upstream,) = [line for line in site.splitlines() if ":8000" in line]
+    upstream, backup = [line for line in site.splitlines() if ":8000" in line]
     changes = {
         upstream: "\n".join(upstream.replace("8000", str(port)) for port in ports),
+        backup: "\n".join(backup.replace("8000", str(port)) for port in ports),
         "listen 80": f"listen 127.0.0.1:{plain}",
         "listen 443": f"listen 127.0.0.1:{secure}",
         "/var/cache/assize-nginx": str(folder / "cache"),
@@ -84,14 +96,15 @@ def nginx(folder, ports):
     for old, new in changes.items():
         assert old in site
         site = site.replace(old, new)
-    (folder / "site.conf").write_text(site)
     (folder / "nginx.conf").write_text(NGINX)
-    with listening(["nginx", "-p", folder, "-c", folder / "nginx.conf"], secure):
-        yield f"https://127.0.0.1:{secure}", f"http://127.0.0.1:{plain}"
+    with refusing_port() as away:
+        (folder / "site.conf").write_text(site.replace(":8001 ", f":{for_runners or away} "))
+        with listening(["nginx", "-p", folder, "-c", folder / "nginx.conf"], secure):
+            yield f"https://127.0.0.1:{secure}", f"http://127.0.0.1:{plain}"
 
 
 @contextmanager
-def caddy(folder, ports):
+def caddy(folder, ports, for_runners=None):
     """Run the shipped file with a certificate of ours, so that Caddy asks no authority. Yield as `nginx` does."""
     command = [from_conda_forge("caddy"), "run", "--config", folder / "Caddyfile"]
     variables = {"HOME": str(folder), "PATH": os.defpath, "ASSIZE_HOST": "127.0.0.1", "ASSIZE_UPSTREAM": f"127.0.0.1:{ports[0]}"}
@@ -99,5 +112,7 @@ def caddy(folder, ports):
     secure, plain = free_ports()
     options = f"admin off\nskip_install_trust\nlocal_certs\ndefault_bind 127.0.0.1\nhttp_port {plain}\nhttps_port {secure}"
     (folder / "Caddyfile").write_text(f"{{\n{options}\n}}\n{(DEPLOY / 'Caddyfile').read_text()}")
-    with listening(command, secure, env=variables):
-        yield f"https://127.0.0.1:{secure}", f"http://127.0.0.1:{plain}"
+    with refusing_port() as away:
+        variables["ASSIZE_UPSTREAM_FOR_RUNNERS"] = f"127.0.0.1:{for_runners or away}"
+        with listening(command, secure, env=variables):
+            yield f"https://127.0.0.1:{secure}", f"http://127.0.0.1:{plain}"

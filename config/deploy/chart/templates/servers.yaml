@@ -30,6 +30,9 @@ spec:
         - name: server
           {{- include "assize.serverContainer" $ | nindent 10 }}
             {{- include "assize.database" $.Values.secrets.site | nindent 12 }}
+            {{- if eq $part "runner-api" }}
+            - {name: ASSIZE_FOR_RUNNERS, value: "1"}
+            {{- end }}
           ports:
             - {name: http, containerPort: 8000}
           resources: {{- toYaml $servers.resources | nindent 12 }}

@@ -1,0 +1,73 @@
+"""A new server process reads the running contests before it takes connections, unless it serves only runners."""
+
+import asyncio
+import threading
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from types import SimpleNamespace
+
+import pytest
+from django.utils import timezone
+
+from config.server import process
+from config.shared.registry import WARM_UP
+from contests.scoreboard import warm_up
+from tests import factories
+
+
+def start(monkeypatch, *work):
+    """Return when a process with this work would accept connections."""
+    monkeypatch.setattr(process, "WARM_UP", work)
+    pool = ThreadPoolExecutor(1)
+
+    async def begin():
+        hub = SimpleNamespace(loop=asyncio.get_running_loop())
+        await process.ServerProcess.warm_up(SimpleNamespace(hub=hub, pools=SimpleNamespace(shared=pool)))
+
+    asyncio.run(begin())
+    pool.shutdown(wait=False)
+
+
+@pytest.mark.parametrize(("for_runners", "expected"), [(False, ["read"]), (True, [])])
+def test_only_a_server_for_people_reads_first(monkeypatch, settings, for_runners, expected):
+    settings.FOR_RUNNERS = for_runners
+    done = []
+
+    start(monkeypatch, lambda: done.append("read"))
+
+    assert done == expected
+
+
+def test_a_process_starts_although_the_reading_fails(monkeypatch, caplog):
+    start(monkeypatch, lambda: 1 / 0)
+
+    assert "warm_up failed" in caplog.text
+
+
+def test_a_process_starts_although_the_reading_hangs(monkeypatch):
+    monkeypatch.setattr(process, "WARM_UP_SECONDS", 0.01)
+    release, ended = threading.Event(), threading.Event()
+
+    start(monkeypatch, release.wait, ended.set)
+
+    assert not ended.is_set()
+    release.set()
+
+
+def test_the_largest_running_contests_are_read(db, monkeypatch):
+    hour, now = timedelta(hours=1), timezone.now()
+    times = {"past": (-2, -1), "coming": (1, 2), "small": (-1, 1), "large": (-1, 1), "empty": (-1, 1)}
+    contests = {
+        slug: factories.ActivityFactory(slug=slug, opens_at=now + opens * hour, closes_at=now + closes * hour)
+        for slug, (opens, closes) in times.items()
+    }
+    for number, slug in enumerate(["past", "past", "coming", "coming", "large", "large", "small"]):
+        factories.ParticipantFactory(activity=contests[slug], name=f"team{number}")
+    read, board_of = {}, warm_up.board_of
+    monkeypatch.setattr(warm_up, "MOST_CONTESTS", 2)
+    monkeypatch.setattr(warm_up, "board_of", lambda contest, *rest, now: read.update({contest.slug: board_of(contest, *rest, now=now)}))
+
+    warm_up.read_running_contests()
+
+    assert {slug: len(board.rows) for slug, board in read.items()} == {"large": 2, "small": 1}
+    assert warm_up.read_running_contests in list(WARM_UP)
