@@ -102,8 +102,8 @@ class Runner(models.Model):
     `generation` and `features` are None unless it is our own runner, and `languages` None unless it declared some: see `runners.abilities`.
 
     A row with `max_members` is a fleet. It has no usable key and is never seen. It carries the operators' decisions, which its
-    members copy, and what the member that joined last, at `joined_at`, can judge. While it has work and no member,
-    `member_due_at` says until when that is normal.
+    members copy, and what its present or last members can judge. The newest joined at `joined_at`. While it has work and no
+    member, `member_due_at` says until when that is normal. On a silent member's row it says when that member is forgotten.
     """
 
     id = models.UUIDField(primary_key=True, default=new_id, editable=False)

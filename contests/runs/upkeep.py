@@ -24,13 +24,16 @@ IN_A_SWEEP = 20
 _WAKES_A_FLEET = """
 judging_job.created_at > (SELECT judge_now()) - %s AND EXISTS (
     SELECT FROM judge_runners_for(judging_job.lane_id, '') f WHERE f.can_start AND f.approved AND NOT f.paused
-        AND NOT EXISTS (SELECT FROM runners_runner m WHERE m.fleet_id = f.id AND m.approved_at < (SELECT judge_now()) - %s))
+        AND NOT EXISTS (SELECT FROM runners_runner m WHERE m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NULL
+            AND m.approved_at < (SELECT judge_now()) - %s AND judge_answers(m.id, m.product, m.last_seen_at, %s, %s)))
 """
 
 
 def cancel_waiting() -> bool:
     """Cancel the runs that have waited too long, or whose problem is paused or gone. Return True if there were any."""
-    wakes_a_fleet = RawSQL(_WAKES_A_FLEET, [LIMITS.run_wait + settings.LIMITS.fleet_start, LIMITS.run_wait], BooleanField())
+    limits = settings.LIMITS
+    lengths = [LIMITS.run_wait + limits.fleet_start, LIMITS.run_wait, limits.silent_after, limits.connected_within]
+    wakes_a_fleet = RawSQL(_WAKES_A_FLEET, lengths, BooleanField())
     is_old = Q(created_at__lt=Clock() - LIMITS.run_wait) & ~Q(wakes_a_fleet)
     is_paused = Q(lane__paused_at__isnull=False) | Q(lane__runs_of__assignment__lane__paused_at__isnull=False)
     # A run's thread is claimable exactly while it waits, and those threads have an index.

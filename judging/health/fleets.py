@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
+from datetime import timedelta
 from uuid import UUID
 
 from django.conf import settings
@@ -19,6 +20,9 @@ AWAITED_POOLS = Hook[Callable[[], Iterable[str]]]()
 MOST_COUNTED = 10_000
 """Of the jobs with one lane, version and language. No fleet is larger."""
 
+MEMORY_TRUSTED = timedelta(minutes=15)
+"""So long after a join. Then a fleet at zero starts one member for work that nobody can judge: its image may have changed."""
+
 # The conditions are those of claim.sql. Only the next job of a thread can be claimed, so its siblings start no more members.
 # BETWEEN makes the planner take the right index.
 _LOADS = """
@@ -32,18 +36,29 @@ SELECT f.id, f.name, f.tags, s.gets_work,
             AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
             AND judge_fits(w.needs, l.config, f.generation, f.features, f.languages, f.missing_languages) IN ('yes', 'unread')),
     (SELECT count(*) FROM judging_job j JOIN runners_runner m ON m.id = j.runner_id WHERE j.state = 'running' AND m.fleet_id = f.id),
-    judge_members(f.id, %(silent)s, %(connected)s, %(most)s),
+    s.members,
+    (SELECT count(*) FROM runners_runner m WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NOT NULL
+        AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)),
+    CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s THEN EXISTS (
+        SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
+        WHERE l.active AND l.paused_at IS NULL AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
+            -- No new member would remove these.
+            AND o.causes <> '{}' AND NOT o.causes && '{external off,no tests,no limit,no time limit}') ELSE false END,
     f.member_due_at IS NOT NULL, coalesce(f.member_due_at <= judge_now(), false)
 FROM runners_runner f LEFT JOIN judging_installation i ON i.id = 1, LATERAL (
-    SELECT f.state = 'approved' AND f.paused_at IS NULL AND coalesce(i.level, 'open') = 'open'
-        AND (i.external_judging IS TRUE OR NOT f.external) AS gets_work) s
+    SELECT f.state = 'approved' AND f.paused_at IS NULL AND coalesce(i.level, 'open') = 'open' AS is_open) a, LATERAL (
+    SELECT a.is_open, a.is_open AND (i.external_judging IS TRUE OR NOT f.external) AS gets_work,
+        judge_members(f.id, %(silent)s, %(connected)s, %(most)s) AS members OFFSET 0) s
 WHERE f.max_members IS NOT NULL ORDER BY f.name
 """
 
 
 @dataclass(frozen=True, slots=True)
 class Load:
-    """A fleet's work. `members` are those that answer. `is_late`: it has had work and no member for too long."""
+    """A fleet's work. `members` answer, without the `paused` ones that answer but are paused alone.
+
+    `is_asked`: work waits that only a new member might judge. `is_late`: it has had work and no member for too long.
+    """
 
     fleet: UUID
     name: str
@@ -51,14 +66,20 @@ class Load:
     claimable: int
     held: int
     members: int
+    paused: int
+    is_asked: bool
     is_awaited: bool
     is_timed: bool
     is_late: bool
 
     @property
     def demand(self) -> int:
-        """Return how many jobs it could work on at once."""
-        return max(self.claimable + self.held, int(self.is_awaited))
+        """Return how many members it needs, if each takes one job."""
+        jobs = max(self.claimable + self.held, int(self.is_awaited or self.is_asked))
+        if jobs == 0:
+            return 0
+        # To an autoscaler, a paused member is as good as any other.
+        return jobs + self.paused
 
     @property
     def lacks_members(self) -> bool:
@@ -68,13 +89,13 @@ class Load:
 def loads(*, most: int = MOST_COUNTED) -> list[Load]:
     """Return the load of every fleet, revoked ones too, by name. Without fleets it takes one query."""
     with connection.cursor() as cursor:
-        cursor.execute(_LOADS, {"most": most, **silence_limits()})
+        cursor.execute(_LOADS, {"most": most, "trusted": MEMORY_TRUSTED, **silence_limits()})
         rows = cursor.fetchall()
     if not rows:
         return []
     awaited = {pool for find in AWAITED_POOLS for pool in find()}
     found = []
-    for fleet, name, tags, gets_work, claimable, held, members, is_timed, is_late in rows:
+    for fleet, name, tags, gets_work, claimable, held, members, paused, is_asked, is_timed, is_late in rows:
         pools = frozenset(pools_of(tags))
         load = Load(
             fleet=fleet,
@@ -83,6 +104,8 @@ def loads(*, most: int = MOST_COUNTED) -> list[Load]:
             claimable=claimable,
             held=held,
             members=members,
+            paused=paused,
+            is_asked=is_asked,
             is_awaited=gets_work and not pools.isdisjoint(awaited),
             is_timed=is_timed,
             is_late=is_late,

@@ -86,7 +86,7 @@ def _fleets() -> Iterator[GaugeMetricFamily]:
     members = {load.name: load.members for load in loads}
     starting = Counter(pool for load in loads if load.lacks_members and not load.is_late for pool in load.pools)
     yield _labelled("fleet_demand", "Jobs that the fleet can claim or holds; at least 1 around a contest's start.", "fleet", demand)
-    yield _labelled("fleet_members", "Members of the fleet that answer.", "fleet", members)
+    yield _labelled("fleet_members", "Members of the fleet that answer and are not paused alone.", "fleet", members)
     yield _labelled("pool_starting_fleets", "Fleets that have work, and still have time to start a member.", "pool", starting)
 
 

@@ -42,6 +42,7 @@ The clock
   lend_priority           give a job that generates tests the class of the work that waits for them
   pause_failing           pause runners whose jobs others judge after they failed at them
   forget_gone             forget the members of fleets that have long been silent
+  learn_abilities         give each fleet the abilities of its present members
   prune                   remove finished jobs when their time is over
   delete_evidence         delete the files that finished jobs left, and keep the jobs
   restore                 bring pruned jobs back from the ledger
@@ -55,6 +56,7 @@ from judging.queue.channel_run import Answer, Silence, abandon, beat, fail, fini
 from judging.queue.claim import ClaimedJob, Nothing, claim, claim_on_channel, undo_delivery
 from judging.queue.delete import delete_submission, delete_work_of
 from judging.queue.erase import erase_content, erase_whole
+from judging.queue.fleet_abilities import learn_abilities
 from judging.queue.fleets import add_fleet, replace_fleet_token, resize_fleet
 from judging.queue.give_way import give_way
 from judging.queue.lend_priority import lend_priority

@@ -5,13 +5,13 @@ the same queries with the ORM took several times as long as running them.
 """
 
 from contextlib import suppress
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
 from django.conf import settings
 from django.db import IntegrityError
-from django.db.models import Q
+from django.db.models import F, Q, QuerySet
 
 from config.shared.database import Clock, prepared_cursor
 from judging.errors import (
@@ -28,6 +28,7 @@ from judging.errors import (
 )
 from judging.models import Job
 from judging.queue.claim import undo_delivery
+from judging.queue.fleet_abilities import abilities_of_members
 from judging.queue.release import release
 from judging.rules.states import JobState
 from judging.transactions import one_read, one_transaction
@@ -36,6 +37,8 @@ from runners.models import BearerToken, ChannelKey, Runner, RunnerState
 from runners.registration import Introduction, prove
 
 IN_A_SWEEP = 200
+PAUSED_KEPT = timedelta(hours=24)
+"""A member that was paused alone is remembered so long, or a restart would end its pause."""
 _LEAVING_TRIES = 3
 
 _IS_KNOWN = "SELECT EXISTS (SELECT FROM runners_runner WHERE fingerprint = %s)"
@@ -47,18 +50,17 @@ SELECT f.id, f.name, f.state, f.max_members, (SELECT count(*) FROM runners_runne
 FROM runners_runner f JOIN runners_fleettoken t ON t.fleet_id = f.id
 WHERE t.digest = %s AND coalesce(t.expires_at > judge_now(), true)
 """
-_REMEMBER = """
-UPDATE runners_runner f SET product = m.product, version = m.version, problem_types = m.problem_types, external = m.external,
-    machine = m.machine, generation = m.generation, languages = m.languages, missing_languages = m.missing_languages,
-    features = m.features, joined_at = judge_now(), member_due_at = NULL
-FROM runners_runner m WHERE m.id = %s AND f.id = m.fleet_id
-"""
+_NOTE_JOINING = "UPDATE runners_runner SET joined_at = judge_now(), member_due_at = NULL WHERE id = %s"
 _FORGET_SILENT = """
 SELECT judge_forget_members(%(fleet)s, ARRAY(SELECT m.id FROM runners_runner m
     WHERE m.fleet_id = %(fleet)s AND NOT judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)))
 """
 _FORGET = "SELECT judge_forget_members(%s, %s::uuid[])"
-_FORGET_ONE = "SELECT m.fleet_id, judge_forget_members(m.fleet_id, ARRAY[m.id]) FROM runners_runner m WHERE m.id = %s"
+_FORGET_ONE = """
+SELECT m.fleet_id,
+    CASE WHEN m.paused_at IS NULL OR f.paused_at IS NOT NULL THEN judge_forget_members(m.fleet_id, ARRAY[m.id]) ELSE 0 END
+FROM runners_runner m LEFT JOIN runners_runner f ON f.id = m.fleet_id WHERE m.id = %s
+"""
 
 
 class _Fleet(NamedTuple):
@@ -106,7 +108,10 @@ def join(said: Introduction, *, token: str) -> Runner:
             else:
                 Runner.objects.filter(id=known.id).update(**columns)
                 member = Runner.objects.get(id=known.id)
-            _ask(_REMEMBER, [member.id])
+            _ask(_NOTE_JOINING, [fleet.id])
+            if fleet.members == 0:
+                # Later members are left to the sweep, so that a join never reads the whole fleet.
+                Runner.objects.filter(id=fleet.id).update(**abilities_of_members(fleet.id))
     except IntegrityError as error:
         # Another call has registered this key meanwhile. The next try must sign.
         raise StorageBusy from error
@@ -158,7 +163,10 @@ def _make_room(fleet: _Fleet) -> None:
 
 
 def leave(member: UUID) -> None:
-    """Forget a member that signs off. A job that it still holds goes back as after a release. Raises NotAMember."""
+    """Forget a member that signs off, unless it is paused alone. A job that it holds goes back as after a release.
+
+    Raises NotAMember.
+    """
     for _ in range(_LEAVING_TRIES):
         with one_transaction():
             found = _ask(_FORGET_ONE, [member])
@@ -188,16 +196,29 @@ def _give_back(job: UUID, *, token: UUID | None, member: UUID, is_heard: bool) -
 
 
 def forget_gone() -> int:
-    """Forget the members that have long been silent and hold no job, and return their number."""
-    may_go = Q(state=RunnerState.APPROVED) | Q(fleet__state=RunnerState.REVOKED)
-    silent = Runner.objects.filter(may_go, fleet__isnull=False, last_seen_at__lt=Clock() - settings.LIMITS.member_gone)
-    by_fleet: dict[UUID, list[UUID]] = {}
+    """Forget the members that stayed silent until their deadline and hold no job, and return their number."""
+    limits = settings.LIMITS
+    members = Runner.objects.filter(state=RunnerState.APPROVED, fleet__isnull=False)
+    silent = members.filter(last_seen_at__lt=Clock() - limits.connected_within)
+    has_deadline = Q(member_due_at__isnull=False, last_seen_at__lt=F("member_due_at") - limits.member_gone)
+    _set_deadlines(silent.filter(~has_deadline))
+
+    keeps_its_pause = Q(paused_at__isnull=False, fleet__paused_at=None, last_seen_at__gt=Clock() - PAUSED_KEPT)
+    gone = silent.filter(has_deadline, ~keeps_its_pause, member_due_at__lte=Clock())
+    by_fleet: dict[UUID | None, list[UUID]] = {}
     with one_read():
-        for fleet, member in silent.exclude(held_jobs__state=JobState.RUNNING).values_list("fleet", "id")[:IN_A_SWEEP]:
-            assert fleet is not None
+        for fleet, member in gone.exclude(held_jobs__state=JobState.RUNNING).values_list("fleet", "id")[:IN_A_SWEEP]:
             by_fleet.setdefault(fleet, []).append(member)
     forgotten = 0
-    for fleet, members in by_fleet.items():
+    for fleet, its_members in by_fleet.items():
         with one_transaction():
-            forgotten += _ask(_FORGET, [fleet, members])[0]
+            forgotten += _ask(_FORGET, [fleet, its_members])[0]
     return forgotten
+
+
+def _set_deadlines(silent: QuerySet[Runner]) -> None:
+    """The time counts from the sweep that notices a silence. After an outage of the site, all members are silent at first."""
+    with one_transaction():
+        free = silent.select_for_update(no_key=True, skip_locked=True)
+        noticed = list(free.values_list("id", flat=True))
+        Runner.objects.filter(id__in=noticed).update(member_due_at=Clock() + settings.LIMITS.member_gone)

@@ -108,9 +108,7 @@ def retag(runner: UUID, *, tags: Iterable[str]) -> list[str]:
 def forget(runner: UUID) -> None:
     """Remove a revoked key's row. Its history stays under its id. Raises NotFound, RunnerNotRevoked."""
     with one_transaction():
+        _lock_with_members(runner)
         deleted, _ = Runner.objects.filter(id=runner, state=RunnerState.REVOKED).delete()
-        if deleted:
-            return
-        if not Runner.objects.filter(id=runner).exists():
-            raise NotFound
-        raise RunnerNotRevoked
+        if not deleted:
+            raise RunnerNotRevoked

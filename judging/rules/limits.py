@@ -50,7 +50,8 @@ class Limits:
     seen_every: timedelta = timedelta(seconds=10)
     silent_after: timedelta = timedelta(seconds=45)
     connected_within: timedelta = timedelta(minutes=2)
-    # A fleet without members has this long to start one for its work. A member that is silent for the second time is forgotten.
+    # A fleet without members has this long to start one for its work.
+    # A member that the reaper finds silent has `member_gone` to answer.
     fleet_start: timedelta = timedelta(minutes=5)
     member_gone: timedelta = timedelta(minutes=5)
     # A draining installation closes after this time, even if jobs still run.

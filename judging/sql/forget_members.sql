@@ -12,10 +12,9 @@ BEGIN
     PERFORM FROM runners_runner f WHERE f.id = p_fleet FOR NO KEY UPDATE;
     -- This waits for a claim that is under way, so only the next statement is sure to see its job.
     PERFORM FROM runners_runner m WHERE m.id = ANY (p_members) ORDER BY m.id FOR UPDATE;
-    -- A member that was revoked alone stays, or its key could join again.
+    -- A revoked member stays until an operator forgets it or its fleet, or its key could register again.
     SELECT array_agg(m.id), sum(m.jobs_done) INTO gone, judged
-        FROM runners_runner m JOIN runners_runner f ON f.id = m.fleet_id AND f.state = m.state
-        WHERE m.id = ANY (p_members) AND f.id = p_fleet
+        FROM runners_runner m WHERE m.id = ANY (p_members) AND m.fleet_id = p_fleet AND m.state = 'approved'
             AND NOT EXISTS (SELECT FROM judging_job j WHERE j.runner_id = m.id AND j.state = 'running' AND j.outcome IS NULL);
     IF gone IS NULL THEN
         RETURN 0;

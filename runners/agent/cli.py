@@ -21,6 +21,8 @@ from runners.agent.worker.job import MAX_LEASE_S, MIN_LEASE_S
 from runners.agent.worker.log import set_up_logging
 from runners.agent.worker.loop import Habits
 
+MEMBER_DRAIN_S = 300
+
 
 def main(arguments: Sequence[str]) -> int:
     """Run one command; answers its exit code: 2 is a refusal, with a line of reason and one of remedy."""
@@ -46,7 +48,12 @@ def parser() -> argparse.ArgumentParser:
     run.add_argument("--name", default=socket.gethostname()[:128])
     run.add_argument("--tags", default="", metavar="A,B", help="pools, read by the server at the first registration only")
     run.add_argument("--fleet-token", type=Path, metavar="FILE", help="join the fleet whose token is in this file, without approval")
-    run.add_argument("--drain-seconds", type=int, default=0, metavar="N", help="after SIGTERM, finish the present jobs for this long")
+    run.add_argument(
+        "--drain-seconds",
+        type=int,
+        metavar="N",
+        help=f"after SIGTERM, finish the present jobs for this long; default {MEMBER_DRAIN_S} in a fleet, else 0",
+    )
     run.add_argument("--workers", type=int, default=1, metavar="N", help="jobs at a time, at most one less than there are cores")
     run.add_argument(
         "--parallel-tests", type=int, default=1, metavar="N", help="tests of one submission at a time, while the other workers have no job"
@@ -81,8 +88,6 @@ def _run(asked: argparse.Namespace) -> int:
         raise Unavailable(f"--parallel-tests {asked.parallel_tests} on {os.cpu_count()} cores", f"1 to {os.cpu_count()}")
     if not asked.server.startswith(("http://", "https://")):
         raise Unavailable(f"--server {asked.server!r} is no URL", "write it like https://judge.example.org")
-    if asked.drain_seconds < 0:
-        raise Unavailable(f"--drain-seconds {asked.drain_seconds} is negative", "0 stops at once")
     if asked.fleet_token is not None:
         read_fleet_token(asked.fleet_token)  # A missing file is refused now, not after the sandbox's checks.
     settings = agent.Settings(
@@ -95,7 +100,7 @@ def _run(asked: argparse.Namespace) -> int:
         channel_key=_channel_key(asked),
         on_channel=asked.transport == "channel",
         fleet_token=asked.fleet_token,
-        drain_s=asked.drain_seconds,
+        drain_s=_drain_seconds(asked),
         unsafe=asked.unsafe,
         uid=asked.uid,
         cgroup=asked.cgroup,
@@ -104,6 +109,15 @@ def _run(asked: argparse.Namespace) -> int:
         habits=Habits(lease_s=min(max(asked.lease_seconds, MIN_LEASE_S), MAX_LEASE_S), wait_s=max(asked.wait_seconds, 0)),
     )
     return agent.run(settings)
+
+
+def _drain_seconds(asked: argparse.Namespace) -> int:
+    """Return the time to drain. A member has some by default, because an autoscaler stops busy ones too. Raises Unavailable."""
+    if asked.drain_seconds is None:
+        return 0 if asked.fleet_token is None else MEMBER_DRAIN_S
+    if asked.drain_seconds < 0:
+        raise Unavailable(f"--drain-seconds {asked.drain_seconds} is negative", "0 stops at once")
+    return int(asked.drain_seconds)
 
 
 def _channel_key(asked: argparse.Namespace) -> Path | None:

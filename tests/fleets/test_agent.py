@@ -55,15 +55,15 @@ def submission(waits_for):
 
 
 @pytest.mark.parametrize("transport", ["rest", "channel"])
-def test_a_draining_member_reports_its_job_takes_no_other_and_signs_off(start, fleet, tmp_path, transport):
+def test_a_member_drains_by_default_reports_its_job_takes_no_other_and_signs_off(start, fleet, tmp_path, transport):
     go = tmp_path / "go"
     first, second = submission(go), submission(go)
-    member = start("one", "--drain-seconds", "120", "--transport", transport)
+    member = start("one", "--transport", transport)
     until(lambda: stored(first).heard, 60)
     assert stored(first).channel is (transport == "channel")
 
     member.terminate()
-    until(lambda: "draining" in (tmp_path / "one.log").read_text())
+    until(lambda: "draining" in (tmp_path / "one.log").read_text(), 30)
     go.touch()
 
     assert member.wait(60) == 0

@@ -7,15 +7,17 @@ import pytest
 from config.shared.database import database_now
 from contests.models import Activity
 from contests.problems.offered import offered
+from contests.site.problem_set import problem_set_of
 from judging import queue
 from judging.health import waits
+from judging.health.queries import late_fleets
 from judging.health.why_waiting import Obstacle
 from judging.models import Job, Maintenance
 from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.fleets import Fleet, demand, metric
-from tests.support.runs import lesson
+from tests.support.runs import connected, lesson
 
 __all__ = ["lesson"]
 pytestmark = pytest.mark.usefixtures("transactional_db")
@@ -133,14 +135,87 @@ def test_zero_becomes_a_fault_when_no_member_comes_for_the_work(fleet, clock):
     assert why_it_waits() == [Obstacle.IN_LINE]
 
 
-def test_work_waits_for_a_resume_if_the_fleet_or_its_only_member_is_paused(fleet):
+def test_work_waits_for_a_resume_if_the_fleet_is_paused(fleet):
     factories.submission()
     queue.pause_runner(fleet.id, reason="")
     assert why_it_waits() == [Obstacle.ALL_PAUSED]
 
-    queue.resume_runner(fleet.id)
-    queue.pause_runner(fleet.join().box.id, reason="")
+    fleet.join()
     assert why_it_waits() == [Obstacle.ALL_PAUSED]
+    assert (demand(), metric('assize_fleet_members{fleet="cloud"}')) == (0, 1)
+
+
+def test_a_member_that_is_paused_alone_does_not_take_the_place_of_one_that_works(fleet, clock):
+    paused = fleet.join()
+    queue.pause_runner(paused.box.id, reason="broken")
+    assert demand() == 0
+
+    factories.submission()
+    queue.sweep()
+    assert (demand(), metric('assize_fleet_members{fleet="cloud"}')) == (2, 0)
+    assert why_it_waits() == [Obstacle.STARTING]
+
+    clock.forward(seconds=301)
+    paused.post("runner/heartbeat")
+    assert why_it_waits() == [Obstacle.ALL_PAUSED]
+    assert late_fleets() == ((fleet.id, "cloud"),)
+
+    fleet.join().claim()
+    assert demand() == 2
+
+
+ODD = [
+    {"languages": ["c17"]},
+    {"external": True},
+    {"problemTypes": ["other@1"]},
+]
+
+
+@pytest.mark.parametrize("odd", ODD)
+def test_an_odd_member_hides_no_work_that_the_others_can_judge(fleet, odd):
+    fleet.join()
+    newcomer = fleet.join(**odd)
+    for _ in range(3):
+        factories.submission(props='{"language":"python3"}')
+    assert demand() == 3
+
+    queue.sweep()
+    assert demand() == 3
+    newcomer.post("runner/leave")
+    queue.sweep()
+    assert demand() == 3
+
+
+@pytest.mark.parametrize("odd", ODD)
+def test_work_that_nobody_can_judge_starts_one_member_when_the_fleets_memory_is_old(fleet, clock, odd):
+    fleet.come_and_go(**odd)
+    for _ in range(3):
+        factories.submission(props='{"language":"python3"}')
+    clock.forward(seconds=14 * 60)
+    assert demand() == 0
+    clock.forward(seconds=61)
+    assert demand() == 1
+
+    fleet.come_and_go(**odd)
+    assert demand() == 0
+    clock.forward(seconds=15 * 60 + 1)
+    assert demand() == 1
+    fleet.join()
+    assert demand() == 3
+
+
+def test_an_old_memory_starts_no_member_for_work_that_is_not_the_fleets(fleet, clock):
+    fleet.come_and_go()
+    paused = factories.work(problem_type="other@1")
+    factories.submission(paused)
+    queue.pause(paused.lane.id, reason="wrong tests")
+    factories.submission(factories.work(pools=("exam",)))
+    factories.submission(factories.work(external=True))
+    factories.submission(factories.work(problem_type="special@1"))
+    clock.forward(seconds=3600)
+    connected(types=["special@1"])
+
+    assert demand() == 0
 
 
 def test_a_killed_member_counts_as_no_runner(fleet, clock):
@@ -193,3 +268,47 @@ def test_a_paused_fleet_offers_no_runs(at_zero, fleet):
 
     assert at_zero.post().status_code != 303
     assert not Job.objects.exists()
+
+
+@pytest.mark.parametrize("ended_by", ["revoking", "pausing", "killing"])
+def test_a_run_waits_for_a_new_member_although_an_earlier_one_is_still_listed(at_zero, fleet, clock, ended_by):
+    earlier = fleet.join()
+    if ended_by == "revoking":
+        queue.revoke(earlier.box.id, by="user:1", reason="odd")
+    elif ended_by == "pausing":
+        queue.pause_runner(earlier.box.id, reason="odd")
+    at_zero.start()
+
+    clock.forward(seconds=200)
+    if ended_by == "pausing":
+        earlier.post("runner/heartbeat")
+    queue.sweep()
+
+    assert Job.objects.get().state == "queued"
+
+
+def test_teams_have_the_languages_of_all_present_members(at_zero, fleet):
+    def languages() -> set[str]:
+        queue.sweep()
+        return {language.id for language in problem_set_of(at_zero.contest).languages}
+
+    old = fleet.join(languages=["python3", "java"])
+    fleet.join(languages=["python3", "c17"])
+    assert languages() == {"python3", "java", "c17"}
+
+    old.post("runner/leave")
+    assert languages() == {"python3", "c17"}
+
+
+def test_members_that_come_and_go_leave_the_contests_problems_cached(at_zero, fleet):
+    def declared(host: str) -> dict:
+        return {"machine": {"languages": ["python3"], "host": host}}
+
+    fleet.come_and_go(**declared("pod-1"))
+    cached = problem_set_of(at_zero.contest)
+
+    fleet.join(**declared("pod-2"))
+    fleet.join(**declared("pod-3"))
+    queue.sweep()
+
+    assert problem_set_of(at_zero.contest) is cached

@@ -7,17 +7,18 @@ from datetime import timedelta
 import pytest
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from django.core.management import CommandError, call_command
-from django.db import connection
+from django.db import connection, transaction
 
 from config.shared.signing import signed
 from judging import queue
 from judging.errors import FleetDecides
 from judging.models import Attachment, Job, LedgerRecord, Result
 from runners import keys
-from runners.models import FleetToken, Runner
+from runners.models import BearerToken, FleetToken, Runner
 from tests import factories
 from tests.support import ledger
 from tests.support.fleets import Fleet, register
+from tests.support.locks import until_waiting
 from tests.support.protocol import Api, refused
 
 pytestmark = pytest.mark.usefixtures("transactional_db")
@@ -32,6 +33,13 @@ def command(*words: str) -> str:
 
 def finish(member: Api, job: dict) -> None:
     assert member.about(job, "report", verdict="Accepted").status_code == 200
+
+
+def sweep_for(clock, *, seconds: int) -> None:
+    """Let so much time pass twice, with a sweep after each."""
+    for _ in range(2):
+        clock.forward(seconds=seconds)
+        queue.sweep()
 
 
 def test_the_command_prints_a_token_that_is_stored_hashed_and_admits_to_the_fleets_pools():
@@ -179,8 +187,7 @@ def test_a_member_that_was_revoked_alone_is_never_forgotten_and_takes_no_place(c
     fleet = Fleet.add(max_members=1)
     member = fleet.join()
     queue.revoke(member.box.id, by="user:1", reason="odd")
-    clock.forward(seconds=3600)
-    queue.sweep()
+    sweep_for(clock, seconds=3600)
 
     refused(register(member.box.key, fleetToken=fleet.token, signs=True), 409, "runner.revoked")
     fleet.join()
@@ -191,15 +198,79 @@ def test_a_killed_member_is_forgotten_only_after_its_job_was_taken_back(fleet, c
     killed, ordinary = fleet.join(), factories.box()
     killed.claim(leaseSeconds=600)
 
-    clock.forward(seconds=400)
+    clock.forward(seconds=121)
+    queue.sweep()
+    clock.forward(seconds=301)
     queue.sweep()
     assert fleet.row.members.count() == 1
-    clock.forward(seconds=201)
+    clock.forward(seconds=179)
     queue.sweep()
 
     assert set(Runner.objects.values_list("id", flat=True)) == {fleet.id, ordinary.id}
     assert fleet.join().claim()["jobId"] == str(sent.job)
     ledger.equal()
+
+
+def test_an_outage_of_the_site_forgets_only_the_members_that_stay_silent_after_it(fleet, clock):
+    healthy = fleet.join()
+    fleet.join()
+
+    for _ in range(2):
+        clock.forward(seconds=3600)
+        queue.sweep()
+        assert healthy.post("runner/heartbeat").status_code == 204
+
+    assert fleet.row.members.get().id == healthy.box.id
+
+
+@pytest.mark.parametrize("signs_off", [False, True])
+def test_a_member_that_was_paused_alone_is_still_paused_when_it_returns_within_a_day(fleet, clock, signs_off):
+    factories.submission()
+    member = fleet.join()
+    member.claim()
+    queue.pause_runner(member.box.id, reason="broken")
+    if signs_off:
+        assert member.post("runner/leave").status_code == 204
+        assert Job.objects.get().state == "queued"
+    sweep_for(clock, seconds=11 * 3600)
+
+    assert register(member.box.key, fleetToken=fleet.token, signs=True).status_code == 200
+    assert fleet.row.members.get().paused_reason == "broken"
+    sweep_for(clock, seconds=25 * 3600)
+    assert not fleet.row.members.exists()
+
+
+def test_the_members_of_a_paused_fleet_are_forgotten_as_usual(fleet, clock):
+    leaving = fleet.join()
+    fleet.join()
+    queue.pause_runner(fleet.id, reason="costs")
+
+    leaving.post("runner/leave")
+    assert fleet.row.members.count() == 1
+    sweep_for(clock, seconds=301)
+    assert not fleet.row.members.exists()
+
+
+def test_the_keys_of_a_revoked_fleet_stay_revoked_until_it_is_forgotten(fleet, clock):
+    member = fleet.join()
+    queue.revoke(fleet.id, by="user:1", reason="leaked")
+    sweep_for(clock, seconds=3600)
+
+    refused(register(member.box.key, signs=True), 409, "runner.revoked")
+
+
+def test_forgetting_a_fleet_locks_it_before_its_members_tokens_as_the_reaper_does(fleet):
+    fleet.join()
+    queue.revoke(fleet.id, by="user:1", reason="over")
+
+    with ThreadPoolExecutor(1) as thread, transaction.atomic():
+        Runner.objects.select_for_update(no_key=True).get(id=fleet.id)
+        forgetting = thread.submit(in_threads, lambda: queue.forget(fleet.id))
+        until_waiting(1)
+        assert len(BearerToken.objects.select_for_update(nowait=True)) == 1
+
+    forgetting.result()
+    assert not Runner.objects.exists()
 
 
 def test_what_a_member_judged_and_sent_stays_when_it_is_forgotten(fleet):

@@ -12,6 +12,7 @@ from judging.models import Delivery, Job, LedgerRecord
 from runners.models import Pool, Runner
 from tests import factories
 from tests.support import ledger
+from tests.support.channel import outcome_of
 from tests.support.fleets import Fleet, demand
 from tests.support.operators import admin, client
 from tests.support.reading import words
@@ -132,6 +133,23 @@ def test_pages_still_open_and_name_the_member_after_it_was_forgotten(client, fle
     read(client, "health")
     assert "at zero" in read(client, "admin:runners_pool_change", Pool.objects.get().pk)
     assert Job.objects.get().state == "completed"
+
+
+@pytest.mark.slow
+def test_pages_open_while_the_report_of_a_member_that_has_left_is_unread(client, school, fleet):
+    school.browser.post("/contests/school/submit", {"code": "print(1)", "problem": "A", "language": "python3", "key": "k"})
+    job = Job.objects.get()
+    member = fleet.join()
+    queue.claim_on_channel(member.box.id)
+    outcome_of(job.id, member.box.id, b"{}")
+    member.post("runner/leave")
+    assert (Job.objects.get().state, fleet.row.members.count()) == ("running", 0)
+
+    assert "has left" in read(client, "admin:judging_submission_change", job.submission_id)
+    read(client, "admin:judging_job_change", job.id)
+    read(client, "admin:judging_job_changelist")
+    read(client, "jury_overview", "school")
+    read(client, "health")
 
 
 def test_reserving_and_renaming_move_a_fleet_with_its_members(school, fleet):

@@ -249,6 +249,8 @@ def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file
     with elsewhere():
         restored(file)
         Runner.objects.update(last_seen_at="2020-01-01T00:00Z")
+        assert queue.forget_gone() == 0
+        Runner.objects.exclude(fleet=None).update(member_due_at="2020-01-02T00:00Z")
         assert queue.forget_gone() == 1
         assert fleet.join().box.runner.tags == ["exam"]
         equal()

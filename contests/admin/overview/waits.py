@@ -74,7 +74,8 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Matter]:
     is_long = Q(priority=Priority.JURY) | Q(lane__problem_type=GENERATING_TYPE)
     holding = Job.objects.filter(is_long, ~Exists(gave_way), state=JobState.RUNNING, runner__in=able, claimed_at__lt=since)
     for job in holding.select_related("runner"):
-        assert job.runner is not None
+        if job.runner is None:  # It was forgotten just now.
+            continue
         assert job.claimed_at is not None
         bold = f"{job.runner.name} has been busy with one long job for {length(now - job.claimed_at)}."
         rest = "Submissions wait for it. Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way."

@@ -67,7 +67,8 @@ def why(job: Job, *, now: datetime) -> Why:
         )
         reason = reworded(job.reason) or "No reason was given."
         return Why("Judging ended without a verdict.", f"{reason} Find the cause, then rejudge.", (rejudge,))
-    assert job.runner is not None
+    if job.runner is None:
+        return Why("Its runner has left.", "The reaper reads its report, or returns it to the queue. You do not have to do anything.")
     assert job.claimed_at is not None
     name, open_runner = job.runner.name, _open(job)
     if not is_silent(job.runner, now=now, granted=job.granted):

@@ -1,0 +1,65 @@
+"""learn_abilities: a fleet can judge what any of its members can. At zero it keeps what it knew last."""
+
+import json
+from collections.abc import Iterable
+from typing import Any
+from uuid import UUID
+
+from django.db import connection
+
+from judging.transactions import one_read, one_transaction
+from runners.models import IS_FLEET, Runner
+
+# Nothing here names a machine, so equal members leave the fleet's row as it is, and the caches that depend on it.
+_KINDS = """
+SELECT DISTINCT product, version, problem_types, external, generation, languages, missing_languages, features
+FROM runners_runner WHERE fleet_id = %s AND state = 'approved'
+"""
+
+
+def learn_abilities() -> None:
+    """Bring each fleet's row up to date with its present members."""
+    with one_read():
+        known = [(fleet, abilities_of_members(fleet.id)) for fleet in Runner.objects.filter(IS_FLEET)]
+    for fleet, columns in known:
+        if all(getattr(fleet, name) == value for name, value in columns.items()):
+            continue
+        with one_transaction():
+            # A member that has joined meanwhile knows better.
+            Runner.objects.filter(id=fleet.id, joined_at=fleet.joined_at).update(**columns)
+
+
+def abilities_of_members(fleet: UUID) -> dict[str, Any]:
+    """Return the columns of a fleet's row that follow from its members, or none if it has no member."""
+    with connection.cursor() as cursor:
+        cursor.execute(_KINDS, [fleet])
+        kinds = cursor.fetchall()
+    if not kinds:
+        return {}
+    products, versions, types, externals, generations, languages, missing, features = zip(*kinds, strict=True)
+    columns = {
+        "product": ", ".join(sorted(set(products)))[:128],
+        "version": ", ".join(sorted(set(versions)))[:64],
+        "problem_types": _union(types),
+        "external": all(externals),
+        "generation": None,
+        "features": None,
+        "languages": None,
+        "missing_languages": None,
+        "machine": "",
+    }
+    # A member that declares no generation or no languages gets any job.
+    if None not in generations:
+        columns["generation"] = max(generations)
+    if any(declared is not None for declared in features):
+        columns["features"] = _union(features)
+    if None not in languages:
+        names = _union(languages)
+        columns["languages"] = names
+        columns["missing_languages"] = [name for name in _union(missing) if name not in names]
+        columns["machine"] = json.dumps({"languages": names}, separators=(",", ":"))
+    return columns
+
+
+def _union(lists: Iterable[list[str] | None]) -> list[str]:
+    return sorted({word for words in lists for word in words or ()})
