@@ -39,7 +39,7 @@ SELECT f.id, f.name, f.tags, s.gets_work,
     s.members,
     (SELECT count(*) FROM runners_runner m WHERE s.is_open AND m.fleet_id = f.id AND m.state = 'approved' AND m.paused_at IS NOT NULL
         AND judge_answers(m.id, m.product, m.last_seen_at, %(silent)s, %(connected)s)),
-    CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s THEN EXISTS (
+    CASE WHEN s.is_open AND s.members = 0 AND coalesce(f.joined_at, f.approved_at) < judge_now() - %(trusted)s::interval THEN EXISTS (
         SELECT FROM judging_lane l, judge_waiting_needs(l.id) w, judge_obstacles(l.id, w.needs, %(silent)s, %(connected)s) o (causes)
         WHERE l.active AND l.paused_at IS NULL AND l.pools && CASE WHEN f.tags = '{}' THEN '{default}' ELSE f.tags END
             -- No new member would remove these.
@@ -89,7 +89,7 @@ class Load:
 def loads(*, most: int = MOST_COUNTED) -> list[Load]:
     """Return the load of every fleet, revoked ones too, by name. Without fleets it takes one query."""
     with connection.cursor() as cursor:
-        cursor.execute(_LOADS, {"most": most, "trusted": MEMORY_TRUSTED, **silence_limits()})
+        cursor.execute(_LOADS, {"most": most, "trusted": str(MEMORY_TRUSTED), **silence_limits()})
         rows = cursor.fetchall()
     if not rows:
         return []

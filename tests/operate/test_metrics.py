@@ -129,6 +129,9 @@ def test_background_tasks_are_counted(tmp_path):
 
 
 def test_the_rules_read_only_metrics_that_exist():
+    queue.add_fleet("cloud")
+    factories.submission()
+
     assert set() < set(re.findall(r"\bassize_(\w+)", RULES.read_text())) <= {name.split()[0] for name in scrape()}
 
 

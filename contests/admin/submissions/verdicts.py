@@ -3,6 +3,7 @@
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 
+from django.core.exceptions import ObjectDoesNotExist
 from django.utils.text import Truncator
 
 from contests.models import ContestSubmission, SubmissionKind
@@ -105,7 +106,12 @@ def points_of(points: float, most: float | None) -> str:
 
 def _judging(job: Job, now: datetime) -> Shown:
     since = length(now - (job.claimed_at or job.created_at))
-    if job.runner and is_silent(job.runner, now=now, granted=job.granted):
+    # A member of a fleet can be forgotten before its report is read.
+    try:
+        runner = job.runner
+    except ObjectDoesNotExist:
+        runner = None
+    if runner and is_silent(runner, now=now, granted=job.granted):
         return Shown("Judging", "warn", "sync_problem", f"{since}, runner silent", needs_person=True)
     at = at_test(job)
     return Shown("Judging", "busy", "sync", f"test {at[0]} of {at[1]}, {since}" if at else since)
