@@ -9,7 +9,7 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 
 from django.conf import settings
@@ -26,7 +26,6 @@ class Server:
 
     port: int
     process: subprocess.Popen[bytes]
-    seconds_to_start: float = 0
 
     @property
     def worker(self) -> Path:
@@ -76,9 +75,8 @@ def serving(address: str, application: str = SITE, *, processes: int = 1, **envi
     ours = {"DATABASE_URL": address, "ASSIZE_EMBEDDED": "1", "ASSIZE_LOG_LEVEL": "ERROR", **environment}
     server = Server(port, subprocess.Popen(command, cwd=settings.BASE_DIR, env={**os.environ, **ours}))
     try:
-        began = time.monotonic()
         _come_up(server)
-        yield replace(server, seconds_to_start=time.monotonic() - began)
+        yield server
     finally:
         end(server)
 
@@ -109,7 +107,7 @@ def _come_up(server: Server) -> None:
 def _answers(port: int) -> bool:
     """Return True if a worker answers; the socket exists before any worker. Every application refuses nonsense."""
     with socket.socket() as probe:
-        probe.settimeout(_UP_SECONDS)
+        probe.settimeout(5)
         if probe.connect_ex(("127.0.0.1", port)) != 0:
             return False
         probe.sendall(b"nonsense\r\n\r\n")

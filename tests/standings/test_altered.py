@@ -14,6 +14,7 @@ from contests import publishing
 from contests.models import Activity, Assignment, Override, Participant, Publication
 from contests.pools.routing import assign
 from contests.problems.sharing import unshare
+from contests.publishing import new_publication
 from contests.publishing.standings import as_version_1, as_version_2
 from contests.standings import Scoring
 from contests.standings.published import moment
@@ -25,7 +26,7 @@ from judging.models import Job, LedgerRecord, ProblemVersion, Submission, Thread
 from judging.queue import NewSubmission, exclude
 from judging.text import instant
 from tests import factories
-from tests.support.checker import PUBLISH, checked, publish, publish_altered
+from tests.support.checker import checked, publish, publish_altered
 
 pytestmark = pytest.mark.slow
 BY = {"by": "user:1", "reason": "the jury's decision"}
@@ -74,7 +75,7 @@ def test_an_earlier_date_does_not_bring_back_an_overruled_verdict(olympiad, tmp_
 @pytest.mark.parametrize("change", [overrule, lambda cup: exclude.exclude(of_ravens(cup).id, **BY)], ids=["rejudged", "excluded"])
 def test_results_that_agree_with_their_own_earlier_date_and_anchor_are_outdated_when_they_are_recorded(olympiad, tmp_path, change):
     publishing.check_log(olympiad.activity.id)
-    with patch.object(PUBLISH.Publication.objects, "create", lambda **columns: columns):
+    with patch.object(new_publication.Publication.objects, "create", lambda **columns: columns):
         prepared = publishing.publish(olympiad.activity.id, **BY, despite=[Override.OPEN])
     change(olympiad)
 
@@ -122,12 +123,12 @@ def test_the_records_of_the_release_before_prove_version_2(olympiad, tmp_path):
 
 def test_a_document_cannot_pass_for_one_without_a_ranking(olympiad, tmp_path):
     kept = ("format", "activity", "title", "number", "at", "anchor", "auditedAt")
-    honest = PUBLISH._document
+    honest = new_publication._document
 
     def emptied(*given, **more):
         return {name: honest(*given, **more)[name] for name in kept} | {"version": 1, "results": []}
 
-    with patch.object(PUBLISH, "_document", emptied):
+    with patch.object(new_publication, "_document", emptied):
         document = publish(olympiad.activity)
 
     assert "a later release than the first has published it" in checked(document, tmp_path)
