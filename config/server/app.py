@@ -16,6 +16,7 @@ from config.server.busy import busy_answer
 from config.server.client_address import with_client_address
 from config.server.long_poll import Streamed
 from config.server.process import ServerProcess
+from config.server.threads import RUNNER_PREFIXES
 from config.server.transfers import SHORT_BYTES, Body, NotAccepted, is_short
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi, environ_of
 from config.server.wsgi_stream import Stream, ask, send_stream, send_whole, watched
@@ -92,6 +93,7 @@ class Application:
 
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> None:
         assert self._process is not None, "the server must speak lifespan"
+        await _wait_if_reader(scope, self._process.warming_up)
         if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])) and apps.is_installed("contests"):
             await self._process.page_streams.serve(events["contest"], scope, receive, send)
             return
@@ -167,13 +169,19 @@ class Application:
                     self._app, client_of=self._client_of, newcomers=self._newcomers, sweep=self._sweep, undo=self._undo
                 )
                 self._process.begin()
-                await self._process.warm_up()
                 await send({"type": "lifespan.startup.complete"})
             else:
                 if self._process is not None:
                     await self._process.end()
                 await send({"type": "lifespan.shutdown.complete"})
                 return
+
+
+async def _wait_if_reader(scope: Scope, warming_up: asyncio.Task[None]) -> None:
+    """The check of readiness waits too, so a load balancer sends no readers yet. A submission never waits: it could become late."""
+    is_reader = scope["method"] == "GET" and not scope["path"].startswith(RUNNER_PREFIXES)
+    if is_reader and not warming_up.done():
+        await asyncio.wait({warming_up})
 
 
 def may_wait(scope: Scope) -> bool:

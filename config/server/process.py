@@ -38,7 +38,7 @@ a runner changes between loop, thread and database half a dozen times; each time
 rendered, or for a sweep."""
 
 WARM_UP_SECONDS = 45
-"""Then a process accepts connections anyway: gunicorn kills one that is silent for a minute."""
+"""Then a process serves its readers anyway."""
 
 UPKEEP_SECONDS = 60
 ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
@@ -85,6 +85,7 @@ class ServerProcess:
         )
         self._ticker = self.hub.loop.create_task(self._tick())
         self._upkeep = self.hub.loop.create_task(self._keep_up())
+        self.warming_up = self.hub.loop.create_task(self.warm_up())
 
     def holder_of(self, subscription: Any) -> Any:
         """Return what keeps answers of this kind open in this process: see HELD_ANSWER in config/shared/registry.py."""
@@ -113,7 +114,7 @@ class ServerProcess:
         _heed(lambda: self.hub.loop.call_soon_threadsafe(self.hub.stop))
 
     async def warm_up(self) -> None:
-        """Wait until pages can be served at once. Meanwhile the other processes take the connections, or they wait in the kernel."""
+        """Return when pages can be served at once."""
         if settings.FOR_RUNNERS:
             return
         reading = self.hub.loop.run_in_executor(self.pools.shared, run_verb, "config.server.process.warm_up")
@@ -124,6 +125,7 @@ class ServerProcess:
         self.hub.stop()
         self._ticker.cancel()
         self._upkeep.cancel()
+        self.warming_up.cancel()
         await self.listener.close()
         attach(None)
         for companion in COMPANIONS:

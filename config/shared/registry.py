@@ -86,7 +86,7 @@ class Companion(Protocol):
 COMPANIONS = Hook[Companion]()
 
 WARM_UP = Hook[Callable[[], object]]()
-"""What a new server process reads into its memory before it accepts connections."""
+"""What a new server process reads into its memory before it serves readers."""
 
 METRICS = Hook[Collector]()
 """Further figures for /metrics."""

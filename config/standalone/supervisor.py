@@ -157,7 +157,7 @@ class Supervisor:
         listener = Listener.on_free_port()
         argv = [*ASSIZE, "serve", "--port", str(listener.port), "--workers", "1"]
         server = Part("The runner's server", argv, log=self._logs / "runner-server.log", say=self._say)
-        server.env = {"ASSIZE_FOR_RUNNERS": "1"}
+        server.env = {"ASSIZE_FOR_RUNNERS": "1", "ASSIZE_HOSTS": LOOPBACK}
         self._parts.append(server)
         server.check()
         self._parts.append(LocalRunner(listener.local_url, state=self._data / "runner", log=self._logs / "runner.log", say=self._say))

@@ -114,7 +114,6 @@ def last_hour(address: str, size: Size, *, processes: int = 1) -> Iterator[Figur
         usual = judge(usual_work).result()
         connecting, judged, busy = uvloop.run(_play(crowd, server, contest, size, judge=partial(judge, work)))
         megabytes = server.kilobytes / 1000
-    yield _single(name, f"{teams:,} teams: until a new process accepts connections", "s", server.seconds_to_start)
     yield _single(name, f"{teams:,} teams: the first scoreboard of a new process", "s", first)
     yield _single(name, "all streams come back, as after a restart", "s", connecting)
     yield from _figures(name, crowd, judged, usual)

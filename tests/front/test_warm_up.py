@@ -1,22 +1,26 @@
-"""A new server process reads the running contests before it takes connections, unless it serves only runners."""
+"""A new server process reads the running contests before it serves readers, unless it serves only runners."""
 
 import asyncio
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
 from types import SimpleNamespace
+from unittest.mock import AsyncMock
 
 import pytest
 from django.utils import timezone
 
 from config.server import process
+from config.server.app import Application
+from config.server.wsgi_request import Answer
 from config.shared.registry import WARM_UP
 from contests.scoreboard import warm_up
+from judging.errors import ServerBusy
 from tests import factories
 
 
 def start(monkeypatch, *work):
-    """Return when a process with this work would accept connections."""
+    """Return when a process with this work would serve readers."""
     monkeypatch.setattr(process, "WARM_UP", work)
     pool = ThreadPoolExecutor(1)
 
@@ -52,6 +56,32 @@ def test_a_process_starts_although_the_reading_hangs(monkeypatch):
 
     assert not ended.is_set()
     release.set()
+
+
+@pytest.mark.parametrize(
+    ("method", "path", "waits"),
+    [
+        ("GET", "/contests/cup/scoreboard", True),
+        ("GET", "/api/v1/health/ready", True),
+        ("POST", "/contests/cup/submit", False),
+        ("GET", "/api/v1/runner/files/1", False),
+    ],
+)
+def test_only_readers_wait_for_the_reading(method, path, waits):
+    async def ask():
+        reading = asyncio.get_running_loop().create_future()
+        application = Application(None)
+        pages = SimpleNamespace(answer=AsyncMock(return_value=answer))
+        application._process = SimpleNamespace(warming_up=reading, shared_pages=pages)
+        asking = asyncio.create_task(application._serve({"method": method, "path": path, "headers": []}, None, AsyncMock()))
+        await asyncio.sleep(0)
+        assert pages.answer.called is not waits
+        reading.set_result(None)
+        await asking
+        assert pages.answer.called
+
+    answer = Answer.refusing(ServerBusy())
+    asyncio.run(ask())
 
 
 def test_the_largest_running_contests_are_read(db, monkeypatch):
