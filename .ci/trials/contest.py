@@ -1,4 +1,4 @@
-"""What both trials share: a contest, teams that send until the site accepts, and the proof that nothing went wrong."""
+"""Make a contest for both trials, send its submissions, and check that none went wrong."""
 
 import json
 import sys

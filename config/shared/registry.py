@@ -86,7 +86,7 @@ class Companion(Protocol):
 COMPANIONS = Hook[Companion]()
 
 WARM_UP = Hook[Callable[[], object]]()
-"""What a new server process reads into its memory before it serves readers."""
+"""Functions that fill the memory of a new server process before it serves readers."""
 
 METRICS = Hook[Collector]()
 """Further figures for /metrics."""

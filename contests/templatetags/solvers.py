@@ -1,4 +1,4 @@
-"""How many teams have solved a problem."""
+"""Say how many teams have solved a problem."""
 
 from django import template
 from django.utils.translation import gettext

@@ -21,7 +21,10 @@ MOST_COUNTED = 10_000
 """Of the jobs with one lane, version and language. No fleet is larger."""
 
 MEMORY_TRUSTED = timedelta(minutes=15)
-"""So long after a join. Then a fleet at zero starts one member for work that nobody can judge: its image may have changed."""
+"""The demand trusts a fleet's remembered abilities for this long after a join.
+
+Then a fleet at zero starts one member for work that nobody can judge: its image may have changed.
+"""
 
 # The conditions are those of claim.sql. Only the next job of a thread can be claimed, so its siblings start no more members.
 # BETWEEN makes the planner take the right index.
