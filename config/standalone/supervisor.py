@@ -3,7 +3,6 @@
 import errno
 import math
 import os
-import signal
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -25,7 +24,8 @@ from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
 from config.standalone.static_files import collect_if_changed
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
-from contests.demo.programs import ENDING, answers
+from contests.demo.programs import answers
+from contests.demo.signals import ignore_signals, interrupt_at_signals
 from contests.demo.waiting import POLL_SECONDS, wait_until
 from contests.problems.statements.pandoc import find_pandoc
 from judging import queue
@@ -52,9 +52,7 @@ class Supervisor:
 
     def run(self, *, with_runner: bool) -> None:
         """Run until Ctrl-C or a TERM, and leave no process behind. Raises Died if the site does not come up."""
-        for number in ENDING:
-            if number != signal.SIGHUP or signal.getsignal(number) != signal.SIG_IGN:  # as under nohup
-                signal.signal(number, signal.default_int_handler)
+        interrupt_at_signals()
         try:
             self._start(with_runner=with_runner)
             while True:
@@ -63,8 +61,7 @@ class Supervisor:
         except KeyboardInterrupt:
             self._say("Stopping.")
         finally:
-            for number in ENDING:
-                signal.signal(number, signal.SIG_IGN)
+            ignore_signals()
             for part in reversed(self._parts):
                 part.stop()
 

@@ -2,7 +2,6 @@
 
 import fcntl
 import shutil
-import signal
 import socket
 import sys
 from collections.abc import Callable, Iterator, Mapping
@@ -14,6 +13,7 @@ import httpx
 
 from contests.demo.api_client import Caller
 from contests.demo.processes import Child, Died
+from contests.demo.signals import ignore_signals
 from contests.demo.waiting import wait_until
 from judging import queue
 from runners.agent.client.identity import load_identity
@@ -21,7 +21,6 @@ from runners.agent.errors import EXIT_REFUSED
 
 NAMES = ("demo-1", "demo-2")
 HOST = "127.0.0.1"
-ENDING = (signal.SIGINT, signal.SIGTERM, signal.SIGHUP)
 OPERATOR = "system"
 LEASES = {"ASSIZE_LEASE_MIN_SECONDS": "5", "ASSIZE_LEASE_MAX_SECONDS": "10", "ASSIZE_HEARTBEAT_SECONDS": "5"}
 """Shorter than in a contest, so that people see a lost lease expire. The demo without runners of its own does not use it."""
@@ -165,8 +164,7 @@ class Programs:
 
     def end(self) -> None:
         """Stop everything at any moment, even if Ctrl-C is pressed again meanwhile."""
-        for number in ENDING:
-            signal.signal(number, signal.SIG_IGN)
+        ignore_signals()
         self.stop_runners()
         if self._server is not None:
             self._server.stop()

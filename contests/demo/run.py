@@ -1,9 +1,7 @@
 """Run the demo from its start to its end."""
 
-import signal
 import sys
 import time
-from types import FrameType
 
 from django.core.management import call_command
 from django.db import connections
@@ -11,9 +9,10 @@ from django.db import connections
 from contests.demo import lakes, seed
 from contests.demo.api_client import Caller
 from contests.demo.processes import Died
-from contests.demo.programs import ENDING, NAMES, Programs
+from contests.demo.programs import NAMES, Programs
 from contests.demo.progress_table import Output
 from contests.demo.scenario import Entry, Recovery, name_of, send_all, watch
+from contests.demo.signals import interrupt_at_signals
 from contests.demo.solutions import LANGUAGES, PATIENT, Solution, in_languages
 from contests.models import Activity
 from runners.agent.judging.language_table import languages
@@ -38,8 +37,7 @@ class Demo:
 
     def run(self, *, with_runners: bool, stay: bool) -> int:
         """All of it; answers the exit code. Raises NotHere, Died, Unexpected."""
-        for number in ENDING:
-            signal.signal(number, _leave)
+        interrupt_at_signals()
         code = LEFT_EARLY
         try:
             self._prepare(with_runners=with_runners)
@@ -147,8 +145,3 @@ class Demo:
             f"API           {self._programs.base}/api/v1/docs/\n"
             f"Logs          {self._programs.folder}"
         )
-
-
-def _leave(number: int, frame: FrameType | None) -> None:
-    """An end by any of these signals is the same: everything is stopped first."""
-    raise KeyboardInterrupt

@@ -70,7 +70,11 @@ class Standalone:
 
     def stop(self):
         self.process.terminate()
-        return self.process.wait(120)
+        try:
+            return self.process.wait(120)
+        except subprocess.TimeoutExpired:
+            self.kill()
+            raise AssertionError(f"It did not stop:\n{self.output}") from None
 
 
 @contextlib.contextmanager
