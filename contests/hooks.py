@@ -1,5 +1,6 @@
 """What the core of contests adds to the registries."""
 
+from django.conf import settings
 from django.contrib.auth.models import Group as Role
 from django.contrib.auth.models import User
 from django_otp.plugins.otp_totp.models import TOTPDevice
@@ -31,7 +32,8 @@ from judging.text import many
 
 covered.TABLES += audited.TABLES
 ANSWERS.add(WithContests())
-COMPANIONS.add(supervisor)
+if not settings.FOR_RUNNERS:
+    COMPANIONS.add(supervisor)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 ALARMS.add(alarms_of_contests)

@@ -15,6 +15,7 @@ def read_running_contests() -> None:
     """Compute the teams' scoreboard of the largest running contests."""
     running = Activity.objects.filter(started_now()).exclude(ended_now())
     largest = running.annotate(size=Count("participants")).order_by("-size")
-    for contest in largest[:MOST_CONTESTS]:
+    # The largest comes last, because a full process forgets what it has read first.
+    for contest in reversed(largest[:MOST_CONTESTS]):
         now = database_now()
         board_of(contest, access_to(contest, Role.TEAM, at=now), now=now)

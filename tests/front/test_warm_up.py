@@ -1,6 +1,9 @@
 """A new server process reads the running contests before it serves readers, unless it serves only runners."""
 
 import asyncio
+import os
+import subprocess
+import sys
 import threading
 from concurrent.futures import ThreadPoolExecutor
 from datetime import timedelta
@@ -10,6 +13,7 @@ from unittest.mock import AsyncMock
 import pytest
 from django.utils import timezone
 
+from config.launch import PROJECT
 from config.server import process
 from config.server.app import Application
 from config.server.wsgi_request import Answer
@@ -99,5 +103,16 @@ def test_the_largest_running_contests_are_read(db, monkeypatch):
 
     warm_up.read_running_contests()
 
-    assert {slug: len(board.rows) for slug, board in read.items()} == {"large": 2, "small": 1}
+    assert [(slug, len(board.rows)) for slug, board in read.items()] == [("small", 1), ("large", 2)]
     assert warm_up.read_running_contests in list(WARM_UP)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("for_runners", "companions"), [("0", "1"), ("1", "0")])
+def test_the_runners_server_starts_no_background_worker(for_runners, companions):
+    code = "import config.wsgi as site; print(len(list(site.COMPANIONS)))"
+    env = os.environ | {"ASSIZE_FOR_RUNNERS": for_runners}
+
+    said = subprocess.check_output([sys.executable, "-c", code], cwd=PROJECT, env=env, text=True)
+
+    assert said.strip() == companions
