@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Callable, Collection, Hashable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime
+from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple
 from uuid import UUID
 
@@ -55,8 +56,17 @@ TROUBLES = Hook[Callable[[Activity | None, datetime], Iterable[Trouble]]]()
 FINAL_CHECKS: Hook[Callable[[Viewer], Iterable[Check]]] = Hook()
 """What is left to do after the end."""
 
+
+class SettingsGroup(Enum):
+    """The headings of a contest's settings, in their order."""
+
+    JOINING = "Who joins"
+    SEEING = "What teams see"
+    COUNTING = "How points count"
+
+
 SETTINGS = Hook[type[Form]]()
-"""Subclasses of `OptionsForm` with further fields for a contest's settings."""
+"""Subclasses of `OptionsForm` with further fields for a contest's settings. Each names a `SettingsGroup` as its `group`."""
 
 EXPORTED = Hook[Callable[[Activity], Mapping[str, str | bytes]]]()
 """Further files for Download everything, by their names."""

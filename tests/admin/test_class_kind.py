@@ -9,6 +9,7 @@ from contests.publishing.medals import proposed_medals
 from contests.site.wording import class_text
 from contests.standings.awards import Medals
 from tests.support.classes import as_class
+from tests.support.open_forms import OpenForm
 from tests.support.reading import attributes, elements, texts, words
 
 SETTINGS = "/admin/contest/cup/settings/"
@@ -63,6 +64,22 @@ def test_the_kind_is_changed_in_the_settings_and_changes_nothing_else(cup, clien
     options = ContestOptions.objects.get()
     assert (options.kind, options.runs, options.gold_medals, options.balloons_in_freeze) == ("class", True, 4, False)
     assert Activity.objects.get().title == "7b"
+
+
+@pytest.mark.slow
+def test_a_classs_settings_leave_out_what_does_not_apply_and_keep_its_values(cup, client):
+    as_class(cup)
+    Activity.objects.update(penalty_minutes=7, compile_errors_cost=True)
+
+    page = client.get(SETTINGS)
+    OpenForm(client, SETTINGS).save(scoreboard_hidden="False")
+
+    assert texts(page, ".az-groups h2") == ["Who joins", "What pupils see", "How points count"]
+    assert [text for text in ("Minutes added", "World Finals", "resolver", "Shadow", "Retag") if text in words(page)] == []
+    assert Activity.objects.values_list("penalty_minutes", "compile_errors_cost", "scoreboard_hidden").get() == (7, True, False)
+    assert client.post(SETTINGS, settings_of(client.get(SETTINGS)) | {"scoreboard_hidden": "on", "scoring": "icpc"}).status_code == 302
+    assert Activity.objects.get().scoreboard_hidden
+    assert "Minutes added" in words(client.get(SETTINGS))
 
 
 @pytest.mark.slow

@@ -12,6 +12,7 @@ from unfold.widgets import (
 from contests.accounts.codes import new_code
 from contests.models import Activity, ContestOptions, Feedback
 from contests.models.options import FOLLOWED_OPTIONS, ContestKind
+from contests.registry import SettingsGroup
 from runners.agent.judging.language_table import languages
 
 
@@ -24,13 +25,15 @@ class OptionsForm(forms.Form):
 
     instance: Activity
     options: ContestOptions
+    group = SettingsGroup.SEEING
+    """The heading under which a subclass's own fields stand."""
 
     kind = forms.ChoiceField(
         label="What is it?",
         choices=ContestKind.choices,
         required=False,
         widget=UnfoldAdminSelectWidget,
-        help_text="A class speaks of pupils, shows dates, and has no balloons, medals or ceremony. The settings below stay as they are.",
+        help_text="A class speaks of pupils, shows dates, and has no balloons, medals or ceremony.",
     )
     joining_code = switch(
         "Teams join with a code",
@@ -65,9 +68,8 @@ class OptionsForm(forms.Form):
         self.options = options
         self.initial.update({name: getattr(options, name) for name in self.option_names})
         self.initial.update(joining_code=bool(options.joining_code), languages=options.languages or [one.id for one in languages()])
-        if options.kind == ContestKind.CLASS:
-            for name in self.not_in_a_class():
-                self.fields[name].widget = forms.HiddenInput()
+        for name in self.not_applicable():
+            self.fields[name].widget = forms.HiddenInput()
         if self.is_bound:
             for name in self.unknown_to_client().difference(self.data):
                 self.fields[name].disabled = True
@@ -78,9 +80,19 @@ class OptionsForm(forms.Form):
         order.insert(order.index(after) + 1, name)
         self.order_fields(order)
 
+    def not_applicable(self) -> frozenset[str]:
+        """Return the fields that the form carries unseen, so that they keep their values."""
+        return self.not_in_a_class() if self.options.kind == ContestKind.CLASS else frozenset()
+
     def not_in_a_class(self) -> frozenset[str]:
-        """Return the fields that a class's form carries unseen, so that they keep their values."""
-        return frozenset()
+        """Return the fields that do not apply to a class."""
+        # While it is on, it changes what pupils read, so the teacher must be able to switch it off.
+        return frozenset() if self.options.simplified_verdicts else frozenset({"simplified_verdicts"})
+
+    def offered_languages(self) -> str:
+        """Return the stored languages in words, for the line that unfolds their list."""
+        chosen = [language.title for language in languages() if language.id in self.options.languages]
+        return ", ".join(chosen) or "all"
 
     def unknown_to_client(self) -> frozenset[str]:
         """Return the options that keep their values if the POST lacks them. A browser leaves out a switch that is off."""

@@ -1,6 +1,7 @@
 """The settings of a contest that its director decides. What judging needs besides is behind the link Advanced."""
 
 from functools import cache
+from itertools import chain
 from typing import Any
 from zoneinfo import available_timezones
 
@@ -25,8 +26,9 @@ from contests.admin.shared.one_path import post_as_one_change
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Activity, options_of
 from contests.models.options import is_class
-from contests.registry import SETTINGS
+from contests.registry import SETTINGS, SettingsGroup
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from contests.standings import Scoring
 from judging.transactions import one_transaction
 
@@ -38,6 +40,19 @@ PLACES = (
     (Scoring.LAST, "Points: the last submission to each problem"),
     (Scoring.POINTS_AND_TIME, "Points of the problems solved, then time"),
 )
+ABOVE_THE_GROUPS = ("title", "kind", "time_zone")
+GROUPS = {
+    SettingsGroup.JOINING: ("joining_code", "enrolment_open", "public"),
+    SettingsGroup.SEEING: ("scoreboard_hidden", "feedback", "simplified_verdicts", "practice_after_end", "languages"),
+    SettingsGroup.COUNTING: ("scoring", "penalty_minutes", "compile_errors_cost", "submissions_per_minute"),
+}
+
+
+class ScoreboardReaders(UnfoldAdminSelectWidget):
+    """Shows `scoreboard_hidden` as a choice. It takes what earlier releases posted for their switch too."""
+
+    def format_value(self, value: Any) -> list[str]:
+        return [str(forms.BooleanField().to_python(value))]
 
 
 class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
@@ -47,23 +62,14 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         label="Time zone",
         choices=lambda: [(name, name) for name in sorted(available_timezones())],
         widget=UnfoldAdminSelectWidget,
-        help_text="In which public and teams see the contest's times. You see them in your own.",
+        help_text="In which teams see the contest's times. You see them in your own.",
     )
     scoring = forms.ChoiceField(label="Places are decided by", choices=PLACES, widget=UnfoldAdminSelectWidget)
     reason = forms.CharField(
         max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
     )
     shows_stored_values = True
-    field_order = (
-        "title",
-        "kind",
-        "public",
-        "scoreboard_hidden",
-        "enrolment_open",
-        "joining_code",
-        "feedback",
-        "simplified_verdicts",
-    )
+    field_order = (*ABOVE_THE_GROUPS, *chain.from_iterable(GROUPS.values()))
 
     class Meta:
         model = Activity
@@ -80,25 +86,25 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         )
         labels = {
             "title": "Name",
-            "public": "Everybody sees the contest and its scoreboard",
-            "scoreboard_hidden": "Only the jury sees the scoreboard",
+            "public": "Everybody sees the contest",
+            "scoreboard_hidden": "Who sees the scoreboard",
             "enrolment_open": "Anyone may join",
             "penalty_minutes": "Minutes added for a rejected try",
-            "compile_errors_cost": "A compilation error costs these minutes too",
+            "compile_errors_cost": "A compilation error counts as a rejected try",
             "submissions_per_minute": "Submissions of a team in a minute, at most",
         }
         help_texts = {
             "public": "Without logging in. Problems are shown from the start on.",
             "scoreboard_hidden": "",
             "enrolment_open": "Everybody with an account may take part. Otherwise only the teams that you add.",
-            "penalty_minutes": "Only under ICPC rules, and only if the team solves the problem in the end.",
+            "penalty_minutes": "Only if the team solves the problem in the end.",
             "compile_errors_cost": "",
             "submissions_per_minute": "Empty: no limit.",
         }
         widgets = {
             "title": UnfoldAdminTextInputWidget,
             "public": UnfoldBooleanSwitchWidget,
-            "scoreboard_hidden": UnfoldBooleanSwitchWidget,
+            "scoreboard_hidden": ScoreboardReaders,
             "enrolment_open": UnfoldBooleanSwitchWidget,
             "penalty_minutes": UnfoldAdminIntegerFieldWidget,
             "compile_errors_cost": UnfoldBooleanSwitchWidget,
@@ -113,11 +119,35 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             del self.fields["reason"]
         elif is_class(self.instance):
             make_optional(self.fields["reason"])
+        readers = {"False": "Everybody who sees the contest", "True": "Only the jury"}
+        self.fields["scoreboard_hidden"].widget.choices = [(value, worded(text, self.instance)) for value, text in readers.items()]
         word_fields(self, self.instance)
 
-    def effects(self) -> tuple[str, ...]:
-        """Return nothing: the form says all. The template of dialogs asks for it."""
-        return ()
+    def not_applicable(self) -> frozenset[str]:
+        unused = super().not_applicable()
+        if self.instance.scoring != Scoring.ICPC:
+            unused |= {"penalty_minutes"}
+        if self.instance.scoring not in {Scoring.ICPC, Scoring.POINTS_AND_TIME} and not self.instance.compile_errors_cost:
+            unused |= {"compile_errors_cost"}
+        return unused
+
+    def first_fields(self) -> list[forms.BoundField]:
+        return [self[name] for name in ABOVE_THE_GROUPS]
+
+    def groups(self) -> list[tuple[str, list[forms.BoundField]]]:
+        """Return each heading with its fields."""
+        group_of = _groups_of_fields()
+        return [(group.value, [field for field in self.visible_fields() if group_of.get(field.name) is group]) for group in SettingsGroup]
+
+
+def _groups_of_fields() -> dict[str, SettingsGroup]:
+    """Return the group of each field of the core and of the features."""
+    found = {name: group for group, names in GROUPS.items() for name in names}
+    features: list[Any] = list(SETTINGS)
+    for form in features:
+        own = form.base_fields.keys() - OptionsForm.base_fields.keys()
+        found |= dict.fromkeys(own, form.group)
+    return found
 
 
 @cache

@@ -13,6 +13,7 @@ from contests.models.options import ContestKind
 from contests.publishing.admin.cut_offs import cut_offs
 from contests.publishing.admin.dialog import medals_field
 from contests.publishing.medals import USUAL_SHARES, proposed_medals, read_shares
+from contests.registry import SettingsGroup
 
 MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
 
@@ -20,6 +21,7 @@ MEDALS = frozenset({"gold_medals", "silver_medals", "bronze_medals"})
 class MedalOptions(OptionsForm):
     """The numbers of medals, or their shares of the teams."""
 
+    group = SettingsGroup.COUNTING
     gold_medals = medals_field("Gold medals")
     silver_medals = medals_field("Silver medals")
     bronze_medals = medals_field("Bronze medals", "These numbers apply until you publish the results, where you confirm or change them.")
