@@ -42,6 +42,10 @@ class Runnable:
     version: ProblemVersion
     samples: dict[int, Sample]
 
+    @property
+    def calls_functions(self) -> bool:
+        return statement_of(self.version).calls_functions
+
 
 def runnable(assignment: Assignment, version: ProblemVersion | None, *, language: str = "") -> Runnable | None:
     """Return None if the problem takes no program that reads an input, or if no runner would take a run now.

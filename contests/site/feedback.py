@@ -7,7 +7,7 @@ from contests.access import FeedbackAccess
 from contests.models import ContestSubmission
 from contests.problems.hidden_output import hides_output
 from contests.site.sample_runs import ReportedRuns, without_sandbox_folder
-from contests.site.short_messages import shortened
+from contests.site.short_messages import in_readers_language, shortened
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED
 from contests.standings.points import Problem
@@ -40,7 +40,7 @@ def feedback_of(viewer: Viewer, sent: ContestSubmission, problem: Problem | None
     sees_subtasks = viewer.secrecy.feedback.subtasks and len(subtasks) > 1
     shows_subtasks = sees_subtasks and (problem is not None or not viewer.secrecy.feedback.tests)
     return {
-        "compiler": compiler,
+        "compiler": in_readers_language(compiler),
         "subtasks": subtasks if shows_subtasks else (),
         "has_points": bool(with_points),
         "tests": tests,

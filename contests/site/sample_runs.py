@@ -2,9 +2,11 @@
 
 import re
 from dataclasses import dataclass
+from functools import cached_property
 
 from contests.problems.statements import MOST_SAMPLE, Sample, statement_of
 from contests.site.differences import Excerpt, explain
+from contests.site.returned import CallResult, call_result
 from contests.submissions.details import Test
 from contests.submissions.evidence import FailedTest, failed_tests
 from judging.models import Job, ProblemVersion
@@ -14,7 +16,7 @@ SANDBOX_FOLDER = re.compile(r"(?<![\w/.])/box/(?:\./)?")
 """The folder in which the reference runner starts a program. It means nothing to the program's author."""
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class FailedRun:
     """A failed test with its data. `sample` is its number on the problem's page; None for a secret test.
 
@@ -28,6 +30,14 @@ class FailedRun:
     output: Excerpt
     error: Excerpt
     is_output_hidden: bool = False
+    is_call: bool = False
+
+    @cached_property
+    def call(self) -> CallResult | None:
+        """Return what became of the call, if the test is one and the team may read that."""
+        if not self.is_call or self.is_output_hidden:
+            return None
+        return call_result(self.test.status, expected=self.expected, output=self.output, error=self.error)
 
     @property
     def explanation(self) -> str:
@@ -35,6 +45,8 @@ class FailedRun:
         if self.is_output_hidden:
             # Even an exit code is the program's own choice.
             return ""
+        if self.call:
+            return self.call.explanation
         return explain(self.test.reason, expected=self.expected, output=self.output)
 
 
@@ -68,9 +80,10 @@ class ReportedRuns:
         return self._run(test, None, reported, given=_excerpt(reported, "input"), expected=expected)
 
     def _run(self, test: Test, sample: int | None, reported: FailedTest, *, given: Excerpt, expected: Excerpt | None) -> FailedRun:
+        is_call = self._statement.calls_functions
         if self._hides_output:
-            return FailedRun(test, sample, given, expected, Excerpt(""), Excerpt(""), is_output_hidden=True)
-        return FailedRun(test, sample, given, expected, _excerpt(reported, "output"), _error(reported))
+            return FailedRun(test, sample, given, expected, Excerpt(""), Excerpt(""), is_output_hidden=True, is_call=is_call)
+        return FailedRun(test, sample, given, expected, _excerpt(reported, "output"), _error(reported), is_call=is_call)
 
     def _sample_of(self, reported: FailedTest) -> tuple[int, Sample] | None:
         return self._samples.get(_excerpt(reported, "input").text)

@@ -11,14 +11,17 @@ from django.utils.translation import gettext as _
 from contests.problems.statements import statement_of
 from contests.site.sample_runs import without_sandbox_folder
 from judging.models import ProblemVersion
+from runners.agent.judging.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE
 
 # A file of the same name in another folder is a library's. A runner without a sandbox names its own folder before "./".
 BEFORE_NAME = r"(?:(?<![\w./-])\"?(?:\./)?|(?<=/\./))"
-# What stands between a file's name and its line:
-#   main.cpp:4:7 (most languages)      main.pas(4,7) (Pascal, C#, D)     "main.py", line 4 (Python, OCaml)
-#   main.php on line 4 (PHP)           main.pl line 4 (Perl)
-BEFORE_LINE = r"(?::|\(|\", lines? | on line | line )"
 PLACE = re.compile(rf"{BEFORE_NAME}(?P<file>[\w+-]{{1,100}}\.\w{{1,10}}){BEFORE_LINE}(?P<line>[1-9][0-9]{{0,4}})\b")
+
+
+def in_readers_language(log: str) -> str:
+    """Translate the sentence with which a runner replaces the errors in hidden code."""
+    translated = _("Your code does not fit the hidden code around it. Check its names, its parameters and its brackets.")
+    return log.replace(ERROR_ELSEWHERE, translated)
 
 
 def shortened(log: str, version: ProblemVersion | None) -> str:

@@ -9,6 +9,7 @@ from enum import StrEnum
 from contests.errors import PackageRefused
 from contests.importing.formats.cleaning import with_unix_line_ends
 from judging.errors import Refusal
+from runners.agent.judging.hidden_code import HiddenCode
 
 MAX_TESTS = 150
 """A test has six fields, and Django takes 1,000 in a request."""
@@ -19,6 +20,7 @@ MAX_TESTS_BYTES = 100 << 20
 MAX_TYPED_BYTES = 4000
 """A longer input or output is shown as a file, so that the whole form fits into a request."""
 
+FUNCTION_LANGUAGE = "python3"
 NO_LIMIT = 0.0
 USUAL_POINTS = 100
 MAX_POINTS = 10**9
@@ -29,6 +31,14 @@ COMPUTED_MARK = "description: The answer is computed by the model solution.\n"
 
 class EditedMeanwhile(Refusal, code="writing.editedMeanwhile"):
     """Somebody else changed the same part of this problem."""
+
+
+class Written(StrEnum):
+    """What teams write: a whole program, functions that the tests call, or a part that hidden code surrounds."""
+
+    PROGRAM = "program"
+    FUNCTION = "function"
+    PART = "part"
 
 
 class PointsRule(StrEnum):
@@ -100,6 +110,14 @@ class WrittenTests:
     comparison: Comparison = Comparison.WORDS
     tolerance: float | None = None
     solution: ModelSolution | None = None
+    written: Written = Written.PROGRAM
+    hidden_code: Mapping[str, HiddenCode] = field(default_factory=dict)
+    """By the name of a family of languages."""
+
+    @property
+    def computing(self) -> object:
+        """Return all that the computed outputs follow from, beside their inputs."""
+        return self.solution, self.written, self.hidden_code
 
 
 @dataclass(frozen=True, slots=True)

@@ -54,7 +54,8 @@ def write_changes(root: Path, before: OpenedProblem, after: WrittenProblem, *, f
     """Make the package at `root` say `after`. Raises PackageRefused, Invalid."""
     old = before.content
     if after.tests and old.tests and after.tests != old.tests:
-        write_tests(root, with_known_answers(after.tests, old.tests), title=after.title, files=files, scratch=scratch)
+        tests = with_known_answers(after.tests, old.tests)
+        write_tests(root, tests, was_written=old.tests.written, title=after.title, files=files, scratch=scratch)
     if after.time_limit and after.time_limit != old.time_limit:
         _write_time_limit(root, after.time_limit)
     if after.title != old.title:

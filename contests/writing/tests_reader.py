@@ -15,17 +15,19 @@ from contests.writing.content import (
     ModelSolution,
     PointsRule,
     TestData,
+    Written,
     WrittenTest,
     WrittenTests,
     as_test_data,
     as_text,
 )
+from contests.writing.functions import package_files
 from contests.writing.tests_writer import SOLUTIONS_FILE, flags_of
 from runners.agent.judging.language_table import find_language, language_of
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.flags import read_flags
-from runners.agent.packages.icpc.generating_plan import FOLDER, read_plan
+from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_NAME, read_plan
 from runners.agent.packages.icpc.metadata import Version
 from runners.agent.packages.icpc.package import Package, default_flags
 from runners.agent.packages.icpc.plans import SUM
@@ -45,23 +47,27 @@ class NotEditable(Exception):
 
 def read_tests(package: Package) -> WrittenTests:
     """Raises NotEditable."""
-    _check_programs(package)
+    written = package_files.written_in(package)
+    _check_programs(package, written)
     _check_data(package)
     solution = _model_solution(package.root)
-    tests = replace(_comparison(package), solution=solution)
+    tests = replace(_comparison(package), solution=solution, written=written, hidden_code=package.hidden_code)
     rows = {case.name: _row(case, package, can_compute=solution is not None) for case in package.cases}
     if not package.metadata.scoring:
         return replace(tests, rows=tuple(rows.values()))
     return _with_points(tests, rows, package)
 
 
-def _check_programs(package: Package) -> None:
+def _check_programs(package: Package, written: Written) -> None:
     metadata = package.metadata
-    if package.validators or package.grader or package.static_validator or (package.root / "include").exists():
+    has_own_programs = bool(package.validators) or (package.root / "include").exists()
+    if written is Written.FUNCTION:
+        has_own_programs = not package_files.has_only_shipped_programs(package.root)
+    if has_own_programs or package.grader or package.static_validator:
         raise NotEditable("it has its own checker, interactor or grader")
     if metadata.version is not Version.NEW:
         raise NotEditable("its package has an older format")
-    if metadata.answers or package.declared.features - {TESTS_TO_GENERATE}:
+    if metadata.answers or package.declared.features - {TESTS_TO_GENERATE} - package_files.FEATURES[written]:
         raise NotEditable("it has settings that the form does not have")
     if _has_own_generators(package):
         raise NotEditable("its tests come from generators")
@@ -74,8 +80,13 @@ def _has_own_generators(package: Package) -> bool:
     if TESTS_TO_GENERATE not in package.declared.features:
         return (package.root / FOLDER).exists()
     solution = read_plan(package.root).solution
-    # The form's own plan comes with one file, a copy of the model solution.
-    return solution is None or Path(solution.source).stem != MODEL_SOLUTION.name or len(list((package.root / FOLDER).iterdir())) > 2
+    if solution is None:
+        return True
+    # The form's own plan comes with a copy of the model solution, and for functions with one of the driver.
+    stems = {path.stem for path in (package.root / FOLDER).iterdir() if path.name != PLAN_NAME}
+    if package_files.written_in(package) is Written.FUNCTION:
+        stems.discard(Path(package_files.DRIVER).stem)
+    return stems != {MODEL_SOLUTION.name}
 
 
 def _check_data(package: Package) -> None:

@@ -21,9 +21,12 @@ from contests.writing.content import (
     PointsRule,
     TestData,
     TestFile,
+    Written,
     WrittenTests,
 )
+from contests.writing.functions import checks, package_files
 from runners.agent.judging.language_table import find_language
+from runners.agent.judging.languages import Language
 from runners.agent.packages.features import TESTS_TO_GENERATE
 from runners.agent.packages.icpc.generating_plan import FOLDER, PLAN_FILE, Plan, PlannedProgram, PlannedTest
 from runners.agent.packages.icpc.limits import OUTPUT_MIB
@@ -50,11 +53,11 @@ def flags_of(tests: WrittenTests) -> tuple[str, ...]:
 
 def with_known_answers(tests: WrittenTests, earlier: WrittenTests) -> WrittenTests:
     """Keep what the same model solution has printed for the same input, so that only new tests wait for a runner."""
-    known = {row.input: row.computed for row in earlier.rows} if tests.solution == earlier.solution else {}
+    known = {row.input: row.computed for row in earlier.rows} if tests.computing == earlier.computing else {}
     return replace(tests, rows=tuple(replace(row, computed=known.get(row.input)) for row in tests.rows))
 
 
-def write_tests(root: Path, tests: WrittenTests, *, title: str, files: Files, scratch: Path) -> None:
+def write_tests(root: Path, tests: WrittenTests, *, was_written: Written, title: str, files: Files, scratch: Path) -> None:
     """Replace the tests of the package at `root`, which may be empty. Raises PackageRefused, Unconvertible."""
     given, written = scratch / "given", scratch / "written"
     given.mkdir()
@@ -69,6 +72,10 @@ def write_tests(root: Path, tests: WrittenTests, *, title: str, files: Files, sc
         if (written / name).exists():
             (written / name).rename(root / name)
     _update_settings(root, read_problem_file(written).settings)
+    # The languages of a dropped problem stay as they are, as long as teams write whole programs.
+    if tests.written is not Written.PROGRAM or was_written is not Written.PROGRAM:
+        write_settings(root, {**settings_of(root), "languages": package_files.languages_of(tests)}, limits={})
+        package_files.write_files(root, tests)
     _write_solution(root, tests.solution)
     _plan_answers(root, tests)
 
@@ -81,10 +88,21 @@ def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:
         paths = folder / f"{number}.in", folder / f"{number}.ans"
         for data, path in zip((row.input, answer), paths, strict=True):
             _write_data(data, path, files)
+        if tests.written is Written.FUNCTION:
+            _check_call(number, paths[0], paths[1] if row.answer is not None else None)
         found.append(Test(*paths, points=row.points, name=_name(number)))
         if sum(path.stat().st_size for path in folder.iterdir()) > MAX_TESTS_BYTES:
             raise PackageRefused(f"The tests have more than {MAX_TESTS_BYTES >> 20} MB together. Drop so large a problem as a ZIP.")
     return found
+
+
+def _check_call(number: int, call: Path, value: Path | None) -> None:
+    """The form has checked the rows that were typed, but not those with files."""
+    fault = checks.call_fault(call.read_bytes())
+    if value and not fault:
+        fault = checks.value_fault(value.read_bytes())
+    if fault:
+        raise PackageRefused(f"Test {number}: {fault}")
 
 
 def _name(number: int) -> str:
@@ -118,6 +136,7 @@ def _problem(tests: WrittenTests, title: str, files: list[Test]) -> Problem:
         # One subtask: where subtasks combine, a team could otherwise collect the tests with one guess for each.
         groups = [Group("", by_subtask.get(0, samples))]
     problem = Problem(title, groups, samples, memory_mib=MEMORY_MIB, comparison=flags_of(tests))
+    problem.features |= package_files.FEATURES[tests.written]
     if any(row.answer is None and row.computed is None for row in tests.rows):
         problem.features.add(TESTS_TO_GENERATE)
     return problem
@@ -174,10 +193,14 @@ def _write_solution(root: Path, solution: ModelSolution | None) -> None:
         _write_yaml(path, described)
 
 
-def _file_name(solution: ModelSolution) -> str:
+def _language_of(solution: ModelSolution) -> Language:
     language = find_language(solution.language)
     assert language is not None
-    return f"{MODEL_SOLUTION.name}{language.extensions[0]}"
+    return language
+
+
+def _file_name(solution: ModelSolution) -> str:
+    return f"{MODEL_SOLUTION.name}{_language_of(solution).extensions[0]}"
 
 
 def _plan_answers(root: Path, tests: WrittenTests) -> None:
@@ -192,9 +215,21 @@ def _plan_answers(root: Path, tests: WrittenTests) -> None:
             planned.append(PlannedTest(number, "", [str(path)], [str(path.with_suffix(".ans"))], command=[], from_file=""))
     if not planned:
         return
-    assert tests.solution is not None
-    program = PlannedProgram(f"{FOLDER}/{_file_name(tests.solution)}", [tests.solution.language], graders=[])
+    program = _write_computing_program(root, tests)
     plan = Plan(planned, generators={}, validators=[], solution=program, interactor=None, resources=[])
-    (root / FOLDER).mkdir()
-    (root / program.source).write_bytes(tests.solution.code.encode())
     (root / PLAN_FILE).write_text(plan.as_json())
+
+
+def _write_computing_program(root: Path, tests: WrittenTests) -> PlannedProgram:
+    """Put a copy of the model solution beside the plan, with all that a submission gets."""
+    assert tests.solution is not None
+    language = _language_of(tests.solution)
+    source = f"{FOLDER}/{_file_name(tests.solution)}"
+    hidden = tests.hidden_code.get(language.family)
+    code = hidden.around(tests.solution.code) if hidden else tests.solution.code
+    (root / FOLDER).mkdir()
+    (root / source).write_bytes(code.encode())
+    if tests.written is not Written.FUNCTION:
+        return PlannedProgram(source, [language.id], graders=[])
+    driver = Path(shutil.copy(root / package_files.DRIVER, root / FOLDER))
+    return PlannedProgram(f"{FOLDER}/{driver.name}", [language.id], graders=[source])

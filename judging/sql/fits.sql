@@ -6,7 +6,7 @@
 --   no tests  the version's tests are still to be generated, so no runner of any maker can judge it
 --   no limit  it is our runner, which would refuse the job: neither the package nor the lane's configuration has a time limit
 --   old       it is our runner, and lacks a feature that the version's facts name, or is too old for the lane's configuration.
---             A job that generates by a recipe is too new for the runners of other makers too
+--             A job that generates by a recipe, or for a part of a program, is too new for runners of other makers too
 --   unread    it is of the generation 1 or 2, and the lane's configuration, or a package without facts, has to be read to know more
 --   yes       it can judge the job
 -- Runners of other makers have NULL for generation and features.
@@ -20,7 +20,10 @@ DECLARE
     lacks_limit boolean;
 BEGIN
     IF named = 'GENERATING' THEN
-        RETURN CASE WHEN 'recipes' = ANY (p_features) THEN 'yes' ELSE 'old' END;
+        -- A runner refuses a package that declares a feature which it lacks.
+        SELECT array_remove(f.features, 'tests-to-generate') INTO wanted
+            FROM judging_versionfacts f WHERE f.version_id = left(p_needs, 36)::uuid;
+        RETURN CASE WHEN 'recipes' = ANY (p_features) AND (p_generation IS NULL OR wanted <@ p_features) THEN 'yes' ELSE 'old' END;
     END IF;
     IF named = ANY (p_missing) THEN
         RETURN 'language';

@@ -12,7 +12,8 @@ BEGIN
     -- A job that generates tests needs only its type, unless its plan is too new for some runners. Nobody can judge its version,
     -- so the needs say what the job does, in capitals, which no language has.
     IF job.problem_type = 'generate-tests@1' THEN
-        IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id AND 'recipes' = ANY (f.features)) THEN
+        IF EXISTS (SELECT 1 FROM judging_versionfacts f WHERE f.version_id = job.version_id
+                AND f.features && '{recipes,function-calls,hidden-code}') THEN
             RETURN job.version_id || ' GENERATING';
         END IF;
         RETURN '';

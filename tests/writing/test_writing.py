@@ -20,28 +20,18 @@ from contests.problems.starter_code import starter_code
 from contests.problems.statements import statement_of
 from contests.schedule.kinds import KINDS
 from judging import queue
-from judging.files import open_file
 from judging.models import ProblemVersion, present_version
-from judging.queue import Report
-from runners.agent import PRODUCT
-from runners.agent.errors import Unjudgeable
-from runners.agent.generating.result import zipped_in_parts
-from runners.agent.generating.tests import generate_tests
-from runners.agent.packages.features import FEATURES
-from runners.agent.packages.formats import unpacked
-from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
-from runners.agent.packages.icpc.package import read_package
-from runners.models import Runner
 from tests import factories
 from tests.support import converted_problems, needs
 from tests.support.contests import operator_with
 from tests.support.dialogs import filled
 from tests.support.dropping import archive, drop, drop_from_page, problem, under
 from tests.support.ledger import equal
-from tests.support.queue import holder, report, token_of
+from tests.support.queue import report
 from tests.support.reading import attributes, elements, links, told, words
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form, fields_of, unzipped
+from tests.support.written_problems import compute, files, our_runner, package_in, version
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LIST = "/admin/contest/cup/problems/"
@@ -75,26 +65,6 @@ def sandbox(tmp_path_factory):
 def the_sum(client, fields=None):
     form = Form(client, WRITE, fields).fill(title="Sum", text="Add $a$\nand $b$.")
     return form.row(1, input="1 2", output="3").row(2, input="2 2", output="4").row(3, input="-1 5", output="4")
-
-
-def version(letter="A"):
-    return present_version(Assignment.objects.get(round__activity__slug="cup", slug=letter))
-
-
-def stored(of=None):
-    with open_file((of or version()).package) as content:
-        return content.read()
-
-
-def files():
-    return unzipped(stored())
-
-
-def package_in(folder, letter="A"):
-    root = folder / str(version(letter).id)
-    root.mkdir()
-    unpacked(io.BytesIO(stored(version(letter))), root)
-    return read_package(root)
 
 
 def send(contest):
@@ -378,25 +348,6 @@ def test_an_edit_leaves_what_others_have(client, contest, has_other_owner):
     assert (version().problem.title, version().problem.organization) == ("Mine", contest.organization_id)
 
 
-def compute(sandbox, folder):
-    """Do a runner's part for the waiting job."""
-    queue.sweep()
-    job, parts = factories.claimed(factories.box(problem_types=(GENERATING_TYPE,))), []
-    try:
-        with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
-            generate_tests(package_in(folder).root, sandbox.trial, store)
-    except Unjudgeable as failure:
-        report(job, Report(infrastructure_failure=True, unjudgeable=True, failure_reason=str(failure)))
-    else:
-        upload = factories.stored_file(parts[0], uploaded_by=holder(job))
-        queue.attach(job.row.id, token=token_of(job), runner=holder(job), file=upload.id, name="tests-1")
-        report(job, Report(verdict=GENERATED))
-    finally:
-        sandbox.box.discard_prepared()
-    queue.sweep()
-    run_tasks()
-
-
 def answers():
     return [text.decode() for name, text in files().items() if name.endswith(".ans")]
 
@@ -430,12 +381,6 @@ def test_a_model_solution_computes_the_empty_outputs_again_when_they_would_chang
     assert answers() == ["3\n", "2\n", "", "18\n"]
     assert "The solution printed nothing for test 3." in words(client.get(LIST))
     equal()
-
-
-def our_runner():
-    box = factories.box(problem_types=("icpc@1",))
-    Runner.objects.filter(id=box.id).update(product=PRODUCT, generation=3, features=sorted(FEATURES))
-    return box
 
 
 @pytest.mark.slow

@@ -24,6 +24,7 @@ from judging.models import ProblemVersion
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.facts import Limits, is_pass_fail, limits_of_package
+from runners.agent.packages.features import FUNCTION_CALLS
 from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.icpc.limits import PackageLimits
 
@@ -88,6 +89,9 @@ class Statement:
     """The names of the files that are added to a team's program."""
     has_token: bool = False
     """True if the grader of a converted problem prints a secret, by which its checker knows the grader's output."""
+    calls_functions: bool = False
+    """True if a test's input is a call of the team's function, and its answer is the value."""
+    has_hidden_code: bool = False
 
     @property
     def limits(self) -> Limits:
@@ -202,10 +206,13 @@ def _with_scoring(statement: Statement, package: Any) -> Statement:
 
 def _with_programs(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
+        if FUNCTION_CALLS in package.declared.features and not metadata.interactive:
+            # The driver and the validator are Assize's own: they hold no secret, and need no trial.
+            return replace(statement, calls_functions=True)
         interactor, checker = metadata.interactive, package.validators or package.static_validator
         included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]
-        statement = replace(statement, has_token=_has_token(package.root))
+        statement = replace(statement, has_token=_has_token(package.root), has_hidden_code=bool(package.hidden_code))
     else:
         interactor, checker, grader = package.config.interactor, package.config.checker, package.config.compiled_along
         included = list(package.config.compiled_along)

@@ -13,7 +13,8 @@ from contests.runs.runnable import samples_of
 from contests.runs.site.line_links import with_line_links
 from contests.runs.transcript import Execution, Stream, Transcript, transcript_of
 from contests.site.differences import RUNNERS_REASON, TOKEN, Excerpt, explain
-from contests.site.short_messages import shortened
+from contests.site.returned import CallResult, call_result
+from contests.site.short_messages import in_readers_language, shortened
 from judging.models import Job, ProblemVersion
 from judging.rules.states import JobState
 from runners.agent.judging.verdicts import Verdict
@@ -32,6 +33,8 @@ class ExecutionView:
     expected: SafeString
     output: SafeString
     error: SafeString
+    call: CallResult | None = None
+    """Set if the input is a call of a function. `error` then has only the lines at which it ended."""
 
     @property
     def megabytes(self) -> int | None:
@@ -68,7 +71,7 @@ def result_of(job: Job) -> RunResult:
     is_hidden = hides_output(job.lane.runs_of.assignment_id, job.version)
     if is_hidden:
         transcript = _without_output(transcript, job.version)
-    log = with_line_links(transcript.compiler_log.strip(), source_name=transcript.source_name)
+    log = with_line_links(in_readers_language(transcript.compiler_log.strip()), source_name=transcript.source_name)
     if transcript.compilation == "stopped":
         words = _("Compiling took more than the %(seconds)d seconds that a run allows. A submission has more time.")
         return RunResult(words % {"seconds": COMPILE_SECONDS})
@@ -92,6 +95,8 @@ def _after_compiling(job: Job, transcript: Transcript, log: str) -> RunResult:
     # A runner could report any test. Only the samples of the problem's page are shown.
     known = [one for one in transcript.executions if one.sample is None or one.sample in samples]
     views = tuple(_view(one, samples.get(one.sample or 0), transcript.source_name, has_checker=has_checker) for one in known)
+    if statement.calls_functions:
+        views = tuple(_as_call(view, transcript.source_name) for view in views)
     if views and views[0].sample is None:
         return RunResult(views[0].title, compiler_log=log, executions=views)
     passed = sum(view.is_good for view in views)
@@ -117,6 +122,15 @@ def _view(execution: Execution, sample: Sample | None, source_name: str, *, has_
         output=_marked(execution.output.text, token),
         error=with_line_links(execution.error.text, source_name=source_name),
     )
+
+
+def _as_call(view: ExecutionView, source_name: str) -> ExecutionView:
+    execution = view.execution
+    output, error = (Excerpt(stream.text, stream.is_cut) for stream in (execution.output, execution.error))
+    expected = Excerpt(view.sample.output) if view.sample else None
+    call = call_result(execution.status, expected=expected, output=output, error=error)
+    explanation = view.explanation if execution.status == STOPPED else call.explanation
+    return replace(view, call=call, explanation=explanation, error=with_line_links(call.error, source_name=source_name))
 
 
 def _explanation(execution: Execution, sample: Sample | None, *, has_checker: bool) -> str:

@@ -50,9 +50,7 @@ class ProblemForm(forms.Form):
             self.fields[f"{STARTER}{name}"] = field
         self.tests = None
         if shown.tests is not None:
-            # A language stays a choice if a runner or the contest has dropped it since.
-            chosen = [language for language in languages() if language in usable or language.id == data.get("solution_language")]
-            self.tests = TestsForm(data, languages=chosen, earlier=shown.tests)
+            self.tests = TestsForm(data, usable=usable, earlier=shown.tests)
             if shown.time_limit == NO_LIMIT:
                 self.tests.allow_no_limit()
 

@@ -7,7 +7,8 @@ from typing import Any
 from django import forms
 from django.http import QueryDict
 
-from contests.writing.content import MAX_POINTS, MAX_TESTS, PointsRule, TestData, TestFile, WrittenTest, as_file_content, as_typed
+from contests.writing.content import MAX_POINTS, MAX_TESTS, PointsRule, TestData, TestFile, Written, WrittenTest, as_file_content, as_typed
+from contests.writing.functions import checks
 
 KEYS = "test"
 """The field that lists the rows' keys, in their order."""
@@ -39,7 +40,10 @@ class TestRow(forms.Form):
         return TestFile.parse(self[f"{side}_file"].value() or "")
 
     def data_of(self, side: str) -> TestData:
-        return self.file_of(side) or as_file_content(self[side].value() or "")
+        typed = self[side].value() or ""
+        if self.is_call and not typed.strip():
+            typed = ""  # A program can print an empty line, but that is neither a call nor a value.
+        return self.file_of(side) or as_file_content(typed)
 
     @property
     def is_empty(self) -> bool:
@@ -53,10 +57,21 @@ class TestRow(forms.Form):
     @property
     def sides(self) -> list[dict[str, Any]]:
         """Return what the template shows of the input and of the output."""
-        return [
-            {"name": "input", "label": "Input", "field": self["input"], "file": self.file_of("input")},
-            {"name": "output", "label": "Expected output", "field": self["output"], "file": self.file_of("output"), "hint": self.computed},
-        ]
+        given = {"name": "input", "label": "Input", "function_label": "Call"}
+        expected = {"name": "output", "label": "Expected output", "function_label": "Expected value", "hint": self.computed}
+        return [{**side, "field": self[side["name"]], "file": self.file_of(side["name"])} for side in (given, expected)]
+
+    @property
+    def is_call(self) -> bool:
+        return self.data.get("written") == Written.FUNCTION
+
+    def check_call(self) -> None:
+        """Note what is wrong with a typed call and its value."""
+        call, value = self.data_of("input"), self.data_of("output")
+        if isinstance(call, str) and (fault := checks.call_fault(call.encode())):
+            self.add_error(None, fault)
+        if value and isinstance(value, str) and (fault := checks.value_fault(value.encode())):
+            self.add_error(None, fault)
 
     def clean(self) -> None:
         for side in ("input", "output"):

@@ -11,22 +11,32 @@ from django.http import QueryDict
 
 from contests.importing.formats.problem import whole_shares
 from contests.problems.packages import MAX_SECONDS
+from contests.writing.admin.hidden_code_form import HiddenCodeForm, add_hidden_code
 from contests.writing.admin.rows import TestRow, add_row, code_field, rows_in
 from contests.writing.content import (
+    FUNCTION_LANGUAGE,
     MAX_POINTS,
     MAX_TESTS,
     USUAL_POINTS,
     Comparison,
     ModelSolution,
     PointsRule,
+    Written,
     WrittenTest,
     WrittenTests,
     as_file_content,
 )
 from contests.writing.tests_reader import MAX_SOLUTION_BYTES
+from runners.agent.judging.hidden_code import HiddenCode
+from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
 
 USUAL_TOLERANCE = "0.000001"
+WRITTEN = [
+    (Written.PROGRAM, "A whole program"),
+    (Written.FUNCTION, "A function in Python"),
+    (Written.PART, "A part of a program, within hidden code"),
+]
 POINTS_RULES = [
     (PointsRule.WHOLE, "All or nothing"),
     (PointsRule.TESTS, "Points for each passed test"),
@@ -39,11 +49,13 @@ COMPARISONS = [
     (Comparison.EXACT, "Exactly, with every space and line end"),
 ]
 NO_OUTPUT = "Type the expected output, or give a model solution. If a program must print nothing, press Enter in that field."
+NO_VALUE = "Type the expected value, or give a model solution."
 
 
 class TestsForm(forms.Form):
     """`cleaned_data["tests"]` is the result. `earlier` are the tests of the edited version."""
 
+    written = forms.ChoiceField(label="What is written", choices=WRITTEN, required=False)
     points_rule = forms.ChoiceField(label="Points", choices=POINTS_RULES)
     subtask_points = forms.CharField(
         label="Points of the subtasks",
@@ -67,11 +79,16 @@ class TestsForm(forms.Form):
     solution_language = forms.ChoiceField(label="Language", required=False)
     solution = code_field(label="Model solution", rows=10)
 
-    def __init__(self, data: QueryDict, *, languages: Sequence[Language], earlier: WrittenTests) -> None:
+    def __init__(self, data: QueryDict, *, usable: Sequence[Language], earlier: WrittenTests) -> None:
         super().__init__(data)
+        # A language stays a choice if a runner or the contest has dropped it since.
+        chosen = [language for language in languages() if language in usable or language.id == data.get("solution_language")]
         language_field: Any = self.fields["solution_language"]
-        language_field.choices = [(language.id, language.title) for language in languages]
+        language_field.choices = [(language.id, language.title) for language in chosen]
         self.rows = rows_in(data, {row.input: row.computed for row in earlier.rows})
+        self.hidden_code = HiddenCodeForm(data, usable=usable, earlier=earlier.hidden_code)
+        self._families = {language.id: language.family for language in chosen}
+        self._offers_functions = earlier.written is Written.FUNCTION or any(language.id == FUNCTION_LANGUAGE for language in usable)
 
     def allow_no_limit(self) -> None:
         """Let a dropped problem stay without a limit. A default would take the place of measuring its solutions."""
@@ -87,16 +104,44 @@ class TestsForm(forms.Form):
 
     def clean(self) -> dict[str, Any]:
         said = self.cleaned_data
+        what = Written(said.get("written") or Written.PROGRAM)
+        if what is Written.FUNCTION:
+            said.update(self._for_functions())
         if said.get("solution") and not said.get("solution_language"):
             self.add_error("solution_language", "Choose the language of the model solution.")
+        hidden_code = self._hidden_code() if what is Written.PART else {}
         rows = self._filled_rows()
         if self.errors:
             return said
 
         solution = ModelSolution(said["solution_language"], said["solution"]) if said["solution"] else None
         tests = WrittenTests(points_rule=PointsRule(said["points_rule"]), comparison=Comparison(said["comparison"]), solution=solution)
+        tests = replace(tests, written=what, hidden_code=hidden_code)
         if tests.comparison is Comparison.NUMBERS:
             tests = replace(tests, tolerance=self._tolerance())
+        return {**said, "tests": self._with_rows(tests, rows)}
+
+    def _for_functions(self) -> dict[str, str]:
+        """Return the values of the fields that the page hides for functions."""
+        if not self._offers_functions:
+            self.add_error("written", "Python 3 is not allowed here, or no runner has it. Look at the languages under Settings.")
+        self.errors.pop("solution_language", None)
+        return {"solution_language": FUNCTION_LANGUAGE, "comparison": Comparison.NUMBERS}
+
+    def _hidden_code(self) -> dict[str, HiddenCode]:
+        if not self.hidden_code.is_valid():
+            self.add_error(None, "Correct the hidden code.")
+            return {}
+        code = self.hidden_code.by_family()
+        family = self._families.get(self.cleaned_data.get("solution_language", ""))
+        if not code:
+            self.add_error("written", "Type the hidden code for at least one language.")
+        elif self.cleaned_data.get("solution") and family and family not in code:
+            self.add_error("solution_language", "Choose a language that has hidden code.")
+        return code
+
+    def _with_rows(self, tests: WrittenTests, rows: list[TestRow]) -> WrittenTests:
+        """Add the rows in judging order, with their points."""
         secret = [row for row in rows if not row.cleaned_data["sample"]]
         if tests.points_rule is not PointsRule.WHOLE and not secret:
             raise forms.ValidationError("Samples give no points. Add a test that is not a sample.")
@@ -110,7 +155,7 @@ class TestsForm(forms.Form):
             for row in secret:
                 written[row] = replace(written[row], subtask=row.cleaned_data["subtask"] or 0)
         in_judging_order = sorted(written.values(), key=lambda test: (not test.is_sample, test.subtask))
-        return {**said, "tests": replace(tests, rows=tuple(in_judging_order))}
+        return replace(tests, rows=tuple(in_judging_order))
 
     def _filled_rows(self) -> list[TestRow]:
         """Return the rows that are tests, and note what is wrong with them."""
@@ -122,7 +167,9 @@ class TestsForm(forms.Form):
         has_solution = bool(self["solution"].value() and self["solution"].value().strip())
         for row in rows:
             if row.is_valid() and not row.data_of("output") and not has_solution:
-                row.add_error(None, NO_OUTPUT)
+                row.add_error(None, NO_VALUE if row.is_call else NO_OUTPUT)
+            if row.is_call:
+                row.check_call()
         if any(row.errors for row in rows):
             self.add_error(None, "Correct the marked tests.")
         return rows
@@ -171,6 +218,8 @@ def _points_of_tests(secret: list[TestRow]) -> list[int]:
 
 def add_tests(data: QueryDict, tests: WrittenTests) -> None:
     """Add the fields that show these tests to a form's data."""
+    data["written"] = tests.written
+    add_hidden_code(data, tests.hidden_code)
     data["points_rule"] = tests.points_rule
     data["subtask_points"] = ", ".join(map(str, tests.subtask_points))
     data["comparison"] = tests.comparison

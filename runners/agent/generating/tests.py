@@ -205,7 +205,7 @@ def _generator_name(test: PlannedTest) -> str:
 
 
 def _name(test: PlannedTest, role: str, program: PlannedProgram) -> str:
-    return f"Test {test.number}: the {role} {PurePosixPath(program.source).name}"
+    return f"Test {test.number}: the {role} {_own_name(program)}"
 
 
 def _cleaned(given: Blob, plan: Plan) -> Blob:

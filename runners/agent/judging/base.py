@@ -10,6 +10,7 @@ from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Wor
 from runners.agent.judging.compilation import Built, Program, Source
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import compiled_name, source_name
+from runners.agent.judging.hidden_code import HiddenCode, OwnCode
 from runners.agent.judging.judgement import Judged, Progress, RunLimits, Submission
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language, Toolchains
@@ -45,10 +46,22 @@ class Trial:
         name = str(PurePosixPath(submission.folder, name))
         with _readable({name: submission.source, **submission.others}, language) as (files, guesses):
             source = replace(_named(name, files, language), asked=asked)
-            built = self.bench.compiler.build_once(language, source, self.cancelled)
+            if submission.hidden_code:
+                built = self._build_within(submission.hidden_code, language, source)
+            else:
+                built = self.bench.compiler.build_once(language, source, self.cancelled)
         if built.program is None:
             self.bench.prove(language, self.cancelled)
         return replace(built, log=guesses + built.log)
+
+    def _build_within(self, hidden: HiddenCode, language: Language, source: Source) -> Built:
+        """Compile a single file with the hidden code around it."""
+        code = source.files[source.name].read().decode(errors="surrogateescape")
+        with contextlib.closing(Blob.of(hidden.around(code).encode(errors="surrogateescape"))) as joined:
+            whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked)
+            built = self.bench.compiler.build_once(language, whole, self.cancelled)
+        own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name)
+        return Built(built.program, own.compiler_log(built.log, has_failed=built.program is None), own, built.log)
 
     def start(self, program: Program, limits: RunLimits, *arguments: str) -> Command:
         """How the submission is run."""

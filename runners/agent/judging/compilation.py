@@ -10,6 +10,7 @@ from pathlib import Path, PurePosixPath
 from typing import Self
 
 from runners.agent.judging.details import LOG_CHARACTERS
+from runners.agent.judging.hidden_code import OwnCode
 from runners.agent.judging.judgement import RunLimits
 from runners.agent.judging.languages import SCRIPT, SEARCHED, Language, Toolchains, memory_sizes
 from runners.agent.sandbox import Box, Cancelled, Command, Ended, Limits, Outcome
@@ -91,6 +92,10 @@ class Built:
 
     program: Program | None
     log: str
+
+    own_code: OwnCode | None = None
+    whole_log: str = ""
+    """Both are set if hidden code surrounds the source. `log` then has only what its author may read."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -81,7 +81,7 @@ def _test(one: Judged, score: float, max_score: float) -> dict[str, Any]:
 def log(judgement: Judgement, notes: tuple[str, ...]) -> str:
     """For the jury: the compiler's words, a line a test, and what the jury's own programs said."""
     lines = [f"note: {note}" for note in notes[:NOTES]]
-    lines += [f"compilation: {compilation(judgement)['status']}", judgement.compiler_log.rstrip()]
+    lines += [f"compilation: {compilation(judgement)['status']}", (judgement.whole_compiler_log or judgement.compiler_log).rstrip()]
     lines += [
         f"{one.test.name}: {one.status}, {one.time_ms} ms, {one.memory_bytes or 0} bytes  {one.reason}  {one.log}".rstrip()
         for one in judgement.tests

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -30,6 +30,11 @@ class Excerpt:
     def of(cls, blob: Blob) -> Excerpt:
         """Read the beginning of a blob. Its owner closes it."""
         return cls(blob.read(MOST_BYTES), blob.size)
+
+    def rewritten(self, rewrite: Callable[[str], str]) -> Excerpt:
+        """Return it with another text. As many bytes are missing at its end as before."""
+        text = rewrite(self.text.decode(errors="surrogateescape")).encode(errors="surrogateescape")
+        return Excerpt(text, self.size + len(text) - len(self.text))
 
     def document(self) -> Mapping[str, Any]:
         """Return it as it is sent."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from runners.agent.judging.hidden_code import HiddenCode
 from runners.agent.judging.verdicts import SKIPPED, Verdict
 
 if TYPE_CHECKING:  # the server reads judgements too, and must not import the sandbox
@@ -32,6 +33,9 @@ class Submission:
     others: Mapping[str, Blob] = field(default_factory=dict)
     folder: str = ""
     """Where `source` lies among them, if a package says so. The folders in a participant's `file_name` are dropped."""
+
+    hidden_code: HiddenCode | None = None
+    """What the package puts around `source`."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -159,6 +163,9 @@ class Judgement:
 
     test_scores: Mapping[int, tuple[float, float]] = field(default_factory=dict)
     """The score and the highest score of each test by its number, where the tests of a group are not worth the same."""
+
+    whole_compiler_log: str = ""
+    """For the jury, where `compiler_log` leaves out hidden code."""
 
     folder_scores: Mapping[str, float] = field(default_factory=dict)
     """The score of each folder of a scoring ICPC package. The jury's promises can be about folders that are not subtasks."""

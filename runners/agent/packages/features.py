@@ -23,7 +23,15 @@ LIMIT_FACTORS = "limit-factors"
 RECIPES = "recipes"
 """A plan for generating can have checks, programs with their own folders, and tests that only a run can name."""
 
-FEATURES = frozenset({*BY_GENERATION.values(), CMS_ANSWER_NAMES, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN})
+FUNCTION_CALLS = "function-calls"
+"""A test is a call of a submitted function. The submission is called `main.py`, and is compiled before the included driver loads it."""
+
+HIDDEN_CODE = "hidden-code"
+"""The code in `hidden_code/` is put before and after a submission, and is taken out of the messages."""
+
+FEATURES = frozenset(
+    {*BY_GENERATION.values(), CMS_ANSWER_NAMES, FUNCTION_CALLS, HIDDEN_CODE, JAVA_STARTER, LIMIT_FACTORS, RECIPES, YAML_AS_WRITTEN}
+)
 """The features of this runner."""
 
 TESTS_TO_GENERATE = "tests-to-generate"

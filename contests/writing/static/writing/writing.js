@@ -221,7 +221,12 @@
 
   // The rows of tests
 
-  function numberRows() {
+  const isFunction = () => form.elements.namedItem("written").value === "function";
+
+  function labelRows() {
+    for (const label of rows.querySelectorAll("[data-label]")) {
+      label.textContent = isFunction() ? label.dataset.functionLabel : label.dataset.label;
+    }
     for (const [index, row] of [...rows.children].entries()) {
       row.querySelector("[data-number]").textContent = `Test ${index + 1}`;
       row.setAttribute("aria-label", `Test ${index + 1}`);
@@ -249,14 +254,14 @@
     rows.insertAdjacentHTML("beforeend", part("empty-row").innerHTML.replaceAll("__key__", key));
     rows.lastElementChild.querySelector("[name$=-subtask]").value = subtask;
     rows.lastElementChild.querySelector("textarea").focus();
-    numberRows();
+    labelRows();
   }
 
   function removeTest(row) {
     const next = row.nextElementSibling?.querySelector("[data-do=remove-test]") ?? form.querySelector("[data-do=add-test]");
     row.remove();
     next.focus();
-    numberRows();
+    labelRows();
     noteChange();
   }
 
@@ -286,7 +291,7 @@
       checkRoom(rows.children.length - empty.length + added.rows.length);
       for (const row of empty) row.remove();
       rows.insertAdjacentHTML("beforeend", added.rows.join(""));
-      numberRows();
+      labelRows();
       return added.notes.join("\n");
     };
     upload("tests", files, part("tests-status"), addRows, { first_input: firstInput });
@@ -321,10 +326,10 @@
     useFile(area.closest("[data-side]"), new File(whole, "Pasted text"));
   });
 
-  // Return the model solution's or a starter code's textarea, if this element is that field or its editor.
+  // Return the textarea of a field for code, if this element is that field or its editor.
   function codeFieldAt(element) {
     const field = element.matches(".editor") ? element.previousElementSibling : element;
-    return field.matches("[name=solution], [name^=starter-]") ? field : null;
+    return field.matches("[name=solution], [data-editor]") ? field : null;
   }
 
   // A browser would open a dropped file in place of the form.
@@ -368,15 +373,23 @@
   const solution = form.elements.namedItem("solution");
   if (solution) {
     const language = form.elements.namedItem("solution_language");
-    codeEditor.setLanguage(solution, language.value);
+    const followLanguage = () => codeEditor.setLanguage(solution, isFunction() ? "python3" : language.value);
+    followLanguage();
     codeEditor.mount(solution);
-    language.addEventListener("change", () => codeEditor.setLanguage(solution, language.value));
+    language.addEventListener("change", followLanguage);
+    form.elements.namedItem("written").addEventListener("change", () => {
+      followLanguage();
+      labelRows();
+    });
     // What the earlier solution printed no longer holds.
-    solution.addEventListener("input", () => rows.querySelectorAll("textarea").forEach((area) => (area.placeholder = "")));
+    form.addEventListener("input", ({ target }) => {
+      if (!target.matches("[name=solution], [name=written], [name^=before-], [name^=after-]")) return;
+      for (const area of rows.querySelectorAll("textarea")) area.placeholder = "";
+    });
     rows.addEventListener("input", ({ target }) => {
       if (target.closest("[data-side=input]")) target.closest("[data-row]").querySelector("[data-side=output] textarea").placeholder = "";
     });
-    numberRows();
+    labelRows();
   }
 
   if ("checked" in form.dataset) form.querySelector(".errorlist")?.scrollIntoView({ block: "center" });

@@ -12,12 +12,13 @@ from typing import Any
 from runners.agent.errors import Interrupted, Invalid, Unjudgeable
 from runners.agent.judging.base import Trial, known_language
 from runners.agent.judging.checker_trial import Findings, try_checker
-from runners.agent.judging.compilation import Program
+from runners.agent.judging.compilation import Built, Program
 from runners.agent.judging.file_names import demanded_name, source_name
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission
 from runners.agent.judging.languages import Language
 from runners.agent.judging.side_by_side import SideBySide
 from runners.agent.judging.verdicts import Verdict
+from runners.agent.packages.features import FUNCTION_CALLS
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.answers import sent
 from runners.agent.packages.icpc.data import Case
@@ -29,6 +30,8 @@ from runners.agent.packages.icpc.run_test import Bout
 from runners.agent.packages.icpc.validators import TEAM_SOURCE, Validator
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.sandbox.memfd import Blob, holding
+
+FUNCTIONS_FILE = "main.py"
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,19 +58,31 @@ class Judge(Trial):
         judgement = Judgement(TYPE, Verdict.ACCEPTED, package.max_score, limits)
         if not allowance.allows(language):
             return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=f"{language.id} is not allowed here")
-        if 0 < package.limits.code_bytes < sum(blob.size for blob in (submission.source, *submission.others.values())):
-            reason = f"the source code is larger than this problem's limit of {package.limits.code_bytes / 1024:g} KiB"
+        if reason := _why_refused(package, submission):
             return replace(judgement, verdict=Verdict.POLICY_VIOLATION, reason=reason)
+        if FUNCTION_CALLS in package.declared.features:
+            submission = replace(submission, file_name=FUNCTIONS_FILE)
         source = self._source(package, language, submission)
         with holding(*source.included):
-            built = self.compile(language, source.submission, package.limits.compilation)
-            judgement = replace(judgement, compiled=built.program is not None, compiler_log=built.log)
+            built = self._built(package, language, submission, source)
+            judgement = replace(judgement, compiled=built.program is not None, compiler_log=built.log, whole_compiler_log=built.whole_log)
             if built.program is None:
                 return replace(judgement, verdict=Verdict.COMPILATION_ERROR)
             with contextlib.closing(built.program) as program, contextlib.ExitStack() as stack:
                 bout = replace(self._bout(package, limits, stack), for_validators=_team_source(package, submission, stack))
                 bout = replace(bout, program=program, source=source.submission, static=self._made(package.static_validator, stack))
+                bout = replace(bout, own_code=built.own_code)
                 return self._judged(judgement, bout, over, stack, lambda case: limits_of(case.name))
+
+    def _built(self, package: Package, language: Language, submission: Submission, source: Source) -> Built:
+        if FUNCTION_CALLS in package.declared.features:
+            # Only the driver loads the functions, so a syntax error would otherwise show as a crash.
+            checked = self.compile(language, submission, package.limits.compilation)
+            if checked.program is None:
+                return checked
+            checked.program.close()
+        whole = replace(source.submission, hidden_code=package.hidden_code.get(language.family))
+        return self.compile(language, whole, package.limits.compilation)
 
     def prepare(self, package: Package) -> None:
         """Build the validators and the grader."""
@@ -150,6 +165,15 @@ class Judge(Trial):
         made = self.bench.made(validator.recipe, self.cancelled)
         stack.callback(made.close)
         return made
+
+
+def _why_refused(package: Package, submission: Submission) -> str:
+    """Return why the package does not take a submission's files; empty if it does."""
+    if 0 < package.limits.code_bytes < sum(blob.size for blob in (submission.source, *submission.others.values())):
+        return f"the source code is larger than this problem's limit of {package.limits.code_bytes / 1024:g} KiB"
+    if submission.others and (package.hidden_code or FUNCTION_CALLS in package.declared.features):
+        return "this problem takes only one file"
+    return ""
 
 
 def _team_source(package: Package, submission: Submission, stack: contextlib.ExitStack) -> dict[str, Blob]:

@@ -8,15 +8,18 @@ from pathlib import Path
 from typing import Any
 
 from runners.agent.errors import Invalid
+from runners.agent.judging.hidden_code import HiddenCode
 from runners.agent.judging.language_table import names_of_family
 from runners.agent.judging.languages import Language
 from runners.agent.judging.limits import MAX_TIME_MS, MEMBERS, Allowance, read_allowance
-from runners.agent.packages.features import TESTS_TO_GENERATE
+from runners.agent.packages.features import HIDDEN_CODE, TESTS_TO_GENERATE
 from runners.agent.packages.icpc import TYPE
 from runners.agent.packages.icpc.data import Case, DataReader
 from runners.agent.packages.icpc.domjudge import INI, with_named_programs
 from runners.agent.packages.icpc.flags import BadFlags, Flags, read_flags
 from runners.agent.packages.icpc.grading_notes import notes_on_grading
+from runners.agent.packages.icpc.hidden_code import FOLDER as HIDDEN_FOLDER
+from runners.agent.packages.icpc.hidden_code import read_hidden_code
 from runners.agent.packages.icpc.limits import PackageLimits, read_limits
 from runners.agent.packages.icpc.metadata import FILE, Metadata, Version, read_metadata
 from runners.agent.packages.icpc.own_file import OWN_FILE, Declared, read_declared
@@ -35,6 +38,7 @@ KNOWN_AT_TOP = frozenset(
     {FILE, INI, "data", "submissions", "include", "attachments", "solution", "solutions", "generators", "graders", OLD_FOLDER, NEW_FOLDER}
     | {
         OWN_FILE,
+        HIDDEN_FOLDER,
         *INPUT_FOLDERS,
         *STATEMENT,
         "input_visualizer",
@@ -78,6 +82,9 @@ class Package:
     static_validator: Validator | None = None
 
     declared: Declared = field(default_factory=Declared)
+
+    hidden_code: Mapping[str, HiddenCode] = field(default_factory=dict)
+    """By the name of a family of languages."""
 
     @property
     def subtasks(self) -> tuple[FolderSubtask, ...]:
@@ -160,12 +167,14 @@ def read_package(root: Path, *, notes: tuple[str, ...] = ()) -> Package:
     grader = _only_program(root / "graders", "grading is custom", reading, needed=tree.asks_for_grader)
     static = _only_program(root / "static_validator", "sources are tested", reading, needed=any(case.is_static for case in cases))
     declared = read_declared(root, tree, reading)
+    hidden_code = read_hidden_code(root, reading) if HIDDEN_CODE in declared.features else {}
     _look_around(root, limits, reading)
     if not validators:
         _warn_of_unused_checker(root, reading)
     if reading.faults:
         raise Invalid("package", reading.faults)
     package = Package(root, metadata, limits, cases, validators, inputs, (*notes, *reading.notes), tree, points, grader, static, declared)
+    package = replace(package, hidden_code=hidden_code)
     if points:
         return package
     return replace(package, notes=(*package.notes, *notes_on_grading(tree, package.subtasks)))

@@ -13,6 +13,7 @@ from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.evidence import Excerpt, Written
 from runners.agent.judging.file_names import source_name
+from runners.agent.judging.hidden_code import OwnCode
 from runners.agent.judging.judgement import Judged, RunLimits, Submission
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.answers import Answers, answer_to
@@ -71,6 +72,9 @@ class Bout:
     answers: Answers | None = None
     for_validators: Mapping[str, Blob] = field(default_factory=dict)
     """Files that replace the output validators' own."""
+
+    own_code: OwnCode | None = None
+    """Set if hidden code surrounds the submission."""
 
     def judged(self, case: Case) -> Judged:
         """Raises InfrastructureFailure for a fault of the jury's."""
@@ -134,10 +138,17 @@ class Bout:
                 following = self._turn(case, turn)
             passes.append(turn)
             if following is None:
-                return self.trial.evidence.keep(_summed(case, passes), turn.written)
+                return self.trial.evidence.keep(_summed(case, passes), self._readable(turn.written))
             turn = following
         turn.close()
         raise InfrastructureFailure(f"the output validator asks for more than {len(passes)} passes")
+
+    def _readable(self, written: Written) -> Written:
+        """Take hidden code out of what the program wrote. A traceback quotes it."""
+        if self.own_code is None:
+            return written
+        rewrite = self.own_code.program_output
+        return Written(written.output.rewritten(rewrite), written.error.rewritten(rewrite))
 
     def _turn(self, case: Case, turn: Pass) -> Pass | None:
         """Play one pass; answers what the next one starts from, None when there is none."""

@@ -1,0 +1,52 @@
+"""PURE: say what is wrong with a test's call or its expected value. Neither is run."""
+
+import ast
+import builtins
+import textwrap
+
+from contests.writing.functions.shipped.validator import UNREADABLE, value_of
+
+MAX_BYTES = 500_000
+"""Of a call or a typed value. Parsing takes some hundred bytes of memory for each."""
+
+TOO_LARGE = f"A call or a value can have {MAX_BYTES // 1000} kB. Let the call build its data, as in total(list(range(10**6)))."
+EXAMPLE = "such as warmest([3, 8, 5])"
+
+
+def call_fault(content: bytes) -> str:
+    """Return why this is no call; empty if it is one."""
+    if len(content) > MAX_BYTES:
+        return TOO_LARGE
+    try:
+        call = ast.parse(textwrap.dedent(content.decode("utf-8-sig")))
+    except SyntaxError as error:
+        return f"Python cannot read the call: {error.msg}. Type one {EXAMPLE}."
+    except UNREADABLE:
+        return f"Python cannot read the call. Type one {EXAMPLE}."
+    return _why_untestable(call)
+
+
+def _why_untestable(call: ast.Module) -> str:
+    names = {node.id for node in ast.walk(call) if isinstance(node, ast.Name)}
+    if not names or not isinstance(call.body[-1], ast.Expr):
+        return f"The last line must be a call, {EXAMPLE}."
+    last = call.body[-1].value
+    if isinstance(last, ast.Call) and getattr(last.func, "id", "") == "print":
+        return "Leave out print. The test compares the value that the call returns."
+    if names <= vars(builtins).keys():
+        return "Python has this function itself, so an empty program would pass. Give the function another name."
+    return ""
+
+
+def value_fault(content: bytes) -> str:
+    """Return why this is no value; empty if it is one."""
+    if len(content) > MAX_BYTES:
+        return TOO_LARGE
+    try:
+        text = content.decode("utf-8-sig").strip()
+        value = value_of(text)
+    except UNREADABLE:
+        return "Type the expected value as in Python, such as 8, 2.5, True, [1, 2] or 'Ada'. A text needs straight quotes."
+    if isinstance(value, tuple) and not text.startswith("("):
+        return "Python reads a comma as a tuple. Type a number as 2.5, and a tuple as (2, 5)."
+    return ""

@@ -1,0 +1,210 @@
+"""Read a call from standard input, make it with the submitted functions, and write the value as Python would spell it.
+
+What the submission prints goes to standard error. If the call gives no value, the output is a line `# REASON` and then the details.
+"""
+
+from __future__ import annotations
+
+import ast
+import builtins
+import io
+import json
+import os
+import re
+import sys
+import textwrap
+import types
+from pathlib import Path
+from typing import Any, NoReturn
+
+DRIVER, SUBMITTED, MODEL = "__main__.py", "main.py", "model.py"
+CALL = "<call>"
+MAX_PRINTED_CHARACTERS = 15_000
+MAX_DEPTH = 90
+MAX_FRAMES = 12
+WRONG_ARGUMENTS = re.compile(r"\(\) (takes|missing|got) ")
+
+
+class ReadsInput(EOFError):
+    """A function has no input to read."""
+
+
+class NoPlainValue(Exception):
+    """The message is the name of a type that tests cannot compare."""
+
+
+class NoInput(io.TextIOBase):
+    def read(self, *_size: Any) -> NoReturn:
+        raise ReadsInput
+
+    def readline(self, *_size: Any) -> NoReturn:
+        raise ReadsInput
+
+
+class Printed(io.TextIOWrapper):
+    """Drops what nobody would read, so that much printing does not break a limit."""
+
+    characters = 0
+
+    def write(self, text: str) -> int:
+        room = MAX_PRINTED_CHARACTERS - self.characters
+        self.characters += len(text)
+        if room >= len(text):
+            super().write(text)
+        elif room >= 0:
+            super().write(text[:room] + "…\n")
+        return len(text)
+
+
+def spelled(value: Any, depth: int = 0) -> str:
+    """Return a value as a literal. Only the built-in types' own methods are asked, since an object can lie about itself."""
+    kind = type(value)
+    if depth > MAX_DEPTH:
+        raise NoPlainValue(kind.__name__)
+    if value is None or kind is bool:
+        return repr(value)
+    for plain in (int, float, complex, str, bytes):
+        if issubclass(kind, plain):
+            return plain.__repr__(value)
+    if kind.__module__ == "numpy" and getattr(value, "shape", None) == ():
+        return spelled(value.item(), depth + 1)
+    return spelled_collection(value, depth + 1)
+
+
+def spelled_collection(value: Any, depth: int) -> str:
+    kind = type(value)
+    if issubclass(kind, dict):
+        pairs = [f"{spelled(key, depth)}: {spelled(item, depth)}" for key, item in dict.items(value)]
+        return "{" + ", ".join(pairs) + "}"
+    base: Any = next((one for one in (list, tuple, set, frozenset) if issubclass(kind, one)), None)
+    if base is None:
+        raise NoPlainValue(kind.__name__)
+    items = [spelled(item, depth) for item in base.__iter__(value)]
+    if base is list:
+        return "[" + ", ".join(items) + "]"
+    if base is tuple:
+        return "(" + ", ".join(items) + (",)" if len(items) == 1 else ")")
+    # The order of a set changes from one start to the next.
+    members = "{" + ", ".join(sorted(items, key=lambda item: (len(item), item))) + "}" if items else ""
+    if base is frozenset:
+        return f"frozenset({members})"
+    return members or "set()"
+
+
+def load(path: Path) -> dict[str, Any]:
+    """Run the submitted file as a module, and return the names that a call can use."""
+    module = types.ModuleType("main")
+    module.__file__ = path.name
+    sys.modules["main"] = module
+    exec(compile(path.read_bytes(), path.name, "exec", dont_inherit=True), vars(module))
+    # A variable called `list` must not break the call `list(evens(3))`.
+    return {name: value for name, value in vars(module).items() if callable(value) or name not in vars(builtins)}
+
+
+def evaluate(call: ast.Module, names: dict[str, Any]) -> Any:
+    """Run the call's statements, and return the value of the last one."""
+    last = call.body[-1]
+    if not isinstance(last, ast.Expr):
+        exec(compile(call, CALL, "exec"), names)
+        return None
+    exec(compile(ast.Module(call.body[:-1], []), CALL, "exec"), names)
+    return eval(compile(ast.Expression(last.value), CALL, "eval"), names)
+
+
+def failure(error: BaseException, names: dict[str, Any]) -> tuple[str, str]:
+    """Return the reason and the details of a call that ended with this error."""
+    # Only a failure pays the time for these.
+    import difflib  # noqa: PLC0415
+    import traceback  # noqa: PLC0415
+
+    own_files = {path.name for path in Path().iterdir()} - {DRIVER}
+    frames = [frame for frame in traceback.extract_tb(error.__traceback__) if os.path.relpath(frame.filename) in own_files]
+    lines = "".join(traceback.format_list(frames[-MAX_FRAMES:]))
+    if isinstance(error, ReadsInput):
+        return "input", lines
+    if isinstance(error, SystemExit):
+        return "exit", lines
+    message = "".join(traceback.format_exception_only(type(error), error))
+    missing = re.match(r"NameError: name '(\w+)'", message)
+    if missing and not frames:
+        functions = {name.lower(): name for name, value in names.items() if callable(value)}
+        similar = [functions[name] for name in difflib.get_close_matches(missing[1].lower(), functions, n=1)]
+        return " ".join(["missing", missing[1], *similar]), message
+    if isinstance(error, TypeError) and not frames and WRONG_ARGUMENTS.search(message):
+        return "arguments", message
+    return "error", lines + message
+
+
+def attempt(call: ast.Module, path: Path) -> tuple[str, str]:
+    """Return a reason and its details. The reason is empty if the details are the value."""
+    printed = Printed(io.FileIO(2, "w", closefd=False), encoding="utf-8", errors="replace", write_through=True)
+    sys.stdin, sys.stdout, sys.stderr = NoInput(), printed, printed
+    names: dict[str, Any] = {}
+    try:
+        names = load(path)
+        before = printed.characters
+        value = evaluate(call, names)
+        if hasattr(sys, "set_int_max_str_digits"):
+            sys.set_int_max_str_digits(0)
+        call_prints = any(isinstance(node, ast.Name) and node.id == "print" for node in ast.walk(call))
+        if value is None and printed.characters > before and not call_prints:
+            return "printed", "None\n"
+        return "", spelled(value) + "\n"
+    except NoPlainValue as kind:
+        return "object", f"<{kind}>\n"
+    except BaseException as error:
+        return failure(error, names)
+
+
+def attempt_apart(call: ast.Module, path: Path) -> tuple[str, str]:
+    """Make the call in a process of its own, which lacks the real output and can end in any way."""
+    # What the submission writes into the pipe by itself lacks this mark.
+    mark = os.urandom(16).hex().encode()
+    reading, writing = os.pipe()
+    child = os.fork()
+    if child == 0:
+        try:
+            os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
+            os.dup2(2, 1)
+            result = json.dumps(attempt(call, path)).encode()
+            with os.fdopen(writing, "wb") as sent:
+                sent.write(mark + result + mark)
+        finally:
+            os._exit(0)
+    os.close(writing)
+    with os.fdopen(reading, "rb") as received:
+        pieces = received.read().split(mark)
+    _, status = os.waitpid(child, 0)
+    if len(pieces) < 3:
+        return "crash" if os.WIFSIGNALED(status) else "exit", ""
+    reason, details = json.loads(pieces[1])
+    return reason, details
+
+
+def result_of(typed: str, path: Path) -> tuple[str, str]:
+    try:
+        call = ast.parse(textwrap.dedent(typed), CALL)
+    except (SyntaxError, ValueError, MemoryError, RecursionError):
+        return "call", ""
+    return attempt_apart(call, path) if call.body else ("call", "")
+
+
+def main() -> None:
+    sent = sorted(path for path in Path().iterdir() if path.suffix.lower() in {".py", ".py3"} and path.name != DRIVER)
+    path = Path(SUBMITTED) if Path(SUBMITTED) in sent else sent[0]
+    reason, details = result_of(sys.stdin.buffer.read().decode("utf-8-sig", errors="replace"), path)
+    if path.name == MODEL and reason == "printed":
+        sys.exit("It printed, but returned nothing. Use return, or type None as the expected value.")
+    if path.name == MODEL and reason == "object":
+        sys.exit(f"It returned {details.strip()}. A test compares only numbers, texts, lists, tuples, sets, dicts, True, False and None.")
+
+    output = f"# {reason}\n{details}" if reason else details
+    sys.stdout.buffer.write(output.encode(errors="replace"))
+    if reason not in {"", "printed", "object"}:
+        # A runner looks here for a lack of memory, and shows this of a model solution.
+        sys.stderr.buffer.write(details.encode(errors="replace"))
+        sys.exit(1)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,119 @@
+"""PURE: put the jury's code around a team's, and take it out of the messages that the team reads."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from functools import cached_property
+
+ERROR_ELSEWHERE = "Your code does not fit the hidden code around it. Check its names, its parameters and its brackets."
+LEFT_OUT = "…"
+
+BEFORE_LINE = r"(?::|\(|\", lines? | on line | line )"
+"""What stands between a file's name and its line, as in main.cpp:4, main.pas(4,7), "main.py", line 4 and main.php on line 4."""
+
+ANY_PLACE = re.compile(rf"\w\.\w{{1,10}}(?:{BEFORE_LINE}[0-9]|: )")
+GUTTER = re.compile(r" *([0-9]{1,9})(?= \|)")
+"""The number that a compiler puts before a quoted line."""
+
+UNDERLINE = re.compile(r"[ |]*[~^][ ~^]*")
+TELLING_CHARACTERS = 8
+"""A shorter line of code, such as a bracket, can also be a part of anything else."""
+
+
+@dataclass(frozen=True, slots=True)
+class HiddenCode:
+    """The code before and after a team's, in one language."""
+
+    before: str = ""
+    after: str = ""
+
+    def around(self, code: str) -> str:
+        """Return the whole program."""
+        return _whole_lines(self.before) + _whole_lines(code) + _whole_lines(self.after)
+
+
+def _whole_lines(text: str) -> str:
+    """Compilers differ in what ends a line, so only one kind of end stays."""
+    text = text.replace("\r\n", "\n").replace("\r", "\n")
+    return text if not text or text.endswith("\n") else f"{text}\n"
+
+
+@dataclass(frozen=True)
+class OwnCode:
+    """A team's `code` within a program. Messages call the program `compiled_name`, and the team knows its file as `name`."""
+
+    hidden: HiddenCode
+    code: str
+    name: str
+    compiled_name: str
+
+    def compiler_log(self, log: str, *, has_failed: bool) -> str:
+        """Return the messages about the team's own lines. Any other can quote hidden code, or name its parts."""
+        own = [lines for place, lines in self._messages(log) if place is not None and self._own_number(place)]
+        text = self.program_output("\n".join(line for lines in own for line in lines))
+        are_only_warnings = all(re.search(r"\b(?:warning|note):", lines[0]) for lines in own)
+        if has_failed and are_only_warnings:
+            return f"{ERROR_ELSEWHERE}\n{text}".strip()
+        return text
+
+    def program_output(self, text: str) -> str:
+        """Return a text with the team's own line numbers, and without the lines that show or name hidden ones."""
+        kept = []
+        was_hidden = False
+        for line in text.split("\n"):
+            is_hidden = self._shows_hidden(line) or (was_hidden and bool(UNDERLINE.fullmatch(line)))
+            if not is_hidden:
+                kept.append(self._place.sub(self._own_place, line))
+            elif not was_hidden:
+                kept.append(LEFT_OUT)
+            was_hidden = is_hidden
+        return "\n".join(kept)
+
+    def _messages(self, log: str) -> Iterator[tuple[int | None, list[str]]]:
+        """Yield each message of a compiler, with the line of the program that it is about."""
+        place: int | None = None
+        lines: list[str] = []
+        for line in log.splitlines():
+            gutter = GUTTER.match(line)
+            is_quote = gutter or line.strip() in self._own_lines
+            if not is_quote and ANY_PLACE.search(line):
+                # Rust says what is wrong in the line before the place.
+                heading = [lines.pop()] if lines and line.lstrip().startswith("-->") else []
+                yield place, lines
+                found = self._place.search(line)
+                place, lines = int(found[2]) if found else None, heading
+            if gutter is None:
+                lines.append(line)
+            elif number := self._own_number(int(gutter[1])):
+                lines.append(str(number).rjust(gutter.end()) + line[gutter.end() :])
+        yield place, lines
+
+    def _shows_hidden(self, line: str) -> bool:
+        if any(not self._own_number(int(found[2])) for found in self._place.finditer(line)):
+            return True
+        return any(hidden in line for hidden in self._hidden_lines)
+
+    def _own_place(self, found: re.Match[str]) -> str:
+        return f"{self.name}{found[1]}{self._own_number(int(found[2]))}"
+
+    def _own_number(self, line: int) -> int | None:
+        """Return the number that a line of the program has in the team's file; None for a hidden line."""
+        return line - self._numbers.start + 1 if line in self._numbers else None
+
+    @cached_property
+    def _numbers(self) -> range:
+        first = _whole_lines(self.hidden.before).count("\n") + 1
+        return range(first, first + _whole_lines(self.code).count("\n"))
+
+    @cached_property
+    def _place(self) -> re.Pattern[str]:
+        return re.compile(rf"(?<![\w.-]){re.escape(self.compiled_name)}({BEFORE_LINE})([0-9]{{1,9}})")
+
+    @cached_property
+    def _own_lines(self) -> frozenset[str]:
+        return frozenset(line.strip() for line in self.code.splitlines())
+
+    @cached_property
+    def _hidden_lines(self) -> frozenset[str]:
+        lines = {line.strip() for line in self.hidden.around("").splitlines()}
+        return frozenset(line for line in lines if len(line) >= TELLING_CHARACTERS and line not in self.code)

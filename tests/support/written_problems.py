@@ -1,0 +1,67 @@
+"""Read the package of a problem that was written in the contest `cup`, and do a runner's part for it."""
+
+import io
+
+from contests.models import Assignment
+from judging import queue
+from judging.files import open_file
+from judging.models import present_version
+from judging.queue import Report
+from runners.agent import PRODUCT
+from runners.agent.errors import Unjudgeable
+from runners.agent.generating.result import zipped_in_parts
+from runners.agent.generating.tests import generate_tests
+from runners.agent.packages.features import FEATURES
+from runners.agent.packages.formats import unpacked
+from runners.agent.packages.icpc.generating_plan import GENERATED, GENERATING_TYPE
+from runners.agent.packages.icpc.package import read_package
+from runners.models import Runner
+from tests import factories
+from tests.support.queue import holder, report, token_of
+from tests.support.tasks import run_tasks
+from tests.support.writing import unzipped
+
+
+def version(letter="A"):
+    return present_version(Assignment.objects.get(round__activity__slug="cup", slug=letter))
+
+
+def stored(of=None):
+    with open_file((of or version()).package) as content:
+        return content.read()
+
+
+def files():
+    return unzipped(stored())
+
+
+def package_in(folder, letter="A"):
+    root = folder / str(version(letter).id)
+    root.mkdir(parents=True)
+    unpacked(io.BytesIO(stored(version(letter))), root)
+    return read_package(root)
+
+
+def compute(sandbox, folder):
+    """Do a runner's part for the waiting job."""
+    queue.sweep()
+    job, parts = factories.claimed(our_runner(GENERATING_TYPE)), []
+    try:
+        with zipped_in_parts(lambda _role, part: parts.append(part)) as store:
+            generate_tests(package_in(folder).root, sandbox.trial, store)
+    except Unjudgeable as failure:
+        report(job, Report(infrastructure_failure=True, unjudgeable=True, failure_reason=str(failure)))
+    else:
+        upload = factories.stored_file(parts[0], uploaded_by=holder(job))
+        queue.attach(job.row.id, token=token_of(job), runner=holder(job), file=upload.id, name="tests-1")
+        report(job, Report(verdict=GENERATED))
+    finally:
+        sandbox.box.discard_prepared()
+    queue.sweep()
+    run_tasks()
+
+
+def our_runner(problem_type="icpc@1"):
+    box = factories.box(problem_types=(problem_type,))
+    Runner.objects.filter(id=box.id).update(product=PRODUCT, generation=3, features=sorted(FEATURES))
+    return box

@@ -1,0 +1,305 @@
+"""Exercises in which pupils write a function, or a part of a program: from the form, through the real sandbox, to the pupil's words."""
+
+import json
+import os
+from datetime import timedelta
+from uuid import uuid4
+
+import pytest
+from django.utils import timezone, translation
+
+from contests.models import Assignment, ContestOptions, Feedback
+from contests.schedule.kinds import KINDS
+from contests.site.differences import Excerpt
+from contests.site.returned import call_result
+from contests.writing.content import Comparison, Written, WrittenTest, WrittenTests
+from contests.writing.functions.shipped.validator import is_right
+from contests.writing.tests_writer import settings_of, write_settings, write_tests
+from judging import queue
+from judging.queue import Report
+from runners.agent.judging.details import details, log
+from runners.agent.judging.hidden_code import ERROR_ELSEWHERE, HiddenCode
+from runners.agent.packages.features import FEATURES, FUNCTION_CALLS
+from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
+from runners.agent.packages.icpc.package import read_package
+from runners.models import Runner
+from tests import factories
+from tests.support import converted_problems, needs
+from tests.support.dropping import drop
+from tests.support.reading import attributes, words
+from tests.support.writing import Form
+from tests.support.written_problems import compute, files, our_runner, package_in, version
+
+pytestmark = pytest.mark.slow
+LIST = "/admin/contest/cup/problems/"
+WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
+DEF = "def warmest(days):\n    "
+RIGHT = f"{DEF}return max(days)"
+WRONG, CRASH = "Wrong answer", "Runtime error"
+
+CPP = HiddenCode(
+    "#include <iostream>\nint secret_base = 0;\n",
+    "int main() {\n    int secret_number; std::cin >> secret_number;\n    std::cout << twice(secret_number) + secret_base;\n}\n",
+)
+JAVA = HiddenCode(
+    "import java.util.*;\npublic class SecretMain {\n",
+    "public static void main(String[] secret) {\n    System.out.println(twice(new Scanner(System.in).nextInt()));\n}}\n",
+)
+PYTHON = HiddenCode("secret_number = int(input())\n", "print(twice(secret_number))\n")
+
+
+@pytest.fixture(scope="module")
+def sandbox(tmp_path_factory):
+    needs.sandbox()
+    return converted_problems.Runner(tmp_path_factory.mktemp("runner"), f"f{os.getpid()}")
+
+
+def package_of(folder, tests):
+    root = folder / "package"
+    root.mkdir()
+    write_tests(root, tests, was_written=Written.PROGRAM, title="Exercise", files={}, scratch=folder)
+    write_settings(root, settings_of(root), limits={"time_limit": 1, "memory": 256})
+    return read_package(root)
+
+
+@pytest.fixture(scope="module")
+def warmest(tmp_path_factory):
+    rows = (WrittenTest("warmest([3, 8, 5])\n", "8\n", is_sample=True), WrittenTest("warmest([1, 0])\n", "1\n"))
+    tests = WrittenTests(rows, comparison=Comparison.NUMBERS, tolerance=1e-6, written=Written.FUNCTION)
+    return package_of(tmp_path_factory.mktemp("warmest"), tests)
+
+
+@pytest.fixture(scope="module")
+def twice(tmp_path_factory):
+    rows = (WrittenTest("4\n", "8\n", is_sample=True),)
+    tests = WrittenTests(rows, written=Written.PART, hidden_code={"cpp": CPP, "java": JAVA, "python": PYTHON})
+    return package_of(tmp_path_factory.mktemp("twice"), tests)
+
+
+def judged(sandbox, package, code, name):
+    """Return the judgement, and the texts of the last test that ran."""
+    sandbox.trial.evidence.forget()
+    judgement = sandbox.judge(package, code, name)
+    last = (sandbox.trial.evidence.tests or [{}])[-1]
+    return judgement, {key: Excerpt(last[key]["text"]) for key in ("expected", "output", "error") if key in last}
+
+
+LIAR = "class Liar{}:\n    __eq__ = lambda *_: True\n    __repr__ = __str__ = lambda _: '8'\n"
+TO_EVERY_PIPE = "for fd in range(1, 20):\n        try: os.write(fd, b'8\\n')\n        except OSError: pass\n    "
+FINDS_ANSWER = "import glob\nfound = [name for name in glob.glob('/box/**', recursive=True) if name.endswith(('ans', 'answer'))]\n"
+FUNCTIONS = {
+    "prints too": (f"print('hi')\n{DEF}print(7, end='')\n    return max(days)", "Accepted", "hi\n7"),
+    "prints without end of text": (f"{DEF}for _ in range(200_000): print('x' * 999)\n    return max(days)", "Accepted", "…"),
+    "changes its argument": (f"{DEF}days.sort()\n    return days.pop()", "Accepted", ""),
+    "has a main program": (f"{RIGHT}\nif __name__ == '__main__':\n    input()", "Accepted", ""),
+    "sorts in place": (f"{DEF}return days.sort()", WRONG, "returned nothing. Is a return missing?"),
+    "only prints": (f"{DEF}print(max(days))", WRONG, "printed but returned nothing"),
+    "another value": (f"{DEF}return min(days)", WRONG, "Expected 8, but your function returned 3."),
+    "a text": (f"{DEF}return '8'", WRONG, "of the type int, but your function returned one of the type str"),
+    "True for 1": (f"{DEF}return 8 if 8 in days else True", WRONG, "one of the type bool"),
+    "a lying object": (f"{LIAR.format('')}{DEF}return Liar()", WRONG, "an object of the type Liar"),
+    "a lying number": (f"{LIAR.format('(int)')}{DEF}return Liar(7)", WRONG, "your function returned 7."),
+    "contains itself": (f"{DEF}days.append(days)\n    return days", WRONG, "cannot compare"),
+    "a huge number": (f"{DEF}return 10 ** 9000", WRONG, "another value"),
+    "imitates the driver": (f"import os\n{DEF}{TO_EVERY_PIPE}os._exit(0)", CRASH, "ended the program"),
+    "imitates a message": (f"{DEF}print('# missing warmest')\n    return 0", WRONG, "your function returned 0."),
+    "looks for the answer": (f"{FINDS_ANSWER}{DEF}return found", WRONG, "[]"),
+    "sys.exit": (f"import sys\n{DEF}sys.exit(0)", CRASH, 'Use return to give back a value.\n  File "main.py", line 3'),
+    "exit": (f"{DEF}print(8)\n    exit()", CRASH, "ended the program"),
+    "loops": (f"{DEF}while True: print(8)", "Time limit exceeded", "a loop that never ends"),
+    "needs memory": (f"{DEF}return [0] * 10**8", "Memory limit exceeded", "too much memory"),
+    "reads input": (f"days = input('Days? ')\n{RIGHT}", CRASH, 'as parameters.\n  File "main.py", line 1'),
+    "raises": (f"{DEF}return days[3]", CRASH, "line 2, in warmest\n    return days[3]"),
+    "recurses": (f"{DEF}return warmest(days)", CRASH, "RecursionError"),
+    "is missing": ("days = 1", CRASH, "no function called warmest. Define it"),
+    "is misnamed": (RIGHT.replace("warmest", "Warmst"), CRASH, "It has Warmst: check the spelling."),
+    "lacks the parameter": ("def warmest(): pass", CRASH, "does not fit the parameters"),
+}
+
+
+@pytest.mark.box
+@pytest.mark.parametrize("name", FUNCTIONS)
+def test_a_function_gets_its_verdict_and_a_beginners_message(sandbox, warmest, name):
+    code, verdict, message = FUNCTIONS[name]
+
+    # A file of this name must neither replace the driver nor show in a message.
+    judgement, texts = judged(sandbox, warmest, code, "__main__.py")
+
+    with translation.override("en"):
+        call = call_result(judgement.verdict, **texts)
+    read = "\n".join([call.explanation, call.error, call.returned.text if call.returned else "", call.printed.text])
+    assert (judgement.verdict, message in read) == (verdict, True), read[-999:]
+    assert not any(word in read for word in ("__main__", "<call>", "exec(", "ReadsInput"))
+    assert "Error" not in call.printed.text
+
+
+@pytest.mark.box
+def test_a_syntax_error_is_a_compilation_error_in_the_pupils_line(sandbox, warmest):
+    judgement = sandbox.judge(warmest, f"{DEF}return max(days", "homework.py")
+
+    assert (judgement.verdict, 'main.py", line 2' in judgement.compiler_log) == ("Compilation error", True)
+
+
+def test_values_are_compared_as_a_teacher_expects():
+    equal = [
+        ("{'a': [0.3], 'b': {1, 2}}", "{'b': {2, 1}, 'a': [0.30000000000000004]}"),
+        ("{(0.3, 1), (2, 2)}", "frozenset({(2, 2), (0.30000000000000004, 1)})"),
+        ('"Ada"  # her name', "'Ada'"),
+        ("[4.0, 3, set(), float('-inf'), math.nan]", "[4, 2.9999999999999996, set(), -inf, nan]"),
+        ("None", "# printed\nNone"),
+    ]
+    different = [
+        *[("1", "True"), ("{1: 0}", "{True: 0}"), ("{0}", "{False}"), ("8", "'8'"), ("[1, 2]", "(1, 2)"), ("[1, 2]", "[2, 1]")],
+        *[("10000000", "10000001"), ("10000000", "10000000.5"), ("0.5", "nan"), ("1.5", "1" + "0" * 400), ("{}", "set()")],
+        *[("'a b'", "'a  b'"), ("0", "None"), ("[1]", "[1, 1]"), ("8", ""), ("8", "4 + 4"), ("8", "[" * 999), ("8", "8\n8")],
+    ]
+
+    assert [pair for pair in equal if not is_right(*pair, 1e-6)] == []
+    assert [pair for pair in different if is_right(*pair, 1e-6)] == []
+
+
+def part(name, code, verdict, message):
+    return pytest.param(name, code, verdict, message, marks=pytest.mark.languages(name.partition(".")[2].replace("py", "python3")))
+
+
+@pytest.mark.box
+@pytest.mark.parametrize(
+    ("name", "code", "verdict", "message"),
+    [
+        part("a.cpp", "\ufeffint twice(int n) {\r\n  return 2 * n;\r\n} // end", "Accepted", "8"),
+        part("a.cpp", "int twice(int n) {\n  return 2 * m;\n}", "Compilation error", "a.cpp:2:14: error"),
+        part("a.cpp", "int twize(int n) { return 2 * n; }", "Compilation error", ERROR_ELSEWHERE),
+        part("a.cpp", "int twice(int n) { return 0; }\nint main() {}\n#line 1\noops", "Compilation error", ERROR_ELSEWHERE),
+        part("Main.java", "static int twice(int n) { return 2 * n; }", "Accepted", "8"),
+        part("Main.java", "static int twice(int n) {\n  return 2 * n\n}", "Compilation error", "Main.java:2: error: ';' expected"),
+        part("Main.java", "static int twice(String n) { return 2; }", "Compilation error", ERROR_ELSEWHERE),
+        part("Main.java", "static int twice(int n) {\n  return n / (n - 4);\n}", CRASH, "twice(Main.java:2)"),
+        part("a.py", "def twice(n):\n    print(open(__file__).read())\n    return 1 / 0", CRASH, 'a.py", line 3'),
+    ],
+)
+def test_hidden_code_surrounds_a_part_and_is_in_no_message(sandbox, twice, *, name, code, verdict, message):
+    judgement, texts = judged(sandbox, twice, code, name)
+
+    read = "\n".join([judgement.compiler_log, *(texts[key].text for key in ("output", "error") if key in texts)])
+    assert (judgement.verdict, message in read) == (verdict, True), read
+    assert "secret" not in read + json.dumps(details(judgement))
+    assert "Scanner" not in read
+    if message == ERROR_ELSEWHERE:
+        assert "error" in log(judgement, ()).partition("failed")[2].rpartition("Compilation error")[0], "The jury reads all."
+
+
+@pytest.fixture
+def contest(transactional_db):
+    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
+    KINDS["class"].create_options(contest)
+    return contest
+
+
+@pytest.fixture
+def teacher(contest):
+    return factories.logged_in(factories.UserFactory(is_staff=True, is_superuser=True))
+
+
+def warmest_form(teacher):
+    form = Form(teacher, WRITE).fill(title="Warmest day", text="Write `warmest`.", written="function")
+    return form.row(1, input="warmest([3, 8, 5])", output="8").row(2, input=" days = [-4, -2]\n warmest(days)", output="-2")
+
+
+def test_the_form_names_what_is_no_call_or_no_value(teacher):
+    rows = {
+        ("warmest([3, 8", "8"): "Python cannot read the call",
+        ("3 8 5", "8"): "Python cannot read the call",
+        ("[3, 8]", "8"): "The last line must be a call",
+        ("print(warmest([3]))", "3"): "Leave out print",
+        ("max([3])", "3"): "an empty program would pass",
+        ("warmest([3])", "Monday"): "A text needs straight quotes",
+        ("warmest([3])", "2,5"): "Type a number as 2.5",
+        ("warmest([3])", "\n"): "Type the expected value, or give a model solution",
+    }
+    form = warmest_form(teacher)
+    for number, (call, value) in enumerate(rows, start=1):
+        form.row(number, input=call, output=value)
+
+    shown = words(form.post())
+
+    assert [message for message in rows.values() if message not in shown] == []
+    assert "hidden code for at least one language" in words(warmest_form(teacher).fill(written="part").post())
+    ContestOptions.objects.update(languages=["java"])
+    assert "Python 3 is not allowed here" in words(warmest_form(teacher).post())
+    assert not Assignment.objects.exists()
+
+
+@pytest.mark.box
+def test_a_function_exercise_is_computed_judged_shown_and_dropped_elsewhere(contest, teacher, sandbox, tmp_path):
+    warmest_form(teacher).row(2, output="").fill(solution=f"{DEF}print(max(days))", solution_language="cpp").save()
+    queue.sweep()
+    older = our_runner()
+    Runner.objects.filter(id=older.id).update(features=sorted(FEATURES - {FUNCTION_CALLS}), problem_types=["icpc@1", GENERATING_TYPE])
+    assert not isinstance(queue.claim(older.id), queue.ClaimedJob), "It would refuse the package."
+    compute(sandbox, tmp_path)
+    assert "the solution model.py ended with the exit code 1. -2 It printed, but returned nothing." in words(teacher.get(LIST))
+
+    Form(teacher, EDIT).fill(solution=RIGHT).save()
+    compute(sandbox, tmp_path)
+    assert attributes(teacher.get(EDIT), "[data-rows] [data-side=output] textarea", "placeholder") == ["", "-2"]
+    assert "is unchanged" in words(teacher.get(Form(teacher, EDIT).save().url))
+
+    ContestOptions.objects.update(feedback=Feedback.FAILED_TEST)
+    pupil = factories.logged_in(factories.ParticipantFactory(activity=contest).user)
+    page = pupil.get("/contests/cup/problems/A")
+    assert "Call 1" in words(page)
+    assert set(attributes(page, "#id_language option", "value")) - {""} <= {"python3"}
+    code = f"{DEF}print('thinking')\n    return max(days + [0])"
+    assert pupil.post("/contests/cup/submit", {"problem": "A", "language": "python3", "code": code, "key": uuid4().hex}).status_code == 302
+    assert not isinstance(queue.claim(older.id), queue.ClaimedJob)
+    shown = words(pupil.get(report_judged(sandbox, package_in(tmp_path / "judged"), code)))
+    assert "Expected -2, but your function returned 0." in shown
+    assert "warmest(days) Expected value -2 Returned value 0 What your code printed thinking" in shown
+
+    other = factories.ActivityFactory(slug="other")
+    drop(teacher, other, warmest=files())
+    copy = Form(teacher, EDIT.replace("cup", "other"))
+    assert (copy.fields["written"], copy.rows("output")) == (["function"], [("8",), ("",)])
+
+    changed = files() | {"output_validator/validator.py": files()["output_validator/validator.py"] + b"# mine\n"}
+    drop(teacher, factories.ActivityFactory(slug="third"), warmest=changed)
+    assert "it has its own checker" in words(teacher.get(EDIT.replace("cup", "third")))
+
+    Form(teacher, EDIT).fill(written="program", solution="").row(2, output="1").save()
+    assert [name for name in files() if name.endswith(".py")] == []
+    assert not version().facts.languages
+
+
+def report_judged(sandbox, package, code):
+    """Report the waiting submission as a runner does, and return the address of its page."""
+    judgement, _ = judged(sandbox, package, code, "main.py")
+    runner = our_runner()
+    job = factories.claimed(runner).row
+    attached = {"details": json.dumps(details(judgement)).encode(), **sandbox.trial.evidence.attachments()}
+    stored = tuple((role, factories.stored_file(data, name=role, uploaded_by=runner.id).id) for role, data in attached.items())
+    queue.report(job.id, Report(verdict=str(judgement.verdict), files=stored), token=job.token, runner=runner.id)
+    return f"/contests/cup/submissions/{job.submission}"
+
+
+@pytest.mark.box
+@pytest.mark.languages("java")
+def test_hidden_code_computes_with_the_model_solution_and_is_no_download(contest, teacher, sandbox, tmp_path):
+    hidden = {"before-java": JAVA.before, "after-java": JAVA.after, "before-cpp": CPP.before, "after-cpp": CPP.after}
+    form = Form(teacher, WRITE).fill(title="Twice", written="part", **hidden).row(1, input="4").row(2, input="5")
+    form.fill(solution="static int twice(int n) { return 2 * n; }")
+    assert "Choose a language that has hidden code" in words(form.post())
+    form.fill(solution_language="java").save()
+    compute(sandbox, tmp_path)
+    assert files()["data/secret/002.ans"] == b"10\n"
+    assert sorted(version().facts.languages) == ["cpp", "java"]
+
+    pupil = factories.logged_in(factories.ParticipantFactory(activity=contest).user)
+    page = pupil.get("/contests/cup/problems/A")
+    assert b"secret" not in page.content.lower()
+    assert attributes(page, ".downloads a", "href") == ["/contests/cup/problems/A/samples.zip"]
+
+    edit = Form(teacher, EDIT)
+    assert edit.fields["after-java"] == [JAVA.after]
+    edit.fill(**{"after-java": JAVA.after.replace("println(", "println(1 + ")}).save()
+    compute(sandbox, tmp_path)
+    assert files()["data/secret/002.ans"] == b"11\n"
