@@ -3,6 +3,7 @@
 FEATURES = [
     "contests.clarifications",
     "contests.comments",
+    "contests.gradebook",
     "contests.runs",
     "contests.onsite",
     "contests.similarity",

@@ -48,6 +48,14 @@ TABLES = (
     ),
     Covered("manual_verdict", "contests_manualverdict r", thread="r.activity_id", key="r.id", form=WHOLE, label="r.verdict"),
     Covered(
+        "grade",
+        "contests_manualgrade r JOIN contests_participant p ON p.id = r.team_id",
+        thread="p.activity_id",
+        key="r.id",
+        form=row_form("r", digested=("note",)),
+        label="'of ' || p.name",
+    ),
+    Covered(
         "publication",
         "contests_publication r",
         thread="r.activity_id",

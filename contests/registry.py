@@ -72,6 +72,17 @@ EXPORTED = Hook[Callable[[Activity], Mapping[str, str | bytes]]]()
 """Further files for Download everything, by their names."""
 
 
+class Gradebook(NamedTuple):
+    """Routes for Progress. The `dialog` of a cell takes the slug, the team and the lane. A class's exports take the slug."""
+
+    dialog: str
+    excel: str
+    csv: str
+
+
+GRADEBOOK = Hook[Gradebook]()
+
+
 class IncomingProblems(NamedTuple):
     """Problems on their way into a contest. `facts` are variables for the panels that tell of them."""
 

@@ -92,7 +92,7 @@ class Trial:
     @property
     def basis(self) -> object:
         """Return what must be equal in a second trial for the effects of the first to hold."""
-        work = {team: stored and list(stored.submissions) for team, stored in self.work.teams.items()}
+        work = {team: stored and points.work_of(stored) for team, stored in self.work.teams.items()}
         return self.before, work, [one.sight for one in self.openings]
 
     def effects(self) -> Effects:

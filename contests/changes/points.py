@@ -8,6 +8,7 @@ from uuid import UUID
 
 from contests.access import EVERYTHING
 from contests.changes.setup import Setup
+from contests.models import ManualGrade
 from contests.scoreboard.board import board_of, problems_with
 from contests.scoreboard.changes import Changes
 from contests.scoreboard.stored import StoredTeam, read_teams, rules_of
@@ -87,19 +88,23 @@ def read_changed_work(before: Setup, after: Setup, written: Changes) -> ChangedW
     """Read no more than the change has touched, because its transaction still holds its locks."""
     lanes = before.problems.keys() & after.problems.keys()
     sent = Submission.objects.filter(lane__in=[UUID(lane) for lane in lanes], author__isnull=False)
+    grades = ManualGrade.objects.filter(team__activity=after.contest.id)
     regrades = bool(written.clocks) or before.grading(lanes) != after.grading(lanes)
-    rules = rules_of(after.contest, after.start) if regrades and sent.exists() else None
+    rules = rules_of(after.contest, after.start) if regrades and (sent.exists() or grades.exists()) else None
 
     if not written.everything:
         sent = sent.filter(author__in=written.teams)
-    authors = [str(team) for team in sent.order_by().values_list("author", flat=True).distinct()]
-    found = read_teams(after.contest, authors, after.reading) if authors else {}
-    return ChangedWork({team: found.get(team) for team in authors}, rules)
+        grades = grades.filter(team__in=written.teams)
+    with_work = sent.order_by().values_list("author", flat=True).union(grades.values_list("team", flat=True))
+    # A team whose only grade was taken back has no row left in either table.
+    teams = sorted({*map(str, with_work), *written.graded})
+    found = read_teams(after.contest, teams, after.reading) if teams else {}
+    return ChangedWork({team: found.get(team) for team in teams}, rules)
 
 
 def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: datetime) -> list[TeamChange]:
     """Compare the stored ranking with the one after the change. Teams that lose come first."""
-    if work.rules is None and not _has_other_submissions(before, work):
+    if work.rules is None and not _has_other_work(before, work):
         return []
     board = board_of(before.contest, EVERYTHING, now=now)
     entries = board.rows.entries
@@ -121,7 +126,7 @@ def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: dateti
         new_row = None
         if stored:
             tries = counted(rules, (sent.timed(rules, after.start) for sent in stored.submissions), {team}, None)
-            new_row = team_row(rules, problems, stored.team, tries, None)
+            new_row = team_row(rules, problems, stored.team, tries, None, grades=stored.timed_grades(after.start))
         cells = tuple(_changed_cells(after, old=old.row if old else None, old_rules=board.rules, new=new_row, new_rules=rules))
         if cells:
             name = stored.team.name if stored else entries[team].stored.team.name
@@ -129,16 +134,19 @@ def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: dateti
     return sorted(changes, key=lambda change: (not change.loses, change.name.casefold(), change.id))
 
 
-def _has_other_submissions(before: Setup, work: ChangedWork) -> bool:
+def _has_other_work(before: Setup, work: ChangedWork) -> bool:
     """Return False if the change has only renamed teams, say."""
     if not work.teams:
         return False
     old = read_teams(before.contest, list(work.teams), before.reading)
-    return any(_submissions(old.get(team)) != _submissions(new) for team, new in work.teams.items())
+    return any(work_of(old.get(team)) != work_of(new) for team, new in work.teams.items())
 
 
-def _submissions(team: StoredTeam | None) -> list[object]:
-    return list(team.submissions) if team else []
+def work_of(team: StoredTeam | None) -> list[object]:
+    """Return what a team's points follow from. It leaves out when a grade was given, which differs in each trial of a change."""
+    if team is None:
+        return []
+    return [*team.submissions, *((one.problem, one.points, one.max_score) for one in team.grades)]
 
 
 def _changed_cells(after: Setup, *, old: Row | None, old_rules: Rules, new: Row | None, new_rules: Rules) -> Iterator[CellChange]:

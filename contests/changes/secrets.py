@@ -10,7 +10,8 @@ from uuid import UUID
 
 from contests.access import Access, Role, access_to, feedback_for
 from contests.changes.setup import Setup
-from contests.models import options_of
+from contests.models import ManualGrade, options_of
+from contests.standings.compute import POINTS
 from judging.models import Submission
 
 NOTHING = datetime.min.replace(tzinfo=UTC)
@@ -70,9 +71,11 @@ def openings(before: Setup, after: Setup, *, now: datetime) -> list[Opening]:
 
 
 def disclosures(after: Setup, opened: Collection[Opening]) -> list[Disclosure]:
-    """Return the openings that show anything: a result is a secret only if there is a submission."""
+    """Return the openings that show anything: a result is a secret only if there is a submission or a grade by hand."""
     sent = _lanes_with_submissions(opened)
     shown = {one.sight for one in opened if one.sight[1] is Secret.STATEMENT or one.sight[2] in sent[one.since, one.until]}
+    if after.rules.scoring in POINTS:
+        shown |= _sights_of_grades(after, opened)
     letters: dict[tuple[Reader, Secret], list[str]] = defaultdict(list)
     for reader, secret, lane in shown:
         if not _goes_without_saying((reader, secret, lane), shown):
@@ -143,6 +146,17 @@ def _lanes_with_submissions(opened: Collection[Opening]) -> dict[tuple[datetime,
             sent = sent.filter(created_at__lt=until)
         found[since, until] = {lane for lane in lanes if sent.filter(lane=UUID(lane)).exists()}
     return found
+
+
+def _sights_of_grades(after: Setup, opened: Collection[Opening]) -> set[Sight]:
+    """Return those of the openings that show a grade."""
+    of_points = [one for one in opened if one.sight[1] in {Secret.OWN_RESULTS, Secret.SCOREBOARD}]
+    if not of_points:
+        return set()
+    given: dict[str, list[datetime]] = defaultdict(list)
+    for lane, at in ManualGrade.objects.filter(team__activity=after.contest.id).values_list("assignment__lane", "at"):
+        given[str(lane)].append(at)
+    return {one.sight for one in of_points if any(one.since <= at < one.until for at in given[one.sight[2]])}
 
 
 _IMPLIED_BY = {

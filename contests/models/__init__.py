@@ -16,7 +16,7 @@ from contests.models.personal_time import PersonalTime, WindowLength
 from contests.models.problems import StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
 from contests.models.reservations import Reservation, ReservedRunner
-from contests.models.rulings import Disqualification, ManualVerdict, disqualification_of, manual_verdict_of
+from contests.models.rulings import Disqualification, ManualGrade, ManualVerdict, disqualification_of, manual_verdict_of
 from contests.models.runs import Run, RunLane
 from contests.models.shadow import Shadow, ShadowObject
 from contests.models.similarity import SimilarityReport
@@ -55,6 +55,7 @@ __all__ = [
     "LatePeriod",
     "LineComment",
     "LoginAddress",
+    "ManualGrade",
     "ManualVerdict",
     "Operator",
     "Organization",

@@ -3,7 +3,7 @@
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
-from contests.models.contests import Activity
+from contests.models.contests import Activity, Assignment
 from contests.models.teams import Participant
 from judging.models import ProblemVersion, Submission
 from runners.keys import new_id
@@ -51,6 +51,35 @@ class ManualVerdict(models.Model):
 
     def __str__(self) -> str:
         return self.verdict
+
+
+class ManualGrade(models.Model):
+    """Points that count in place of all that a team sends for a problem. Without `points`, the team is excused from it.
+
+    `max_score` is what the problem was worth `at` that moment, if it had a highest score. The team reads the `note`.
+    """
+
+    id = models.UUIDField(primary_key=True, default=new_id, editable=False)
+    team = models.ForeignKey(Participant, on_delete=models.CASCADE, related_name="grades", db_index=False)
+    assignment = models.ForeignKey(Assignment, on_delete=models.PROTECT, related_name="grades")
+    points = models.FloatField(null=True)
+    max_score = models.FloatField(null=True)
+    note = models.TextField(blank=True)
+    by = models.CharField(max_length=100)
+    at = models.DateTimeField()
+    salts = models.JSONField(default=dict, db_default={}, editable=False)
+    """By column, the salts of the ledger's digests. Only a trigger writes them (contests/sql/renew_salts.sql)."""
+
+    class Meta:
+        default_permissions = ()
+        verbose_name = "grade"
+        constraints = [
+            models.UniqueConstraint(name="grade_once", fields=["team", "assignment"]),
+            models.CheckConstraint(name="grade_not_negative", condition=models.Q(points__gte=0)),
+        ]
+
+    def __str__(self) -> str:
+        return f"grade of {self.team}"
 
 
 def manual_verdict_of(submission: Submission) -> ManualVerdict | None:

@@ -50,7 +50,7 @@ class Participant(models.Model):
 
 
 class TeamProfile(models.Model):
-    """A team's data from a registration system. No result depends on it, so it is apart from the row that the ledger records."""
+    """A team's data from a registration system or a school's list. No result depends on it, so the ledger does not record it."""
 
     team = models.OneToOneField(Participant, on_delete=models.CASCADE, primary_key=True, related_name="profile")
     external_id = models.CharField(max_length=200, blank=True, default="", db_default="")
@@ -58,9 +58,19 @@ class TeamProfile(models.Model):
     icpc_id = models.CharField("ICPC id", max_length=64, blank=True)
     country = models.CharField(max_length=64, blank=True)
     logo = models.ForeignKey("judging.StoredFile", on_delete=models.PROTECT, null=True, blank=True, related_name="+")
+    first_name = models.CharField(max_length=200, blank=True, default="", db_default="")
+    last_name = models.CharField(max_length=200, blank=True, default="", db_default="")
+    school_id = models.CharField("school's id", max_length=64, blank=True, default="", db_default="")
+    email = models.CharField("e-mail address", max_length=254, blank=True, default="", db_default="")
+    """Only for exports. It is not the account's address, to which a link for a new password would go."""
 
     class Meta:
         default_permissions = ()
 
     def __str__(self) -> str:
         return str(self.team)
+
+
+def profile_of(team: Participant) -> TeamProfile:
+    """Return a team's profile, or an empty one. `select_related("profile")` saves the query."""
+    return getattr(team, "profile", None) or TeamProfile()

@@ -371,6 +371,8 @@ def remove(task: Assignment) -> None:
     """Take a problem out of its contest. It stays in the library. Raises ProblemInUse."""
     if Submission.objects.filter(lane=task.lane_id).exists():
         raise ProblemInUse
+    if task.grades.exists():
+        raise ProblemInUse("This problem has grades by hand. Take them back on Progress first.")
     try:
         with one_transaction():
             task.delete()

@@ -7,12 +7,12 @@ from typing import Any
 from uuid import UUID
 
 from contests.access import clock_start
-from contests.models import Activity, Participant, disqualification_of
+from contests.models import Activity, ManualGrade, Participant, disqualification_of
 from contests.publishing.results import Rows
 from contests.scoreboard.board import assignments_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.standings.compute import Scoring
-from contests.standings.on_record import SHOWN_TEXTS, version_member
+from contests.standings.on_record import SHOWN_TEXTS, grade_member, version_member
 from contests.standings.personal import late_rule, personal_rule
 from contests.standings.points import as_configured
 from contests.standings.published import VERSION, problem_of, subtasks_in
@@ -29,7 +29,7 @@ def basis_of(activity: Activity, rows: Rows) -> dict[str, Any]:
         "results": rows,
         "rules": _rules(activity),
         "problems": _problems(activity, rows),
-        "teams": [_team(team) for team in Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")],
+        "teams": _teams(activity),
         "subtasks": _subtasks(rows) if activity.scoring == Scoring.SUBTASKS else {},
     }
 
@@ -114,7 +114,16 @@ def _problems(activity: Activity, rows: Rows) -> list[dict[str, object]]:
     return problems
 
 
-def _team(team: Participant) -> dict[str, object]:
+def _teams(activity: Activity) -> list[dict[str, object]]:
+    grades: dict[UUID, dict[str, object]] = defaultdict(dict)
+    for grade in ManualGrade.objects.filter(team__activity=activity).select_related("assignment__round"):
+        problem = f"{grade.assignment.round.position}/{grade.assignment.slug}"
+        grades[grade.team_id][problem] = grade_member(grade.points, grade.max_score, at=grade.at)
+    teams = Participant.objects.filter(activity=activity).select_related("disqualification").order_by("id")
+    return [_team(team, grades[team.id]) for team in teams]
+
+
+def _team(team: Participant, grades: Mapping[str, object]) -> dict[str, object]:
     return {
         "id": str(team.id),
         "name": team.name,
@@ -123,6 +132,7 @@ def _team(team: Participant) -> dict[str, object]:
         "penaltyMinutes": team.penalty_minutes,
         "affiliation": team.affiliation,
         **({"disqualified": True} if disqualification_of(team) else {}),
+        **({"grades": grades} if grades else {}),
     }
 
 

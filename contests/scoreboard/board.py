@@ -171,7 +171,8 @@ def standings_if(activity: Activity, instead: Mapping[UUID, UUID | None]) -> Sta
     stored = sorted((sent for team in teams for sent in team.submissions), key=lambda sent: (sent.created_at, sent.id))
     stored = as_judged_by(stored, {str(submission): job for submission, job in instead.items()}, reading)
     problems = problems_with(tasks, versions, stored)
-    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored])
+    grades = [grade for team in teams for grade in team.timed_grades(start)]
+    return standings(rules, problems, [one.team for one in teams], [sent.timed(rules, start) for sent in stored], grades=grades)
 
 
 def problems_with(

@@ -70,12 +70,16 @@ class Position(NamedTuple):
 
 @dataclass(slots=True)
 class Changes:
-    """What must be read again: `everything`, the `setup` (times, rules, problems), some `teams`, and some teams' `clocks`."""
+    """What must be read again: `everything`, the `setup` (times, rules, problems), some `teams`, and some teams' `clocks`.
+
+    `graded` are those of the `teams` whose grades by hand have changed.
+    """
 
     everything: bool = False
     setup: bool = False
     teams: set[str] = field(default_factory=set)
     clocks: set[str] = field(default_factory=set)
+    graded: set[str] = field(default_factory=set)
 
     def add(self, table: str, team: str | None) -> None:
         """Note a changed row. One that cannot be traced to a team may have changed anything."""
@@ -85,6 +89,8 @@ class Changes:
             self.teams.add(team)
             if table == "personal_time":
                 self.clocks.add(team)
+            if table == "grade":
+                self.graded.add(team)
         elif table not in WITHOUT_EFFECT:
             self.everything = True
 

@@ -12,7 +12,7 @@ from rpds import HashTrieMap
 
 from contests.scoreboard.sorted_items import SortedItems
 from contests.scoreboard.stored import StoredTeam, folded
-from contests.standings.compute import POINTS, Problem, Row, Rules, Submission, counted, is_pending, merit, solutions, team_row
+from contests.standings.compute import POINTS, Problem, Row, Rules, can_be_first, counted, is_pending, merit, solutions, team_row
 
 Merit = tuple[float, timedelta, timedelta]
 
@@ -26,7 +26,7 @@ class View:
     group: str | None
     has_teams: bool
     withheld: frozenset[str] = frozenset()
-    """The problems of an exam whose submissions all stand as pending."""
+    """The problems of an exam whose submissions all stand as pending, and whose grades are not shown."""
 
     def shows(self, stored: StoredTeam) -> bool:
         return self.has_teams and (self.group is None or self.group in stored.team.groups)
@@ -69,16 +69,21 @@ def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, e
     sent = [(one, one.timed(rules, start)) for one in known if one.problem in shown]
     tries = counted(rules, (timed for _, timed in sent), {team.id}, None)
     old = [one for one in tries if one.at <= earlier]
-    row = team_row(rules, view.problems, team, tries, view.hidden_from)
-    old_row = row if len(old) == len(tries) else team_row(rules, view.problems, team, old, view.hidden_from)
+    grades = [one for one in stored.timed_grades(start) if one.problem not in view.withheld]
+    old_grades = [one for one in grades if one.at <= earlier]
+    row = old_row = team_row(rules, view.problems, team, tries, view.hidden_from, grades=grades)
+    if len(old) < len(tries) or len(old_grades) < len(grades):
+        old_row = team_row(rules, view.problems, team, old, view.hidden_from, grades=old_grades)
     is_ranked = team.ranked or view.group is not None
     solving = set(solutions(rules, view.problems, tries, view.hidden_from))
     candidates = tuple(
         Candidate(one.problem, rules.played_by(timed), timed.at, one.created_at, one.id, "" if pending else team.id)
         for one, timed in sent
-        if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed in solving) and rules.is_in_time(timed)
+        if is_ranked and ((pending := is_pending(timed, view.hidden_from)) or timed in solving)
+        if rules.is_in_time(timed) and can_be_first(timed, row)
     )
-    shown_row, holds = _with_solved(row, view) if rules.scoring in POINTS else row, _gap_around(tries, earlier)
+    shown_row = _with_solved(row, view) if rules.scoring in POINTS else row
+    holds = _gap_around([one.at for one in tries] + [one.at for one in grades], earlier)
     merit_now = merit(rules, row)
     earlier_merit = merit(rules, old_row)
     if earlier_merit == merit_now:
@@ -86,10 +91,10 @@ def entry_of(stored: StoredTeam, view: View, rules: Rules, *, start: datetime, e
     return Entry(merit_now, stored.alphabetical, stored, shown_row, is_ranked, candidates, earlier_merit, holds)
 
 
-def _gap_around(tries: list[Submission], moment: timedelta) -> tuple[timedelta, timedelta]:
-    """Return the times of the last try up to a moment and of the first one after it."""
-    before = max((one.at for one in tries if one.at <= moment), default=timedelta.min)
-    return before, min((one.at for one in tries if one.at > moment), default=timedelta.max)
+def _gap_around(times: list[timedelta], moment: timedelta) -> tuple[timedelta, timedelta]:
+    """Return the last of these times up to a moment, and the first one after it."""
+    before = max((at for at in times if at <= moment), default=timedelta.min)
+    return before, min((at for at in times if at > moment), default=timedelta.max)
 
 
 def _with_solved(row: Row, view: View) -> Row:

@@ -74,7 +74,7 @@ def team_values(team: StoredTeam | None) -> object:
     """Return everything that was read of a team, for comparing."""
     if team is None:
         return None
-    return team.team, team.alphabetical, team.penalty_reason, list(team.submissions)
+    return team.team, team.alphabetical, team.penalty_reason, list(team.submissions), team.grades
 
 
 def entry_values(entry: Entry | None) -> object:

@@ -4,6 +4,7 @@ import unicodedata
 from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import datetime
+from typing import NamedTuple
 
 from django.db.models import QuerySet
 
@@ -11,16 +12,28 @@ from config.shared.database import prepared_cursor
 from contests.models import Activity, Assignment
 from contests.scoreboard.clocks import late_work_by_lane, team_clocks
 from contests.scoreboard.submissions import Reading, StoredSubmission, read_submissions
-from contests.standings.compute import FREE, MINUTE, Rules, Scoring, Team
+from contests.standings.compute import FREE, MINUTE, Grade, Rules, Scoring, Team
 from contests.standings.timetable import Timetable
 
 _TEAMS = """
-SELECT t.id::text, t.name, t.affiliation, t.groups, t.ranked, t.penalty_minutes, t.penalty_reason FROM contests_participant t
+SELECT t.id::text, t.name, t.affiliation, t.groups, t.ranked, t.penalty_minutes, t.penalty_reason,
+    (SELECT json_agg(json_build_array(a.lane_id, g.points, g.max_score, g.at) ORDER BY a.lane_id)
+        FROM contests_manualgrade g JOIN contests_assignment a ON a.id = g.assignment_id WHERE g.team_id = t.id)
+FROM contests_participant t
 WHERE t.id = ANY (string_to_array(%s, ',')::uuid[]) AND t.activity_id = %s
     AND NOT EXISTS (SELECT FROM contests_disqualification d WHERE d.team_id = t.id)
 """
 _STROKED = str.maketrans("łøđħŧı", "lodhti")
 """Unicode does not take these apart into a letter and a mark."""
+
+
+class StoredGrade(NamedTuple):
+    """A grade by hand, whatever the contest's times are. `problem` is a lane."""
+
+    problem: str
+    points: float | None
+    max_score: float | None
+    given_at: datetime
 
 
 @dataclass(frozen=True, slots=True, eq=False)
@@ -31,6 +44,11 @@ class StoredTeam:
     alphabetical: tuple[str, str, str]
     penalty_reason: str
     submissions: Sequence[StoredSubmission]
+    grades: Sequence[StoredGrade] = ()
+
+    def timed_grades(self, start: datetime) -> list[Grade]:
+        """Return its grades on the contest's clock."""
+        return [Grade(self.team.id, one.problem, one.given_at - start, one.points, one.max_score) for one in self.grades]
 
 
 def assignments_of(activity: Activity) -> QuerySet[Assignment]:
@@ -61,9 +79,10 @@ def read_teams(activity: Activity, teams: list[str], reading: Reading) -> dict[s
         cursor.execute(_TEAMS, [",".join(teams), activity.id])
         rows = cursor.fetchall()
     found = {}
-    for id_, name, affiliation, groups, ranked, penalty, reason in rows:
+    for id_, name, affiliation, groups, ranked, penalty, reason, graded in rows:
         team = Team(id_, name, frozenset(groups), ranked, penalty * MINUTE)
-        found[id_] = StoredTeam(team, (folded(affiliation), folded(name), id_), reason, sent.get(id_, ()))
+        grades = tuple(StoredGrade(lane, points, most, datetime.fromisoformat(at)) for lane, points, most, at in graded or ())
+        found[id_] = StoredTeam(team, (folded(affiliation), folded(name), id_), reason, sent.get(id_, ()), grades)
     return found
 
 

@@ -258,7 +258,10 @@ def _solved(balloon: Balloon, cell: Cell, minute: int, *, first: bool, own: bool
 
 
 def _points(balloon: Balloon, cell: Cell, *, own: bool) -> Shown:
-    if not cell.judged:
+    if cell.is_excused:
+        # Other readers need not know why the cell is empty.
+        return Shown(balloon)
+    if not cell.judged and not cell.is_graded:
         return Shown(balloon, "waiting", f"?{cell.pending}", own=own, spoken=_waiting(balloon, cell)) if cell.pending else Shown(balloon)
     spoken = f"{balloon.letter}, {points_in_words(cell.score)}"
     if cell.pending:

@@ -51,8 +51,9 @@ class Task:
 
     @property
     def points(self) -> str:
-        """Return the points in words, once all tries are judged. Only where points decide do they mean anything."""
-        return points_in_words(self.cell.score) if self.cell.judged and not self.cell.pending else ""
+        """Return the points in words, once it has a grade or all tries are judged. Only where points decide do they mean anything."""
+        is_known = self.cell.is_graded or (self.cell.judged and not self.cell.pending)
+        return points_in_words(self.cell.score) if is_known else ""
 
     @property
     def wrong(self) -> int:

@@ -78,3 +78,8 @@ DO $$ BEGIN IF to_regclass('contests_lateperiod') IS NOT NULL THEN
     CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_lateperiod
         DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('late_period', 'activity_id');
 END IF; END $$;
+DO $$ BEGIN IF to_regclass('contests_manualgrade') IS NOT NULL THEN
+    DROP TRIGGER IF EXISTS changes_are_recorded ON contests_manualgrade;
+    CREATE CONSTRAINT TRIGGER changes_are_recorded AFTER INSERT OR UPDATE OR DELETE ON contests_manualgrade
+        DEFERRABLE INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION contest_record_row('grade', 'team_id', 'note');
+END IF; END $$;

@@ -24,3 +24,7 @@ DO $$ BEGIN IF EXISTS (SELECT FROM pg_attribute WHERE attrelid = to_regclass('co
     CREATE OR REPLACE TRIGGER salts_are_renewed BEFORE INSERT OR UPDATE ON contests_disqualification
         FOR EACH ROW EXECUTE FUNCTION contest_renew_salts('reason');
 END IF; END $$;
+DO $$ BEGIN IF to_regclass('contests_manualgrade') IS NOT NULL THEN
+    CREATE OR REPLACE TRIGGER salts_are_renewed BEFORE INSERT OR UPDATE ON contests_manualgrade
+        FOR EACH ROW EXECUTE FUNCTION contest_renew_salts('note');
+END IF; END $$;

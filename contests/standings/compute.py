@@ -164,11 +164,26 @@ class Submission:
 
 
 @dataclass(frozen=True, slots=True)
+class Grade:
+    """Points that a teacher gave for a whole cell, `at` a moment. They count in place of all its submissions, where points decide.
+
+    Without `points` the team is excused. `max_score` is what the problem was worth then.
+    """
+
+    team: str
+    problem: str
+    at: timedelta
+    points: float | None
+    max_score: float | None = None
+
+
+@dataclass(frozen=True, slots=True)
 class Cell:
     """A team's tries at one problem.
 
     `judged` counts tries up to the accepted one, `pending` those whose result is not known or not shown. `at` is when the
-    problem was solved or, where points count, when the present score was reached.
+    problem was solved or, where points count, when the present score was reached. A cell that `is_graded` has a grade by hand.
+    One that `is_excused` too gives no points, and its problem is not among the team's possible points.
     """
 
     judged: int = 0
@@ -176,6 +191,8 @@ class Cell:
     at: timedelta | None = None
     score: float = 0
     solved: bool = False
+    is_graded: bool = False
+    is_excused: bool = False
 
 
 EMPTY = Cell()
@@ -211,6 +228,7 @@ def standings(
     until: timedelta | None = None,
     hidden_from: timedelta | None = None,
     group: str | None = None,
+    grades: Iterable[Grade] = (),
 ) -> Standings:
     """Return the table as it stood at `until`; None means now.
 
@@ -222,22 +240,64 @@ def standings(
     sent_by: dict[str, list[Submission]] = defaultdict(list)
     for sent in in_time:
         sent_by[sent.team].append(sent)
-    rows = [team_row(rules, problems, team, sent_by[team.id], hidden_from) for team in shown]
+    grades_of: dict[str, list[Grade]] = defaultdict(list)
+    for grade in grades:
+        if until is None or grade.at <= until:
+            grades_of[grade.team].append(grade)
+    rows = [team_row(rules, problems, team, sent_by[team.id], hidden_from, grades=grades_of[team.id]) for team in shown]
     placed = _placed(rules, rows, everybody=group is not None)
-    ranked = {row.team.id for row in placed if row.rank is not None}
+    ranked = {row.team.id: row for row in placed if row.rank is not None}
     solving = {sent for team in ranked for sent in solutions(rules, problems, sent_by[team], hidden_from)}
-    return Standings(placed, _first([sent for sent in in_time if sent.team in ranked], solving, hidden_from))
+    competing = [sent for sent in in_time if sent.team in ranked and can_be_first(sent, ranked[sent.team])]
+    return Standings(placed, _first(competing, solving, hidden_from))
 
 
-def team_row(rules: Rules, problems: Sequence[Problem], team: Team, in_time: Iterable[Submission], hidden_from: timedelta | None) -> Row:
-    """Return a team's row without its place, from its own submissions as `counted` returns them."""
+def team_row(
+    rules: Rules,
+    problems: Sequence[Problem],
+    team: Team,
+    in_time: Iterable[Submission],
+    hidden_from: timedelta | None,
+    *,
+    grades: Iterable[Grade] = (),
+) -> Row:
+    """Return a team's row without its place, from its own grades, and its own submissions as `counted` returns them."""
     tries: dict[str, list[Submission]] = defaultdict(list)
     for sent in in_time:
         tries[sent.problem].append(sent)
     make = _scoring if rules.scoring in POINTS else _solving
-    return row_from_cells(
-        rules, team, {one.id: make(rules, one, tries[one.id], hidden_from) if one.id in tries else EMPTY for one in problems}
-    )
+    cells = {one.id: make(rules, one, tries[one.id], hidden_from) if one.id in tries else EMPTY for one in problems}
+
+    # A freeze hides a grade as it hides a submission's result.
+    shown = {grade.problem: grade for grade in grades if hidden_from is None or grade.at < hidden_from}
+    if shown and rules.scoring in POINTS:
+        cells |= {one.id: _graded(one, cells[one.id], shown[one.id]) for one in problems if one.id in shown}
+    return row_from_cells(rules, team, cells)
+
+
+def _graded(problem: Problem, earned: Cell, grade: Grade) -> Cell:
+    """Return a cell with a grade by hand. Nothing is deducted for late work, and the points keep their share of the problem's worth."""
+    if grade.points is None:
+        return Cell(is_graded=True, is_excused=True)
+    points = problem.points_for(grade.points, grade.max_score, by_hand=True)
+    return Cell(earned.judged, earned.pending, score=points, is_graded=True)
+
+
+def can_be_first(sent: Submission, row: Row) -> bool:
+    """Return False for a submission that a grade in its team's row has replaced."""
+    return not row.cells.get(sent.problem, EMPTY).is_graded
+
+
+def possible_points(problems: Iterable[Problem], row: Row) -> float | None:
+    """Return the most that a team can have for these problems. None if one that it must do has no highest score."""
+    total = 0.0
+    for problem in problems:
+        if row.cells[problem.id].is_excused:
+            continue
+        if problem.worth is None:
+            return None
+        total += problem.worth
+    return total
 
 
 def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], until: timedelta | None) -> list[Submission]:

@@ -3,12 +3,15 @@
 import hashlib
 import json
 import re
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
+from datetime import datetime
 from typing import Any
 
 from contests.standings.personal import late_rule, personal_rule, recorded_timetable
 from contests.standings.points import Subtask, VersionPoints, as_configured
 from contests.standings.published import Document, moment, problem_of
+from judging.text import instant
 
 Rows = Mapping[str, Mapping[str, Mapping[str, Any]]]
 """The rows of one contest by table and id, each column as text."""
@@ -42,7 +45,9 @@ def facts_of_contest(document: Document, rows: Rows) -> Iterator[Fact]:
     yield "the list of disqualified teams", sorted(key for key, team in teams.items() if team.get("disqualified")), disqualified
     salts = document.get("salts", dict.fromkeys(teams, dict.fromkeys(SHOWN_TEXTS, "")))
     yield "the list of teams with salts", sorted(salts), sorted(teams)
+    grades = _grades(rows)
     for key, team in teams.items():
+        yield f"the list of grades by hand of {team['name']}", team.get("grades", {}), grades[key]
         for name, said, true in _facts_of_team(team, known[key], salts[key], version=document["version"]):
             yield f"{name} of {team['name']}", said, true
 
@@ -130,6 +135,21 @@ def _rules(rows: Rows) -> dict[str, object]:
 
 def _problems(rows: Rows) -> dict[str, Mapping[str, Any]]:
     return {f"{rows['round'][task['round_id']]['position']}/{task['slug']}": task for task in rows.get("assignment", {}).values()}
+
+
+def _grades(rows: Rows) -> dict[str, dict[str, object]]:
+    """Return the grades by hand, by team and problem."""
+    assignments = {task["id"]: name for name, task in _problems(rows).items()}
+    found: dict[str, dict[str, object]] = defaultdict(dict)
+    for row in rows.get("grade", {}).values():
+        problem = assignments.get(row["assignment_id"], "an unknown problem")
+        found[row["team_id"]][problem] = grade_member(row["points"], row["max_score"], at=moment(row["at"]))
+    return found
+
+
+def grade_member(points: str | float | None, max_score: str | float | None, *, at: datetime) -> dict[str, object]:
+    """Return a grade as a document writes it. Its note is never published."""
+    return {"points": score_text(points), "maxScore": score_text(max_score), "at": instant(at)}
 
 
 def _facts_of_team(team: Mapping[str, Any], row: Mapping[str, Any], salts: Mapping[str, str], *, version: int) -> Iterator[Fact]:

@@ -12,14 +12,28 @@ from datetime import datetime, timedelta
 from typing import Any
 
 from contests.standings.awards import Medals, awards
-from contests.standings.compute import FREE, LAST_MOMENT, MINUTE, Cell, Problem, Row, Rules, Scoring, Standings, Submission, Team, standings
+from contests.standings.compute import (
+    FREE,
+    LAST_MOMENT,
+    MINUTE,
+    Cell,
+    Grade,
+    Problem,
+    Row,
+    Rules,
+    Scoring,
+    Standings,
+    Submission,
+    Team,
+    standings,
+)
 from contests.standings.personal import published_clocks, published_late_work
 from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, identify_subtasks
 
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 6
+VERSION = 7
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
@@ -29,6 +43,8 @@ Version 4 adds the rule `late`.
 Version 5 adds `salts`: those of the names and affiliations that it shows.
 
 Version 6 adds `onePoint` to the facts of a version whose highest score of 1 does not stand for pass-fail.
+
+Version 7 adds `grades` to a team that has grades by hand, and `grade` to their cells.
 """
 
 
@@ -69,7 +85,7 @@ def _standings(document: Document) -> Standings:
         problems = problems_in(document)
     else:
         problems = [Problem(problem["id"], problem["points"]) for problem in document["problems"]]
-    return standings(rules, problems, _teams(document), _submissions(document, rules, start))
+    return standings(rules, problems, _teams(document), _submissions(document, rules, start), grades=_grades(document, start))
 
 
 def problems_in(document: Document) -> list[Problem]:
@@ -127,6 +143,12 @@ def _teams(document: Document) -> Iterator[Team]:
     for team in document["teams"]:
         if not team.get("disqualified"):
             yield Team(team["id"], team["name"], frozenset(team["groups"]), team["ranked"], team["penaltyMinutes"] * MINUTE)
+
+
+def _grades(document: Document, start: datetime) -> Iterator[Grade]:
+    for team in document["teams"]:
+        for problem, grade in team.get("grades", {}).items():
+            yield Grade(team["id"], problem, moment(grade["at"]) - start, _number(grade["points"]), _number(grade["maxScore"]))
 
 
 def _submissions(document: Document, rules: Rules, start: datetime) -> Iterator[Submission]:
@@ -192,12 +214,14 @@ def _line(row: Row) -> dict[str, object]:
         "solved": row.solved,
         "score": repr(float(row.score)),
         "time": _clock(row.time),
-        "problems": {problem: _cell(cell) for problem, cell in row.cells.items() if cell.judged or cell.pending},
+        "problems": {problem: _cell(cell) for problem, cell in row.cells.items() if cell.judged or cell.pending or cell.is_graded},
     }
 
 
 def _cell(cell: Cell) -> dict[str, object]:
-    said = {"tries": cell.judged, "pending": cell.pending, "solved": cell.solved}
+    said: dict[str, object] = {"tries": cell.judged, "pending": cell.pending, "solved": cell.solved}
+    if cell.is_graded:
+        said["grade"] = "excused" if cell.is_excused else "by hand"
     return said | {"score": repr(float(cell.score)), "at": _clock(cell.at)}
 
 

@@ -21,6 +21,7 @@ RULING_TABLES = (
     "window_length",
     "personal_time",
     "late_period",
+    "grade",
 )
 
 

@@ -134,8 +134,8 @@ def test_writing_comments_and_reports_tell_nothing_of_their_contest_or_of_their_
     ours, theirs = world
     client = ours.account("administrator")
     client.get(f"/admin/contest/{ours.activity.slug}/colors.css")  # the first page of a contest changes the session's cookie
-    rows = {"submission": theirs.submission.id, "first": theirs.submission.id}
-    routes = jury_routes_of("writing", "comments", "similarity")
+    rows = {"submission": theirs.submission.id, "first": theirs.submission.id, "team": theirs.participant.id}
+    routes = jury_routes_of("writing", "comments", "gradebook", "similarity")
     assert len(routes) > 10
 
     for method, pattern in itertools.product(("GET", "POST"), routes):

@@ -179,6 +179,10 @@ OF_A_CLASS = {
     "jury_compare_programs": ("POST", "ACJ"),
     "jury_similar_pair": ("GET", READS_SOURCES),
     "jury_progress": ("GET", "ACJO"),
+    "jury_grade": ("POST", "AC"),
+    "jury_grade_back": ("POST", "AC"),
+    "jury_grades_csv": ("GET", "ACJO"),
+    "jury_grades_xlsx": ("GET", "ACJO"),
     "jury_login_addresses": ("GET", "AC"),
 }
 SITE: dict[str, Any] = {page.model._meta.label: page for page in django_admin.site._registry.values()}
@@ -250,7 +254,7 @@ def test_the_table_names_every_page_and_every_act():
     assert set(PAGES) == set(SITE)
     assert {label: set(row) for label, row in ACTS.items()} == {label: names for label, names in acts.items() if names}
     assert {label: set(row) for label, row in ON_MANY.items()} == {label: set(page.actions) for label, page in SITE.items() if page.actions}
-    assert {page.name for page in jury_routes_of("writing", "comments", "similarity").values()} <= set(OF_A_CLASS)
+    assert {page.name for page in jury_routes_of("writing", "comments", "gradebook", "similarity").values()} <= set(OF_A_CLASS)
 
 
 @pytest.mark.slow

@@ -20,7 +20,7 @@ from tests.support.classes import as_class
 from tests.support.reading import attributes, texts, words
 
 PAGE = "/admin/contest/cup/progress/"
-CELLS = ".az-progress-cell a"
+CELLS = ".az-progress-cell a:not(.az-progress-empty)"
 
 pytestmark = pytest.mark.slow
 

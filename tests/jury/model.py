@@ -73,6 +73,14 @@ class Ruling(NamedTuple):
     version: Version
 
 
+class Grade(NamedTuple):
+    """A grade by hand for a whole cell, given when the problem had this `worth`. Without `points` the team is excused."""
+
+    points: float | None
+    worth: float | None
+    at: datetime
+
+
 @dataclass(eq=False)
 class Submission:
     """`edition` is the number of the problem's version at the time of sending, from 0."""
@@ -117,6 +125,8 @@ class Contest:
     submissions: list[Submission] = field(default_factory=list)
     rejudgings: list[Rejudging] = field(default_factory=list)
     is_exam: bool = False
+    grades: dict[tuple[str, str], Grade] = field(default_factory=dict)
+    """By the team's name and the problem's id."""
 
     @property
     def disqualified(self) -> set[str]:

@@ -6,12 +6,14 @@ import re
 from django.contrib import admin
 
 from tests.jury import opening
-from tests.jury.steps import editing, judging, late_work, open_pages, parts, publishing, removing, rulings, times
+from tests.jury.steps import editing, grades, judging, late_work, open_pages, parts, publishing, removing, rulings, times
 from tests.support.routes import jury_routes
 
 STEPS = {
     opening.prepare: ["contests_activity_add", "contests_activity_take_in", "jury_add"],
     editing.edit_problem: ["jury_edit"],
+    grades.give_grade: ["jury_grade"],
+    grades.take_grade_back: ["jury_grade_back"],
     judging.replace_package: ["contests_assignment_replace", "jury_drop_confirm", "judging_problem_publish"],
     judging.pin_old_version: ["contests_assignment_change"],
     judging.rejudge: ["jury_rejudge"],

@@ -1,7 +1,7 @@
 """The model of points and places: the scoreboard that a contest must have. It shares no code with the product."""
 
 from collections.abc import Collection
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import NamedTuple
 
 from tests.jury.model import Contest, Problem, Submission, Version
@@ -53,9 +53,13 @@ def _points_in_time(submission: Submission) -> float:
     problem, ruling, judging = submission.problem, submission.ruling, submission.judging
     if ruling is None:
         return _capped(problem, judging.report.score * _rate(problem, judging.version.package))
-    if ruling.worth is None or problem.worth is None:
-        return _capped(problem, sum(ruling.points))
-    return sum(ruling.points) / ruling.worth * problem.worth
+    return _share_by_hand(problem, sum(ruling.points), ruling.worth)
+
+
+def _share_by_hand(problem: Problem, points: float, worth_then: float | None) -> float:
+    if worth_then is None or problem.worth is None:
+        return _capped(problem, points)
+    return points / worth_then * problem.worth
 
 
 def _subtasks_of(submission: Submission) -> tuple[Version, tuple[float, ...]] | None:
@@ -116,6 +120,11 @@ def cell_of(contest: Contest, team: str, problem: Problem, frozen_since: datetim
         elif submission.verdict != "Compilation error":
             judged.append(submission)
     points = 0 if contest.scoring == "icpc" else _points(contest, problem, judged)
+    grade = contest.grades.get((team, problem.id))
+    if grade and (frozen_since is None or grade.at < frozen_since):
+        if grade.points is None:
+            return Cell(0)
+        points = _share_by_hand(problem, grade.points, grade.worth)
     return Cell(points, len(judged), pending)
 
 
@@ -123,7 +132,7 @@ def scoreboard(
     contest: Contest, letters: Collection[str], frozen_since: datetime | None = None, *, withheld: Collection[str] = ()
 ) -> dict[str, Row]:
     """Return each team's row, for a reader who sees these problems, but no result of those that are `withheld`."""
-    hidden_since = dict.fromkeys(letters, frozen_since) | dict.fromkeys(withheld, contest.times.start)
+    hidden_since = dict.fromkeys(letters, frozen_since) | dict.fromkeys(withheld, datetime.min.replace(tzinfo=UTC))
     problems = [problem for problem in contest.problems if problem.letter in letters]
     rows, merits = {}, {}
     for team in contest.teams.keys() - contest.disqualified:
@@ -138,7 +147,7 @@ def scoreboard(
 
 def first_to_solve(contest: Contest, problem: Problem) -> str | None:
     """Return who first had all points. Nobody has the award while an earlier submission waits for its verdict."""
-    tries = _tries(contest, problem)
+    tries = [one for one in _tries(contest, problem) if (one.team, problem.id) not in contest.grades]
     for position, submission in enumerate(tries):
         if submission.verdict is None:
             return None

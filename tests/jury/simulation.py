@@ -6,7 +6,7 @@ from tests.jury.invariants import check_all
 from tests.jury.opening import prepare
 from tests.jury.packages import Shape
 from tests.jury.session import Session
-from tests.jury.steps import editing, judging, late_work, open_pages, parts, removing, rulings, times
+from tests.jury.steps import editing, grades, judging, late_work, open_pages, parts, removing, rulings, times
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
@@ -37,6 +37,8 @@ def weights(session: Session) -> dict[Callable, float]:
         rulings.change_points: 3 * (has_points and any(one.package.shape is Shape.PASS_FAIL for one in contest.problems)),
         rulings.change_scoring: 0.4 * has_points,
         rulings.disqualify_or_reinstate: 2 if contest.disqualified else 0.7,
+        grades.give_grade: 3 * has_points,
+        grades.take_grade_back: 1 * bool(contest.grades),
         times.wait: 4 + 4 * has_late_terms,
         times.change_times: 2.5 * is_running + 5 * is_coming + 8 * is_over,
         times.postpone_by_api: 1.5 * is_coming,

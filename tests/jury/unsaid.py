@@ -20,6 +20,7 @@ class Seen(NamedTuple):
     cells: dict[tuple[str, str], float]
     times: Timetable
     secrets: dict[tuple[str, str | None, str], frozenset]
+    graded: frozenset[tuple[str, str]]
 
 
 def _grade(contest: Contest, team: str, problem: Problem) -> float:
@@ -43,10 +44,13 @@ def observe(contest: Contest, now) -> Seen:
                 secrets["output", reader, problem.id] = own
             if problem.letter in withheld:
                 continue
-            secrets["results", reader, problem.id] = own
+            grades = {(team, key): grade for (team, key), grade in contest.grades.items() if key == problem.id}
+            secrets["results", reader, problem.id] = own | {cell for cell in grades if cell[0] == reader}
             if not contest.hides_scoreboard:
-                secrets["scoreboard", reader, problem.id] = frozenset(one for one in sent if not is_frozen or one.at < contest.times.freeze)
-    return Seen(cells, deepcopy(contest.times), secrets)
+                moments = {one: one.at for one in sent} | {cell: grade.at for cell, grade in grades.items()}
+                shown = (one for one, at in moments.items() if not is_frozen or at < contest.times.freeze)
+                secrets["scoreboard", reader, problem.id] = frozenset(shown)
+    return Seen(cells, deepcopy(contest.times), secrets, frozenset(contest.grades))
 
 
 @dataclass
@@ -114,7 +118,9 @@ class Change:
                 "results": rf"{revealed}|verdicts and points in {problem}",
                 "scoreboard": rf"{revealed}|results in {problem}[A-Z, ]* on the scoreboard",
             }
-            if shown - self.before.secrets.get((kind, reader, key), frozenset()) and not re.search(sentences[kind], self.asked):
+            # A grade that this change gives was no secret.
+            given = contest.grades.keys() - self.before.graded
+            if shown - given - self.before.secrets.get((kind, reader, key), frozenset()) and not re.search(sentences[kind], self.asked):
                 yield f"{reader or 'The public'} can now see the {kind} of {letter}."
 
 

@@ -14,6 +14,7 @@ from config.shared.database import database_now
 from contests.access import Feedback, Role
 from contests.accounts.login_addresses import note_login
 from contests.comments import changes
+from contests.gradebook.grades import give_grade
 from contests.models import ContestOptions, ContestSubmission, EventFeed
 from contests.scoreboard import live
 from contests.similarity.reports import request_comparison
@@ -41,6 +42,7 @@ PLANTED = {
     "run's output": "capybara",
     "comment": "dormouse",
     "answer": "echidna",
+    "grade's note": "emu-egg",
     "teacher's draft": "fennec",
     "model solution": "gerbil",
     "first failed test": "hedgehog",
@@ -48,7 +50,7 @@ PLANTED = {
     "copy": "jerboa",
     "login address": "203.0.113.77",
 }
-TALK = {"comment", "answer"}
+TALK = {"comment", "answer", "grade's note"}
 OF_THE_OWNER = {
     "before": {"draft key"},
     "running": {"draft key", "first failed test", "run's program", "run's input", "run's output", *TALK},
@@ -130,6 +132,7 @@ def run_program(pupil: Client) -> str:
 
 @pytest.fixture
 def planted(cup, rf) -> Planted:
+    cup.activity.scoring = Scoring.BEST
     cup.at("running")
     ContestOptions.objects.create(activity=cup.activity, kind="class", runs=True, feedback=Feedback.FAILED_TEST)
     teacher, pupil = logged_in(StaffFactory(role="contest operator")), cup.browser(Role.TEAM)
@@ -139,6 +142,8 @@ def planted(cup, rf) -> Planted:
     commented = ContestSubmission.objects.get(id=sent.id)
     changes.comment(commented, Place(1, 1), PLANTED["comment"], by="user:1")
     changes.answer(commented, Place(1, 1), PLANTED["answer"])
+
+    give_grade(cup.ravens.id, commented.assignment_id, points=40, max_score=100, note=PLANTED["grade's note"], by="user:1")
 
     original = cup.sent(cup.ravens, ORIGINAL.encode())
     cup.judge("Accepted")
@@ -150,7 +155,7 @@ def planted(cup, rf) -> Planted:
     run = run_program(pupil)
     write_problem(teacher)
     key = pupil.get("/contests/cup/draft-key").json()["key"]
-    ids = {"run": run, "first": original.id, "second": copy.id, "team": cup.ravens.id}
+    ids = {"run": run, "first": original.id, "second": copy.id, "team": cup.ravens.id, "lane": sent.lane_id}
     return Planted(cup, teacher, sent, ids, PLANTED | {"draft key": key})
 
 
@@ -189,7 +194,7 @@ def test_an_operator_finds_what_the_role_allows_but_no_run_and_no_draft_of_anoth
     of_the_jury = {"first failed test", "later failed test", "model solution", "copy", *TALK}
     readers = {
         "administrator": (logged_in(StaffFactory(role="administrator")), {*of_the_jury, "login address"}),
-        "observer": (logged_in(StaffFactory(role="observer")), set()),
+        "observer": (logged_in(StaffFactory(role="observer")), {"grade's note"}),
         "clarifications": (logged_in(StaffFactory(role="clarifications")), set()),
     }
 
@@ -250,6 +255,7 @@ def test_an_exams_result_changes_no_door_until_the_end(cup, clock, scoring, is_r
     set_result("Accepted", 137.5, {"tests": 3})
     right = everything()
     set_result("Wrong answer", 0, {"failedTest": 2, "tests": 3})
+    give_grade(cup.ravens.id, sent.lane.assignment.id, points=13, max_score=None, note="Hidden too.", by="user:1")
     wrong = everything()
 
     assert [door for door in right if right[door] != wrong[door]] == []

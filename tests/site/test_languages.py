@@ -97,6 +97,7 @@ def test_every_word_of_the_site_is_translated(language):
     places = [
         *(project / "templates/site").rglob("*.html"),
         *(project / "templates").glob("4*.html"),
+        *(project / "templates/gradebook").glob("*.html"),
         *(project / "contests/site").rglob("*.py"),
         *(project / "contests/accounts").glob("*.py"),
         *(project / "contests/comments").glob("*.py"),

@@ -10,7 +10,7 @@ from django.db import OperationalError, connection, connections, transaction
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.models import Activity, ManualVerdict, Participant
+from contests.models import Activity, ManualGrade, ManualVerdict, Participant
 from contests.scoreboard import changes, live
 from contests.scoreboard.board import RECENTLY, assignments_of, board_of, rules_of
 from contests.scoreboard.submissions import points_of
@@ -56,6 +56,8 @@ def check(activity, whole, *, now, frozen, group):
     board = board_of(activity, replace(EVERYTHING, frozen_since=frozen), now=now, group=group)
     view = {"hidden_from": frozen and frozen - activity.opens_at, "group": group}
     whole = with_problems(whole, view["hidden_from"])
+    graded = ManualGrade.objects.values_list("team", "assignment__lane", "at", "points", "max_score")
+    view["grades"] = [compute.Grade(str(team), str(lane), at - activity.opens_at, *points) for team, lane, at, *points in graded]
     table = compute.standings(*whole, **view)
     until = now.replace(second=0, microsecond=0) - RECENTLY - activity.opens_at
     before = {row.team.id: row.rank for row in compute.standings(*whole, **view, until=until).rows}

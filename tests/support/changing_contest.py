@@ -5,7 +5,17 @@ from contextlib import suppress
 from datetime import timedelta
 
 from config.shared.database import database_now
-from contests.models import Activity, Assignment, Disqualification, Interruption, ManualVerdict, Participant, PersonalTime, WindowLength
+from contests.models import (
+    Activity,
+    Assignment,
+    Disqualification,
+    Interruption,
+    ManualGrade,
+    ManualVerdict,
+    Participant,
+    PersonalTime,
+    WindowLength,
+)
 from contests.pools.routing import assign
 from contests.standings.compute import MINUTE, Scoring
 from contests.submissions.erase import erase_participant
@@ -19,6 +29,7 @@ SIGNED = {"by": "user:1", "reason": "The jury decided so."}
 WEIGHTS = {
     "send": 14, "judge": 5, "exclude": 2, "withdraw": 1, "void": 1, "hold": 2, "apply": 3, "by_hand": 3, "disqualify": 2, "join": 1,
     "erase": 0.5, "change_team": 3, "personal_time": 4, "window": 0.5, "change_rules": 1, "interrupt": 0.5, "change_problems": 1,
+    "grade": 4,
 }  # fmt: skip
 
 
@@ -101,6 +112,11 @@ class ChangingContest:
         verdict, score, subtasks = self.one(("Accepted", 60, []), ("Wrong answer", 20, [20, 0]), ("Wrong answer", 0, []))
         said = {"verdict": verdict, "score": score, "max_score": 60, "subtasks": subtasks, "at": self.start, **SIGNED}
         ManualVerdict.objects.get_or_create(activity=self.activity, submission_id=self.one(*self.sent), defaults=said)
+
+    def grade(self):
+        cell = {"team_id": self.one(*self.teams), "assignment": self.one(*self.tasks)}
+        if not ManualGrade.objects.filter(**cell).delete()[0]:
+            ManualGrade.objects.create(**cell, points=self.one(None, 0, 15, 60), max_score=60, at=self.moment(), by="user:1")
 
     def disqualify(self):
         if not Disqualification.objects.all().delete()[0]:

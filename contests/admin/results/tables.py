@@ -32,11 +32,20 @@ def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
     if not request.user.has_perm("contests.view_participant"):
         raise PermissionDenied
     group = group_of(request, viewer.contest)
-    name = slugify(f"{viewer.contest.slug}-results {group}", allow_unicode=True) if group else f"{viewer.contest.slug}-results"
+    return table_file(viewer.contest, *_table(viewer, group), title="Results", group=group, ending=ending)
+
+
+def table_file(
+    contest: Activity, heading: list[str], rows: list[list[object]], *, title: str, group: str | None, ending: str
+) -> HttpResponse:
+    """Return a table as a download, for Excel or as CSV."""
+    name = f"{contest.slug}-{title.lower()}"
+    if group:
+        name = slugify(f"{name} {group}", allow_unicode=True)
     headers = {"Content-Disposition": content_disposition_header(as_attachment=True, filename=f"{name}.{ending}")}
     if ending == "xlsx":
-        return HttpResponse(excel_table(*_table(viewer, group), title="Results"), content_type=XLSX, headers=headers)
-    return HttpResponse(results_csv(viewer, group), content_type="text/csv; charset=utf-8", headers=headers)
+        return HttpResponse(excel_table(heading, rows, title=title), content_type=XLSX, headers=headers)
+    return HttpResponse(csv_table(heading, rows).encode("utf-8-sig"), content_type="text/csv; charset=utf-8", headers=headers)
 
 
 def results_csv(viewer: Viewer, group: str | None = None) -> bytes:
@@ -102,10 +111,10 @@ def _numbers(row: Row, board: Board, columns: Sequence[Column]) -> list[object]:
     if board.scoring is Scoring.ICPC:
         return [row.solved, row.time // MINUTE, *(sum(row.cells[one].solved for one in problems) for _, problems in columns)]
     points = [sum(row.cells[one].score for one in problems) for _, problems in columns]
-    return [_number(row.score), *([] if board.has_points else [clock(row.time)]), *map(_number, points)]
+    return [as_number(row.score), *([] if board.has_points else [clock(row.time)]), *map(as_number, points)]
 
 
-def _number(points: float) -> float:
+def as_number(points: float) -> float:
     """Return the number that pages write, so that a spreadsheet has the same."""
     text = format_points(points)
     return float(text) if "." in text else int(text)
@@ -115,8 +124,12 @@ def _notes(row: Row, columns: Sequence[Column], marks: Mapping[str, Mapping[str,
     """`marks` has for each kind of note the problems to which it applies, by team."""
     notes = [] if row.team.ranked else ["guest"]
     of_problems = columns[: len(row.cells)]
-    for words, by_team in marks.items():
-        marked = by_team.get(row.team.id, set())
+    graded = {problem for problem, cell in row.cells.items() if cell.is_graded}
+    excused = {problem for problem, cell in row.cells.items() if cell.is_excused}
+    # A grade replaces the submissions, and with them what there is to say about those.
+    marked_by_words = {words: by_team.get(row.team.id, set()) - graded for words, by_team in marks.items()}
+    marked_by_words |= {"graded by hand": graded - excused, "excused": excused}
+    for words, marked in marked_by_words.items():
         if headings := [heading for heading, problems in of_problems if problems[0] in marked]:
             notes.append(f"{words}: {', '.join(headings)}")
     if pending := sum(cell.pending for cell in row.cells.values()):

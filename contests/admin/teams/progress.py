@@ -9,17 +9,20 @@ from typing import Any
 from uuid import UUID
 
 from django.core.paginator import Paginator
-from django.db.models import QuerySet
-from django.db.models.functions import Lower
 from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
 
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
 from contests.models import Activity, ContestSubmission, Participant, SubmissionKind
+from contests.models.options import is_class
+from contests.models.teams import profile_of
 from contests.problems.failed_tests import NamedTest, ReportedTest, name_tests
 from contests.problems.same_judging import outdated_among
+from contests.registry import GRADEBOOK
 from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
+from contests.scoreboard.stored import folded
 from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
 from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
@@ -45,6 +48,8 @@ class ProgressCell:
     is_outdated: bool = False
     """A verdict that counts is from tests that have been replaced."""
     failed_test: NamedTest | None = None
+    dialog: str = ""
+    """The address at which it is graded by hand, if it can be."""
 
     @property
     def latest(self) -> ContestSubmission:
@@ -72,13 +77,17 @@ class ProgressCell:
     @property
     def headline(self) -> str:
         """Return the points, or a word where solved problems decide."""
+        if self.result.is_excused:
+            return "excused"
         if self.board.has_points:
             return format_points(self.result.score)
         return "solved" if self.result.solved else "open"
 
     @property
     def is_stuck(self) -> bool:
-        """Return True if the latest program was rejected, and the pupil has no right one."""
+        """Return True if the latest program was rejected, and the pupil has no right one and no grade by hand."""
+        if self.result.is_graded:
+            return False
         if not self.sent or self.result.solved or self.latest.verdict in (None, ACCEPTED):
             return False
         if self.board.scoring is Scoring.LAST:
@@ -91,7 +100,7 @@ class ProgressCell:
         """Return the cell's colour."""
         if self.result.solved:
             return "good"
-        if self.latest.verdict is None:
+        if self.sent and self.latest.verdict is None and not self.result.is_graded:
             return "info"
         if self.result.score:
             return "warn"
@@ -138,7 +147,7 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     contest = viewer.contest
     board = board_of(contest, EVERYTHING, now=viewer.now)
     group = group_of(request, contest)
-    pupils = Paginator(_pupils(contest, group), PAGE_SIZE).get_page(request.GET.get("page"))
+    pupils = Paginator(pupils_of(contest, group), PAGE_SIZE).get_page(request.GET.get("page"))
 
     part_of_lane = {str(task.lane_id): task.round for task in assignments_of(contest)}
     parts = list(dict.fromkeys(part_of_lane.values()))
@@ -157,19 +166,28 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "part": part,
         "group": group,
         "group_query": query_for(group),
+        "gradebook": next(iter(GRADEBOOK), None) if is_class(contest) else None,
     }
 
 
 def first_rows(viewer: Viewer, count: int) -> list[ProgressRow]:
     """Return the rows of the first pupils, for the overview."""
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
-    pupils = list(_pupils(viewer.contest, None)[:count])
+    pupils = pupils_of(viewer.contest, None)[:count]
     return progress_rows(viewer.contest, board, pupils, board.balloons)
 
 
-def _pupils(contest: Activity, group: str | None) -> QuerySet[Participant]:
-    found = contest.participants.order_by(Lower("name"), "id")
-    return found.filter(groups__contains=[group]) if group else found
+def pupils_of(contest: Activity, group: str | None) -> list[Participant]:
+    """Return all pupils or those of a group, by last name. One without a last name stands by the whole name."""
+    found = contest.participants.select_related("profile", "user")
+    if group:
+        found = found.filter(groups__contains=[group])
+    return sorted(found, key=_alphabetical)
+
+
+def _alphabetical(pupil: Participant) -> tuple[str, str, UUID]:
+    profile = profile_of(pupil)
+    return folded(profile.last_name or pupil.name), folded(profile.first_name), pupil.id
 
 
 def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant], balloons: Sequence[Balloon]) -> list[ProgressRow]:
@@ -183,6 +201,7 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
         sent_by_cell[sent.team_id, str(sent.lane_id)].append(sent)
         last_sent_at[sent.team_id] = sent.created_at
 
+    gradebook = next(iter(GRADEBOOK), None) if board.has_points else None
     rows = []
     for team in teams:
         ranked = board.row_of(team.id)
@@ -190,7 +209,11 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
         for balloon in balloons:
             result = ranked.cells[balloon.id] if ranked else EMPTY
             tries = sent_by_cell[team.id, balloon.id]
-            cells.append(ProgressCell(team, balloon, board, result, tries, is_outdated=any(one.id in outdated for one in tries)))
+            cell = ProgressCell(team, balloon, board, result, tries)
+            cell.is_outdated = not result.is_graded and any(one.id in outdated for one in tries)
+            if gradebook and ranked:
+                cell.dialog = reverse(gradebook.dialog, args=[contest.slug, team.id, balloon.id])
+            cells.append(cell)
         total = ""
         if ranked:
             total = str(ranked.solved) if board.scoring is Scoring.ICPC else format_points(ranked.score)

@@ -15,7 +15,7 @@ from contests.scoreboard.affiliations import Affiliation, affiliations_of
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import Line, reached, shown_cell
 from contests.standings.awards import HONORS, MEDALS, Kind, awards
-from contests.standings.compute import Row, merit
+from contests.standings.compute import EMPTY, Row, merit
 from contests.standings.resolver import Step, resolve
 
 Json = dict[str, Any]
@@ -57,7 +57,7 @@ def _team(board: Board, row: Row, affiliation: Affiliation) -> Json:
         "logo": affiliation.logo,
         "isGuest": not row.team.ranked,
     }
-    return about | _results(board, row, [one for one in board.balloons if row.cells[one.id].judged or row.cells[one.id].pending])
+    return about | _results(board, row, [one for one in board.balloons if row.cells[one.id] != EMPTY])
 
 
 def _results(board: Board, row: Row, balloons: Sequence[Balloon]) -> Json:

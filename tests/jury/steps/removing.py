@@ -35,6 +35,7 @@ def erase_team(session: Session) -> None:
     del contest.teams[team]
     contest.disqualified.discard(team)
     contest.submissions = [one for one in contest.submissions if one.team != team]
+    contest.grades = {cell: grade for cell, grade in contest.grades.items() if cell[0] != team}
     contest.times.extra = {key: extra for key, extra in contest.times.extra.items() if key[0] != team}
     contest.times.started = {key: at for key, at in contest.times.started.items() if key[0] != team}
 
@@ -44,4 +45,5 @@ def delete_all_submissions(session: Session) -> None:
     session.do(f"contests/activity/{session.id}/change/", demo=True)
     session.do(f"contests/activity/{session.id}/reset/", password=PASSWORD)
     session.contest.submissions.clear()
+    session.contest.grades.clear()
     session.contest.times.started.clear()

@@ -1,0 +1,1 @@
+"""A teacher grades by hand, and exports a class's grades."""

@@ -1,0 +1,118 @@
+"""A class's grades as a table for the school's own list: a row for each pupil, by last name."""
+
+from collections import Counter, defaultdict
+from collections.abc import Iterator, Mapping, Sequence
+from uuid import UUID
+
+from django.core.exceptions import PermissionDenied
+from django.http import HttpRequest, HttpResponse
+
+from contests.access import EVERYTHING
+from contests.admin.results.tables import as_number, table_file
+from contests.admin.shared.page import contest_page
+from contests.admin.teams.progress import pupils_of
+from contests.models import Assignment, ManualGrade, Participant
+from contests.models.teams import profile_of
+from contests.problems.same_judging import outdated_cells
+from contests.scoreboard.board import Board, assignments_of, board_of
+from contests.site.board_pages import group_of
+from contests.site.viewer import Viewer
+from contests.standings.compute import Cell, Row, Scoring, possible_points
+from contests.standings.points import format_points
+from contests.visibility import JURY
+
+WHO = ("Student ID", "Email", "Last name", "First name", "Login", "Group")
+"""The import of a list knows these headings."""
+
+
+@contest_page(JURY)
+def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
+    """Send the table with all that the teacher sees, also during an exam."""
+    if not request.user.has_perm("contests.view_participant"):
+        raise PermissionDenied
+    group = group_of(request, viewer.contest)
+    heading, rows = _table(viewer, group)
+    return table_file(viewer.contest, heading, rows, title="Grades", group=group, ending=ending)
+
+
+def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
+    contest = viewer.contest
+    board = board_of(contest, EVERYTHING, now=viewer.now)
+    titles = _titles(list(assignments_of(contest).filter(lane__in=list(board.problems))))
+    outdated = outdated_cells(contest.submissions.all())
+    notes: dict[UUID, dict[str, str]] = defaultdict(dict)
+    for team, lane, note in ManualGrade.objects.filter(team__activity=contest).values_list("team", "assignment__lane", "note"):
+        notes[team][str(lane)] = note
+
+    columns = [_with_worth(title, _worth(board, lane)) for lane, title in titles.items()]
+    rows: list[list[object]] = []
+    for pupil in pupils_of(contest, group):
+        row = board.row_of(pupil.id)
+        if row is None:
+            rows.append([*_who(pupil), *[None] * len(columns), None, None, "disqualified"])
+            continue
+        points = [_points(board, row.cells[lane]) for lane in titles]
+        remarks = _remarks(row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set()))
+        rows.append([*_who(pupil), *points, *_totals(board, row), "; ".join(remarks)])
+    return [*WHO, *columns, "Total", "Possible", "Notes"], rows
+
+
+def _titles(problems: Sequence[Assignment]) -> dict[str, str]:
+    """Return each problem's title by its lane. One that comes twice gets its part and letter."""
+    times = Counter(one.problem.title for one in problems)
+    titles = {}
+    for one in problems:
+        title = one.problem.title
+        titles[str(one.lane_id)] = title if times[title] == 1 else f"{one.round.title}, {one.slug}: {title}"
+    return titles
+
+
+def _worth(board: Board, lane: str) -> float | None:
+    """By ICPC rules a solved problem is one point."""
+    if board.scoring is Scoring.ICPC:
+        return 1
+    problem = board.problems[lane]
+    return problem.worth if board.has_points else problem.points
+
+
+def _with_worth(title: str, worth: float | None) -> str:
+    return title if worth is None else f"{title} ({format_points(worth)})"
+
+
+def _who(pupil: Participant) -> list[str]:
+    """A pupil who came from no list has one name. It is not split by a guess."""
+    profile = profile_of(pupil)
+    names = [profile.last_name, profile.first_name]
+    if not profile.last_name:
+        names = [pupil.name, ""]
+    return [profile.school_id, profile.email, *names, pupil.user.get_username(), ", ".join(pupil.groups)]
+
+
+def _points(board: Board, cell: Cell) -> object:
+    if cell.is_excused:
+        return "excused"
+    return int(cell.solved) if board.scoring is Scoring.ICPC else as_number(cell.score)
+
+
+def _totals(board: Board, row: Row) -> list[float | None]:
+    """Return the pupil's points, and the most that the pupil can have."""
+    total = row.solved if board.scoring is Scoring.ICPC else row.score
+    if board.has_points:
+        possible = possible_points(board.problems.values(), row)
+    else:
+        possible = sum(_worth(board, lane) or 0 for lane in board.problems)
+    return [as_number(total), None if possible is None else as_number(possible)]
+
+
+def _remarks(row: Row, titles: Mapping[str, str], *, notes: Mapping[str, str], outdated: set[str]) -> Iterator[str]:
+    """Yield the grades by hand, and the cells whose points can still change."""
+    for lane, title in titles.items():
+        cell = row.cells[lane]
+        if cell.is_graded:
+            kind = "excused" if cell.is_excused else "graded by hand"
+            note = " ".join(notes.get(lane, "").split())
+            yield f"{title}: {kind} ({note})" if note else f"{title}: {kind}"
+        elif cell.pending:
+            yield f"{title}: no verdict yet"
+        elif lane in outdated:
+            yield f"{title}: verdict from replaced tests"

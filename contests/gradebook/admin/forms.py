@@ -1,0 +1,125 @@
+"""The forms that grade one cell of Progress, and that take its grade back."""
+
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from django import forms
+from django.urls import reverse
+from django.utils.html import format_html
+from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
+
+from config.shared.admin import html
+from config.shared.admin.actions import Dialog
+from contests.models import Activity, Assignment, ManualGrade, Participant
+from contests.standings.points import DIGITS, Problem, format_points
+from judging.text import many
+
+MOST_CHARACTERS = 1000
+_POINTS = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")
+
+
+@dataclass(frozen=True, slots=True)
+class GradedCell:
+    """One team's work on one problem."""
+
+    contest: Activity
+    team: Participant
+    assignment: Assignment
+    problem: Problem
+    has_points: bool
+
+    def address(self, route: str) -> str:
+        return reverse(route, args=[self.contest.slug, self.team.id, self.assignment.lane_id])
+
+
+class CellDialog(Dialog):
+    """A dialog whose `row` is a GradedCell."""
+
+    row: GradedCell
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.own_contest = self.row.contest
+        # Read with each form: that of a change must see what another teacher has just saved.
+        self.grade = ManualGrade.objects.filter(team=self.row.team, assignment=self.row.assignment).first()
+        self.named = f"{self.row.team.name}, {self.row.assignment.problem.title}"
+
+
+class GradeForm(CellDialog):
+    """Points or an excuse, and a note."""
+
+    points = forms.CharField(required=False, max_length=20, widget=UnfoldAdminTextInputWidget({"inputmode": "decimal"}))
+    excused = forms.BooleanField(
+        required=False, widget=UnfoldBooleanSwitchWidget, help_text="The problem is left out of this team's points and possible points."
+    )
+    note = forms.CharField(
+        label="Note (optional)",
+        required=False,
+        max_length=MOST_CHARACTERS,
+        widget=UnfoldAdminTextareaWidget({"rows": 2}),
+        help_text="The team reads this. Other teams do not.",
+    )
+    shows_stored_values = True
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        problem, grade = self.row.problem, self.grade
+        if problem.worth is not None:
+            self.fields["points"].help_text = f"0 to {format_points(problem.worth)}. Nothing is deducted from them for late work."
+        if grade is None:
+            return
+        self.initial.update(excused=grade.points is None, note=grade.note)
+        if grade.points is not None:
+            self.initial["points"] = format_points(problem.points_for(grade.points, grade.max_score, by_hand=True))
+
+    def refusal(self) -> str:
+        if self.row.has_points:
+            return ""
+        return "A grade by hand counts only where points alone decide the places. You can change that under Settings."
+
+    def effects(self) -> Iterator[object]:
+        """Yield the ways to the latest program, and to taking the grade back."""
+        cell = self.row
+        sent = cell.contest.submissions.existing().filter(team=cell.team, lane=cell.assignment.lane_id)
+        programs = list(sent.order_by("created_at", "id").values_list("id", flat=True))
+        if programs:
+            address = reverse("jury_submission", args=[cell.contest.slug, programs[-1]])
+            link = format_html('<a class="az-link" href="{}">Open the latest program</a>', address)
+            yield format_html("{} so far. {}", many(len(programs), "submission"), link)
+        else:
+            yield "Nothing was sent yet."
+        if self.grade:
+            taking_back = html.ask("Take the grade back", cell.address("jury_grade_back"), "link")
+            yield format_html("Graded by hand at {}. {}", html.minute(self.grade.at), taking_back)
+
+    def clean_points(self) -> float | None:
+        text, worth = self.cleaned_data["points"], self.row.problem.worth
+        if not text:
+            return None
+        if not _POINTS.fullmatch(text):
+            raise forms.ValidationError("Give a number such as 80 or 7.5, with at most two decimals.")
+        points = float(text.replace(",", "."))
+        if worth is not None and points > round(worth, DIGITS):
+            raise forms.ValidationError(f"This problem gives at most {format_points(worth)} points.")
+        return points
+
+    def clean(self) -> dict[str, Any]:
+        said = super().clean() or {}
+        if self.refusal():
+            raise forms.ValidationError(self.refusal())
+        if "points" not in said:
+            return said
+        if said["excused"] and said["points"] is not None:
+            self.add_error("points", "Empty this field, or switch off Excused.")
+        elif not said["excused"] and said["points"] is None:
+            self.add_error("points", "Give points, or switch on Excused.")
+        return said
+
+
+class TakeBackForm(CellDialog):
+    """It asks for nothing."""
+
+    def refusal(self) -> str:
+        return "" if self.grade else "This cell has no grade by hand."

@@ -1,0 +1,19 @@
+"""What the feature adds to the site and to contests."""
+
+from config.shared.registry import PANELS, Panel
+from contests.gradebook import site
+from contests.models import ManualGrade
+from contests.registry import ERASING, GRADEBOOK, PERSONAL, STALE, Erasing, Gradebook
+
+GRADEBOOK.add(Gradebook(dialog="jury_grade", excel="jury_grades_xlsx", csv="jury_grades_csv"))
+PANELS.add(Panel("site/contest", "gradebook/grades.html", site.own_grades))
+PANELS.add(Panel("site/problem", "gradebook/grades.html", site.own_grade))
+
+PERSONAL.add(lambda team: ManualGrade.objects.filter(team=team))
+# In an exam, the moment of an event would tell that a hidden grade was given.
+STALE.add("""
+    SELECT string_agg(md5(concat_ws('/', g.id, g.points, g.note)), ',' ORDER BY g.id) FROM contests_manualgrade g
+    WHERE g.team_id = team.id
+        AND NOT EXISTS (SELECT FROM contests_contestoptions o WHERE o.activity_id = team.activity_id AND o.feedback = 'exam')
+""")
+ERASING.add(Erasing("grades by hand", with_reset=lambda contest: ManualGrade.objects.filter(team__activity=contest).delete()))

@@ -1,0 +1,118 @@
+"""A teacher grades a cell by hand."""
+
+import csv
+import io
+import json
+
+import pytest
+
+from contests.access import Role
+from contests.models import Activity, Assignment, ManualGrade
+from contests.submissions.erase import erase_participant
+from judging import queue, rejudging
+from judging.models import LedgerRecord
+from tests.support.checker import checked, publish, publish_altered
+from tests.support.dialogs import filled
+from tests.support.reading import texts, words
+
+pytestmark = pytest.mark.slow
+JURY = "/admin/contest/cup"
+
+
+def address(pupil) -> str:
+    return f"{JURY}/grades/{pupil.id}/{Assignment.objects.get().lane_id}/"
+
+
+def grade(teacher, pupil, **typed):
+    return teacher.post(address(pupil), typed)
+
+
+def exported(teacher) -> dict[str, dict[str, str]]:
+    table = teacher.get(f"{JURY}/grades.csv").content.decode("utf-8-sig")
+    return {row["Last name"]: row for row in csv.DictReader(io.StringIO(table))}
+
+
+def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_back(course, teacher, tmp_path):
+    first = course.sent(course.ravens)
+    course.judge("Accepted", score=1, most=1)
+    typed = filled(teacher.get(address(course.ravens))) | {"points": "80,5", "note": "Name <b>your</b> variables."}
+    question = teacher.post(address(course.ravens), typed)
+    assert "Ravens: A from 100 points to 80.5 points." in words(question)
+    assert not ManualGrade.objects.exists()
+    assert teacher.post(address(course.ravens), typed | filled(question)).status_code == 302
+
+    course.sent(course.ravens)
+    course.judge("Accepted", score=1, most=1)
+    rejudging.begin([first.id], by="user:1", wanted=rejudging.Wanted(reason="again"))
+    queue.work_off()
+    course.judge("Accepted", score=1, most=1)
+
+    assert texts(teacher.get(f"{JURY}/progress/"), ".az-progress-total") == ["0", "80.5"]
+    pupil = course.browser(Role.TEAM)
+    for page in ("/contests/cup", "/contests/cup/problems/A"):
+        shown = "Graded by the teacher Zebra crossing: 80.5 points Name <b>your</b> variables. Submissions do not change this."
+        assert [text.replace(" :", ":") for text in texts(pupil.get(page), "#grades")] == [shown]
+    document = publish(course.activity)
+    assert document["standings"][0]["score"] == "80.5"
+    assert "variables" not in json.dumps(document)
+    assert checked(document, tmp_path).startswith("equal")
+
+    taking_back = f"{address(course.ravens)}take-back/"
+    assert teacher.post(taking_back, filled(teacher.get(taking_back))).status_code == 302
+    assert exported(teacher)["Ravens"]["Total"] == "100"
+    assert "have changed since" in checked(document, tmp_path)
+
+
+def test_an_excused_problem_leaves_the_possible_points_and_nobody_with_a_grade_is_stuck(course, teacher):
+    course.judged(course.ravens, "Wrong answer")
+    grade(teacher, course.ravens, excused="on", note="=Ill.")
+    grade(teacher, course.otters, points="7")
+
+    rows = exported(teacher)
+
+    columns = ("Zebra crossing (100)", "Total", "Possible", "Notes")
+    assert [rows["Ravens"][name] for name in columns] == ["excused", "0", "0", "Zebra crossing: excused (=Ill.)"]
+    assert [rows["Otters"][name] for name in columns] == ["7", "7", "100", "Zebra crossing: graded by hand"]
+    assert texts(teacher.get(f"{JURY}/progress/"), "#stuck p") == ["Nobody is stuck."]
+    assert texts(course.browser(Role.TEAM).get("/contests/cup"), "#problems .state") == ["Excused"]
+
+
+def test_a_grade_that_makes_no_sense_is_refused_and_a_graded_problem_stays(course, teacher):
+    refusals = [
+        ({"points": "100.01"}, "at most 100 points"),
+        ({"points": "nan"}, "Give a number"),
+        ({"points": "-1"}, "Give a number"),
+        ({"points": "5", "excused": "on"}, "Empty this field"),
+        ({"note": "Good."}, "Give points"),
+    ]
+    for typed, refusal in refusals:
+        assert refusal in words(grade(teacher, course.ravens, **typed))
+    assert not ManualGrade.objects.exists()
+
+    grade(teacher, course.ravens, points="5")
+    assert "has grades by hand" in words(teacher.post(f"/admin/contests/assignment/{Assignment.objects.get().id}/remove/"))
+    Activity.objects.update(scoring="icpc")
+    assert "only where points" in words(grade(teacher, course.ravens, points="6"))
+
+
+def test_the_checker_notices_a_grade_that_the_ledger_does_not_have(course, teacher, tmp_path):
+    grade(teacher, course.ravens, points="40")
+
+    def raise_it(document):
+        [team] = [team for team in document["teams"] if "grades" in team]
+        team["grades"]["1/A"]["points"] = "90.0"
+
+    assert "the list of grades by hand of Ravens" in checked(publish_altered(course.activity, raise_it), tmp_path)
+
+
+def test_the_ledger_has_a_note_only_as_a_salted_digest_and_erasing_takes_the_salt(course, teacher, tmp_path):
+    for pupil in (course.ravens, course.otters):
+        grade(teacher, pupil, excused="on", note="In hospital.")
+    digests = set(LedgerRecord.objects.filter(data__table="grade").values_list("data__now__note", flat=True))
+    assert len(digests) == 2
+
+    erase_participant(course.ravens.id, by="user:1", reason="Asked for it.")
+
+    assert [one.team for one in ManualGrade.objects.all()] == [course.otters]
+    assert not any("hospital" in json.dumps(data) for data in LedgerRecord.objects.values_list("data", flat=True))
+    assert checked(publish(course.activity), tmp_path).startswith("equal")
