@@ -2,10 +2,12 @@
 
 from config.shared.registry import PANELS, Panel
 from contests.gradebook import site
+from contests.gradebook.admin import export
 from contests.models import ManualGrade
-from contests.registry import ERASING, GRADEBOOK, PERSONAL, STALE, Erasing, Gradebook
+from contests.registry import ERASING, EXPORTED, GRADEBOOK, PERSONAL, STALE, Erasing, Gradebook
 
 GRADEBOOK.add(Gradebook(dialog="jury_grade", excel="jury_grades_xlsx", csv="jury_grades_csv"))
+EXPORTED.add(export.files_of)
 PANELS.add(Panel("site/contest", "gradebook/grades.html", site.own_grades))
 PANELS.add(Panel("site/problem", "gradebook/grades.html", site.own_grade))
 

@@ -11,6 +11,7 @@ from contests.access import Role, access_to, clock_start, has_started
 from contests.models import Activity, Assignment, GroupProfile, Participant, Round, TeamProfile
 from contests.models.external_ids import keep_problem_id, problem_ids
 from contests.models.options import is_class
+from contests.models.teams import SCHOOL_FIELDS
 from contests.pools.routing import assign
 from contests.problems.packages import letter_at
 from contests.schedule.copied_times import AddParts, Shift
@@ -23,6 +24,7 @@ from judging.transactions import one_transaction
 from runners.keys import new_id
 
 PROBLEM_SETTINGS = ("submission_limit", "color", "points")
+PROFILE_COLUMNS = ("external_id", "label", "icpc_id", "country", "logo_id", *SCHOOL_FIELDS)
 
 
 def copy_teams(contest: UUID, *, source: Activity) -> int:
@@ -45,7 +47,7 @@ def copy_teams(contest: UUID, *, source: Activity) -> int:
                 ranked=team.ranked,
                 seat=team.seat,
             )
-            if profile := TeamProfile.objects.filter(team=team).values("external_id", "label", "icpc_id", "country", "logo_id").first():
+            if profile := TeamProfile.objects.filter(team=team).values(*PROFILE_COLUMNS).first():
                 TeamProfile.objects.create(team=made, **profile)
         groups = source.group_profiles.values("kind", "name", "external_id", "short_name")
         GroupProfile.objects.bulk_create([GroupProfile(activity=row, **group) for group in groups], ignore_conflicts=True)

@@ -21,7 +21,8 @@ from config.shared.accounts.passwords import generate, hash_generated
 from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
 from contests.errors import RosterMoved
-from contests.importing.team_logins import find_again, known_accounts, make_up_logins, spell_as_stored
+from contests.importing.team_logins import find_again, known_accounts, make_up_logins, school_ids_in, spell_as_stored
+from contests.importing.teams.columns import TITLES
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import parse
 from contests.models import Activity, GroupProfile, Participant, Registration, TeamProfile
@@ -39,9 +40,9 @@ UNTOLD = "joins; gets an account if there is none of this name, else keeps its o
 FOUND_LATE = "the account existed already and keeps its password"
 
 
-def read(text: str) -> list[Line]:
+def read(text: str, *, is_class: bool = False) -> list[Line]:
     """PURE: the lines of a table, with the columns that its headings name. Raises PackageRefused."""
-    return lines_of(parse(text))
+    return lines_of(parse(text, is_class=is_class))
 
 
 def mark_of(lines: Iterable[Line]) -> str:
@@ -80,9 +81,35 @@ def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_
             line.joins = line.login not in there
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
+    _check_school_data(activity, lines, there)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
+
+
+def _check_school_data(activity: UUID, lines: list[Line], there: set[str]) -> None:
+    """Refuse an id that another pupil has. Tell what a list adds to a pupil who is here, and what it does not replace."""
+    if not any(line.school for line in lines):
+        return
+    owners = {school_id: login for login, school_id in school_ids_in(activity).items()}
+    profiles = TeamProfile.objects.filter(team__activity=activity).select_related("team__user")
+    stored = {profile.team.user.username: profile for profile in profiles}
+    for line in lines:
+        owner = owners.get(line.school.get("school_id", ""), line.login)
+        if owner != line.login:
+            line.faults.append(f"{stored[owner].team.name} has this Student ID already")
+        if line.login not in there:
+            continue
+        profile = stored.get(line.login, TeamProfile())
+        if added := _lacking(profile, line):
+            line.note = f"takes part already, and gets: {', '.join(TITLES[name] for name in added)}"
+        for name, text in line.school.items():
+            if getattr(profile, name) not in ("", text):
+                line.warnings.append(f"{TITLES[name]} stays {getattr(profile, name)}")
+
+
+def _lacking(profile: TeamProfile, line: Line) -> dict[str, str]:
+    return {name: text for name, text in line.school.items() if not getattr(profile, name)}
 
 
 def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
@@ -224,6 +251,9 @@ def _place(activity: UUID, line: Line, user: User | None, hashed: Mapping[str, s
     team, is_new = Participant.objects.get_or_create(activity_id=activity, user=user, defaults=said)
     if is_new and line.profile:
         TeamProfile.objects.create(team=team, **line.profile)
+    if line.school:
+        profile, _ = TeamProfile.objects.get_or_create(team=team)
+        TeamProfile.objects.filter(team=team).update(**_lacking(profile, line))
     if external_id := line.api.get("external_id"):
         TeamProfile.objects.update_or_create(team=team, defaults={"external_id": external_id})
     return is_new

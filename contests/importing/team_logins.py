@@ -1,5 +1,6 @@
 """Decide which login each line of a table of teams means, and make up the missing ones."""
 
+import re
 import unicodedata
 from itertools import chain, count
 from uuid import UUID
@@ -9,10 +10,14 @@ from django.contrib.auth.models import User
 from config.shared.accounts.login_keys import key_of
 from contests.accounts.logins import Namesakes
 from contests.importing.teams.lines import Line
-from contests.models import Activity, Participant
+from contests.models import Activity, Participant, TeamProfile
+from contests.models.options import is_class
+from contests.scoreboard.stored import folded
 
 LONGEST_ADDRESS = 20
 """Of a contest's address, in a login that people type."""
+LONGEST_NAME = 40
+LIGATURES = str.maketrans({"æ": "ae", "œ": "oe", "þ": "th", "ð": "d"})
 
 
 def known_accounts(namesakes: Namesakes, only: UUID | None) -> dict[str, User]:
@@ -41,6 +46,12 @@ def spell_as_stored(lines: list[Line], *, only: UUID | None) -> None:
             line.login = account.username
 
 
+def school_ids_in(activity: UUID) -> dict[str, str]:
+    """Return the school's ids of a contest's teams, by login."""
+    profiles = TeamProfile.objects.filter(team__activity=activity).exclude(school_id="")
+    return dict(profiles.values_list("team__user__username", "school_id"))
+
+
 def find_again(activity: UUID, lines: list[Line]) -> None:
     """Give each line what it does not say of its team here, found by login, or else by name and, if the table has one, number."""
     here: dict[str, list[tuple[int | None, str]]] = {}
@@ -50,8 +61,16 @@ def find_again(activity: UUID, lines: list[Line]) -> None:
     numbers = {login: number for teams in here.values() for number, login in teams}
     for line in lines:
         line.number_of_team = line.number_of_team or numbers.get(line.login)
-    for line in (line for line in lines if line.made_up):
-        found = next((team for team in here.get(line.name, ()) if line.number_of_team in {None, team[0]}), None)
+    school_ids = school_ids_in(activity)
+    # Those whose id is known choose first, so that a new namesake cannot take their place.
+    known_ids = set(school_ids.values())
+    unnamed = sorted((line for line in lines if line.made_up), key=lambda line: line.school.get("school_id") not in known_ids)
+    for line in unnamed:
+        fitting = [team for team in here.get(line.name, ()) if line.number_of_team in {None, team[0]}]
+        if own_id := line.school.get("school_id"):
+            same = [team for team in fitting if school_ids.get(team[1]) == own_id]
+            fitting = same or [team for team in fitting if team[1] not in school_ids]
+        found = next(iter(fitting), None)
         if found:
             here[line.name].remove(found)
             line.number_of_team, line.login = found
@@ -59,16 +78,57 @@ def find_again(activity: UUID, lines: list[Line]) -> None:
 
 
 def make_up_logins(activity: UUID, lines: list[Line], *, is_limited: bool) -> None:
-    """Give each new team without a login one that no account has: team17, or finals-17 if other contests have such teams."""
+    """Give each new team without a login one that no account has: team17, or finals-17 if other contests have such teams.
+
+    A pupil gets one from the name.
+    """
     new = [line for line in lines if line.made_up]
     if not new:
         return
-    address = Activity.objects.filter(id=activity).values_list("slug", flat=True).first() or "contest"
+    contest = Activity.objects.select_related("options").filter(id=activity).first()
+    address = contest.slug if contest else "contest"
+    if is_class(contest):
+        # A limited operator must not learn from a name that is taken which pupils other organizers have.
+        _name_pupils(new, lines, ending=f".{address[:LONGEST_ADDRESS].lower()}" if is_limited else "")
+        return
     own = (f"{address[:LONGEST_ADDRESS].lower()}{again}-" for again in chain([""], count(2)))
     # A limited operator must not learn from a name that is taken which teams other organizers have.
     beginning = next(each for each in chain([] if is_limited else ["team"], own) if _is_free(activity, each, new, lines))
     for line in new:
         line.login = f"{beginning}{line.number_of_team}"
+
+
+def _name_pupils(new: list[Line], lines: list[Line], *, ending: str) -> None:
+    """Give each a login such as ada.sample, or ada.sample2 if that is taken."""
+    taken = {key_of(line.login) for line in lines if line.login}
+    waiting = [(line, _stem(line) + ending) for line in new]
+    first_try = 1
+    while waiting:
+        # One query for each round, in which a stem has as many numbers as it has namesakes.
+        wanted = []
+        next_number: dict[str, int] = {}
+        for line, stem in waiting:
+            number = next_number.get(stem, first_try)
+            next_number[stem] = number + 1
+            wanted.append((line, stem, f"{stem}{number}" if number > 1 else stem))
+        taken |= {key_of(account.username) for account in Namesakes(login for _, _, login in wanted).accounts}
+        waiting = []
+        for line, stem, login in wanted:
+            if key_of(login) in taken:
+                waiting.append((line, stem))
+            else:
+                line.login = login
+                taken.add(key_of(login))
+        first_try = max(next_number.values())
+
+
+def _stem(line: Line) -> str:
+    """Return a name in letters that every keyboard has. One in another script gives the pupil's number."""
+    plain = folded(line.name).translate(LIGATURES)
+    words = re.findall(r"[a-z0-9]+", re.sub("['\N{RIGHT SINGLE QUOTATION MARK}]", "", plain))
+    if not words or any(letter.isalpha() and not letter.isascii() for letter in plain):
+        return f"pupil{line.number_of_team}"
+    return ".".join(words)[:LONGEST_NAME].rstrip(".")
 
 
 def _is_free(activity: UUID, beginning: str, new: list[Line], lines: list[Line]) -> bool:

@@ -49,6 +49,10 @@ class Participant(models.Model):
         return f"#{self.number} {self.name}" if self.number else self.name
 
 
+SCHOOL_FIELDS = ("first_name", "last_name", "school_id", "email")
+"""Those of a profile that a school's list has."""
+
+
 class TeamProfile(models.Model):
     """A team's data from a registration system or a school's list. No result depends on it, so the ledger does not record it."""
 

@@ -47,6 +47,8 @@ class Secret:
     heading: str = ""
     address: str = ""
     file_name: str = ""
+    holder: str = "team"
+    """Who gets a slip."""
 
     @property
     def file(self) -> str:

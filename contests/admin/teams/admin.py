@@ -105,7 +105,8 @@ class ParticipantPages(WithJuryPage):
         with one_transaction():
             if not Participant.objects.filter(id=row.id).update(**own):
                 raise NotFound
-            TeamProfile.objects.update_or_create(team=row, defaults={name: said[name] for name in PROFILE_FIELDS if name in request.POST})
+            profile = {name: said[name] for name in PROFILE_FIELDS if name in said and name in request.POST}
+            TeamProfile.objects.update_or_create(team=row, defaults=profile)
         return f"{said['name']} was changed."
 
     @act(

@@ -9,11 +9,13 @@ from config.shared.admin.actions import Reason
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.models import Participant
+from contests.models.options import is_class
+from contests.models.teams import SCHOOL_FIELDS
 from contests.scoreboard.board import POINTS
 from judging.text import has_control_character
 
 MOST_MINUTES = 10_000
-PROFILE_FIELDS = ("label", "icpc_id", "country")
+PROFILE_FIELDS = ("label", "icpc_id", "country", *SCHOOL_FIELDS)
 
 
 def refuse_control_characters(form: forms.BaseForm) -> None:
@@ -35,6 +37,10 @@ class Changing(Reason):
     label = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
     icpc_id = forms.CharField(label="ICPC id", max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
     country = forms.CharField(max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    first_name = forms.CharField(max_length=200, required=False, widget=UnfoldAdminTextInputWidget)
+    last_name = forms.CharField(max_length=200, required=False, widget=UnfoldAdminTextInputWidget)
+    school_id = forms.CharField(label="Student ID", max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
+    email = forms.CharField(max_length=254, required=False, widget=UnfoldAdminTextInputWidget, help_text="Only for the export of grades.")
     ranked = forms.BooleanField(
         label="Takes a place", required=False, widget=UnfoldBooleanSwitchWidget, help_text="Without it the team is a guest."
     )
@@ -54,7 +60,19 @@ class Changing(Reason):
         help_text="Everybody reads this below the scoreboard.",
     )
 
-    field_order = ("name", "affiliation", "seat", *PROFILE_FIELDS, "ranked", "penalty_minutes", "penalty_reason", "reason")
+    field_order = (
+        "name",
+        *SCHOOL_FIELDS,
+        "affiliation",
+        "seat",
+        "label",
+        "icpc_id",
+        "country",
+        "ranked",
+        "penalty_minutes",
+        "penalty_reason",
+        "reason",
+    )
     shows_stored_values = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -64,6 +82,10 @@ class Changing(Reason):
         self.initial.update({name: getattr(row, name) for name in self.fields if name not in {"reason", *PROFILE_FIELDS}})
         if hasattr(row, "profile"):
             self.initial.update({name: getattr(row.profile, name) for name in PROFILE_FIELDS})
+        # Outside a class, only a team that came from a list of persons has these.
+        if not is_class(row.activity) and not any(map(self.initial.get, SCHOOL_FIELDS)):
+            for name in SCHOOL_FIELDS:
+                del self.fields[name]
         if row.activity.scoring in POINTS:
             # Added minutes change nothing where only points decide the places.
             del self.fields["penalty_minutes"], self.fields["penalty_reason"]

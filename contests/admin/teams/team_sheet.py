@@ -14,6 +14,7 @@ from contests.accounts.ownership import protected
 from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
 from contests.admin.shared.csv_table import csv_table
 from contests.models import Activity, Participant
+from contests.site.wording import worded
 from judging.text import many
 
 MOST_NAMED = 20
@@ -58,7 +59,7 @@ def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     teams = list(teams_of(contest))
     made = renew(teams, only=admin.site.organization(request))  # type: ignore[attr-defined]
     got = "has a new password" if len(made) == 1 else "have new passwords"
-    words = f"{many(len(made), 'team')} of {contest.title} {got}."
+    words = f"{many(len(made), worded('team', contest))} of {contest.title} {got}."
     kept = [team.user.username for team in teams if team.id not in made]
     if kept:
         words += f" Unchanged: {listed_logins(kept)}."
@@ -79,4 +80,5 @@ def sheet(request: HttpRequest, contest: Activity, words: str, passwords: Mappin
     address = f"{settings.PUBLIC_URL}{page}" if settings.PUBLIC_URL else request.build_absolute_uri(page)
     slips = tuple((team, password) for team, password in passwords.items())
     table = csv_table(("team", "login", "password"), ((team.name, team.user.username, password) for team, password in slips))
-    return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=f"{contest.slug}-passwords.csv")
+    file_name = f"{contest.slug}-passwords.csv"
+    return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("team", contest))

@@ -9,8 +9,9 @@ from PIL import Image
 
 from contests.contest_api.formats import Document, without_nulls
 from contests.contest_api.view import Item, View
-from contests.models import Participant, TeamProfile
+from contests.models import Participant
 from contests.models.external_ids import MAIN_GROUP_ID, short_names
+from contests.models.teams import profile_of
 from judging.errors import StorageUnavailable
 from judging.files import open_file
 from judging.models import StoredFile
@@ -23,7 +24,7 @@ def groups(view: View) -> list[Document]:
 
 def organizations(view: View) -> list[Document]:
     short, pictures = short_names(view.contest), logos(view)
-    countries = {team.affiliation: code for team in view.setup.teams if re.fullmatch("[A-Z]{3}", code := _profile(team).country)}
+    countries = {team.affiliation: code for team in view.setup.teams if re.fullmatch("[A-Z]{3}", code := profile_of(team).country)}
     return [
         without_nulls(
             id=code, name=short.get(name, name), formal_name=name, country=countries.get(name), logo=_logo(view, code, pictures.get(code))
@@ -35,7 +36,7 @@ def organizations(view: View) -> list[Document]:
 def logos(view: View) -> dict[str, StoredFile]:
     """Return the logos by the ids of their organizations."""
     ids = view.organization_ids
-    return {ids[team.affiliation]: logo for team in view.setup.teams if team.affiliation in ids and (logo := _profile(team).logo)}
+    return {ids[team.affiliation]: logo for team in view.setup.teams if team.affiliation in ids and (logo := profile_of(team).logo)}
 
 
 def _logo(view: View, organization: str, file: StoredFile | None) -> list[Document] | None:
@@ -53,7 +54,7 @@ def _size(file: StoredFile) -> Document:
 
 def team_items(view: View) -> Iterator[Item]:
     """A team always sees itself. One with neither label nor number gets the next free number as its label."""
-    labels = {team.id: _profile(team).label or str(team.number or "") for team in view.setup.teams}
+    labels = {team.id: profile_of(team).label or str(team.number or "") for team in view.setup.teams}
     taken = set(labels.values())
     free = (label for label in map(str, count(1)) if label not in taken)
     for team in view.setup.teams:
@@ -69,7 +70,7 @@ def _team(view: View, team: Participant, label: str) -> Document:
     own = [view.group_ids[name] for name in dict.fromkeys(team.groups) if name in view.group_ids]
     return without_nulls(
         id=setup.team_ids[team.id],
-        icpc_id=_profile(team).icpc_id or None,
+        icpc_id=profile_of(team).icpc_id or None,
         name=team.name,
         display_name=team.name,
         label=label,
@@ -78,7 +79,3 @@ def _team(view: View, team: Participant, label: str) -> Document:
         organization_id=view.organization_ids.get(team.affiliation),
         group_ids=[*own, MAIN_GROUP_ID] if team.ranked and view.has_guests else own,
     )
-
-
-def _profile(team: Participant) -> TeamProfile:
-    return getattr(team, "profile", None) or TeamProfile()

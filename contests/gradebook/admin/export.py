@@ -2,16 +2,20 @@
 
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
+from datetime import datetime
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
 from django.http import HttpRequest, HttpResponse
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.admin.results.tables import as_number, table_file
+from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import contest_page
 from contests.admin.teams.progress import pupils_of
-from contests.models import Assignment, ManualGrade, Participant
+from contests.models import Activity, Assignment, ManualGrade, Participant
+from contests.models.options import is_class
 from contests.models.teams import profile_of
 from contests.problems.same_judging import outdated_cells
 from contests.scoreboard.board import Board, assignments_of, board_of
@@ -31,13 +35,19 @@ def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
     if not request.user.has_perm("contests.view_participant"):
         raise PermissionDenied
     group = group_of(request, viewer.contest)
-    heading, rows = _table(viewer, group)
+    heading, rows = _table(viewer.contest, group, now=viewer.now)
     return table_file(viewer.contest, heading, rows, title="Grades", group=group, ending=ending)
 
 
-def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[object]]]:
-    contest = viewer.contest
-    board = board_of(contest, EVERYTHING, now=viewer.now)
+def files_of(contest: Activity) -> dict[str, bytes]:
+    """Return a class's table for Download everything. It alone has the data of the school's list."""
+    if not is_class(contest):
+        return {}
+    return {"grades.csv": csv_table(*_table(contest, None, now=database_now())).encode("utf-8-sig")}
+
+
+def _table(contest: Activity, group: str | None, *, now: datetime) -> tuple[list[str], list[list[object]]]:
+    board = board_of(contest, EVERYTHING, now=now)
     titles = _titles(list(assignments_of(contest).filter(lane__in=list(board.problems))))
     outdated = outdated_cells(contest.submissions.all())
     notes: dict[UUID, dict[str, str]] = defaultdict(dict)

@@ -23,6 +23,8 @@ from contests.importing.teams.files import read_files
 from contests.importing.teams.lines import Line, lines_of
 from contests.importing.teams.table import Row, Table, parse
 from contests.models import Activity, Participant
+from contests.models.options import is_class
+from contests.site.wording import worded
 from judging.text import many
 
 MAX_FILES_MB = 8
@@ -66,6 +68,9 @@ class Roster(Reason):
         self.notes: list[str] = []
         self.data = self.data.copy()
         self.fields["file"].widget.attrs["multiple"] = True
+        if is_class(self.row):
+            self.fields["table"].widget.attrs["placeholder"] = "First name, Last name, Student ID, Email\nAda, Sample, 007, ada@example.org"
+            self.fields["file"].help_text = "Excel or CSV."
         # Only teams that compete already could dispute that others join.
         if not has_started(self.row, at=database_now()) or not Participant.objects.filter(activity=self.row).exists():
             del self.fields["reason"]
@@ -73,7 +78,7 @@ class Roster(Reason):
     @property
     def submit(self) -> str:
         """Return what the button says: it saves only what was shown."""
-        return f"Save {many(len(self.lines), 'team')}" if self.data.get("sure") and self.lines else ""
+        return f"Save {many(len(self.lines), worded('team', self.row))}" if self.data.get("sure") and self.lines else ""
 
     def is_preview(self) -> bool:
         """Return True for a table without faults that was sent to be shown."""
@@ -84,9 +89,11 @@ class Roster(Reason):
             yield "Nothing is saved yet. Look at the lines, then save them."
         yield from self.notes
         if joining := sum(line.joins for line in self.lines):
-            yield f"{many(joining, 'team')} will use an account that exists already. Look at the lines marked below."
+            yield f"{many(joining, worded('team', self.row))} will use an account that exists already. Look at the lines marked below."
         if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins)):
-            yield render_to_string("importing/teams_preview.html", {"lines": ordered[:MOST_SHOWN]})
+            has_affiliations = not is_class(self.row) or any(line.affiliation for line in ordered)
+            facts = {"lines": ordered[:MOST_SHOWN], "contest": self.row, "has_affiliations": has_affiliations}
+            yield render_to_string("importing/teams_preview.html", facts)
         if len(ordered) > MOST_SHOWN:
             yield f"… and {len(ordered) - MOST_SHOWN} more lines."
 
@@ -94,7 +101,7 @@ class Roster(Reason):
         """The lines. Refuses while one has a fault, and until they were seen."""
         said: dict[str, Any] = super().clean() or {}
         try:
-            self.lines = lines_of(self._with_choices(parse(self._text(said))))
+            self.lines = lines_of(self._with_choices(parse(self._text(said), is_class=is_class(self.row))))
         except PackageRefused as refusal:
             self.data["sure"] = ""
             raise forms.ValidationError(refusal.detail) from refusal
@@ -159,7 +166,7 @@ class Roster(Reason):
         mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
 
         label = "The first line" if first is table.rows[0] else f"Line {first.number}"
-        kinds = {"headings": "Headings", "team": "A team"}
+        kinds = {"headings": "Headings", "team": worded("A team", self.row)}
         if doubtful:
             answer = self._ask(f"first_{mark}", label, {"": "Choose…", **kinds}, "")
         else:
@@ -175,7 +182,7 @@ class Roster(Reason):
 
     def _ask_columns(self, table: Table, first: Row, mark: str, *, guessed: list[str], has_headings: bool) -> None:
         cells, guesses, used = dict(enumerate(first.cells)), dict(enumerate(guessed)), table.used
-        choices = {"": "Choose…", **TITLES, "-": "Leave it out"}
+        choices = {"": "Choose…", **TITLES, "name": worded(TITLES["name"], self.row), "-": "Leave it out"}
         table.columns = [""] * (used[-1] + 1)
         left_out = []
         for place in used:

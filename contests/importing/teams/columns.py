@@ -15,9 +15,12 @@ API_TITLES = {
 """The columns that only other contest systems need. Commas separate the ids of a team's groups."""
 NAME_PARTS = {"first_name": "First name", "middle_name": "Middle name", "last_name": "Last name"}
 """A list of persons can have these instead of the team's name. They are joined."""
+OF_A_PERSON = {"school_id": "Student ID", "email": "Email"}
+"""Beside a team's name, such a heading is about one of its members, and is left out."""
 TITLES = {
     "name": "Team",
     **NAME_PARTS,
+    **OF_A_PERSON,
     "number": "Number",
     "affiliation": "Affiliation",
     "login": "Login",
@@ -76,8 +79,23 @@ def columns_of(cells: Sequence[str]) -> list[str]:
     for kind, place in places.items():
         if kind in TITLES and kind not in NAME_PARTS:
             found[place] = kind
-    if "name" not in places:
-        for place, column in _columns_of_name(places).items():
+    if "name" in places:
+        return ["" if column in OF_A_PERSON else column for column in found]
+    for place, column in _columns_of_name(places).items():
+        found[place] = column
+    return found
+
+
+def columns_of_class(cells: Sequence[str]) -> list[str]:
+    """Return the columns of a class's list. Two names are worth more there than a whole one, and "ID" is the school's."""
+    found = columns_of(cells)
+    without_name = columns_of(["" if column == "name" else cell for cell, column in zip(cells, found, strict=True)])
+    if {"first_name", "last_name"} <= set(without_name):
+        found = without_name
+    words = _known_words(cells)
+    for place, word in enumerate(words):
+        column = "school_id" if word == "id" else KINDS.get(word)
+        if column in OF_A_PERSON and column not in found:
             found[place] = column
     return found
 

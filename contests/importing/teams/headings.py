@@ -34,6 +34,9 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "affiliation_id": "affiliation id",
         "short_affiliation": "short affiliation",
         "group_ids": "group ids",
+        "school_id": "student id, student number, student no, student nr, student #, student id number, pupil id, pupil number, id number, "
+        "learner id, matriculation number, roll number, roll no, admission number, SIS id, SIS user id",
+        "email": "email, email address, student email, pupil email, mail",
     },
     "German": {
         "name": "Mannschaft, Mannschaftsname",
@@ -47,6 +50,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "Platz, Raum",
         "group": "Gruppe, Kategorie, Klasse",
         "country": "Land",
+        "school_id": "Schülernummer, Schüler-ID, Schüler-Nr., Matrikelnummer, Matrikelnr., ID-Nummer",
+        "email": "E-Mail-Adresse, Mailadresse",
     },
     "Spanish": {
         "name": "equipo, equipos, nombre del equipo, nombre de equipo",
@@ -61,6 +66,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "asiento, sala, aula",
         "group": "grupo, categoría, sede, clase",
         "country": "país",
+        "school_id": "matrícula, número de matrícula, id del alumno, número de alumno, número de ID, NIA",
+        "email": "correo, correo electrónico, dirección de correo",
     },
     "Portuguese": {
         "name": "equipe, equipa, nome da equipe, nome da equipa, nome do time, time",
@@ -73,6 +80,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "login": "utilizador, nome de usuário",
         "password": "senha, palavra-passe",
         "group": "turma",
+        "school_id": "número do aluno, número de aluno, número de identificação",
+        "email": "endereço de e-mail, correio eletrónico",
     },
     "French": {
         "name": "équipe, équipes, nom de l'équipe, nom d'équipe",
@@ -87,6 +96,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "salle",
         "group": "groupe, catégorie, classe",
         "country": "pays",
+        "school_id": "numéro d'étudiant, numéro étudiant, numéro d'élève, matricule",
+        "email": "courriel, adresse e-mail, adresse de courriel",
     },
     "Italian": {
         "name": "squadra, squadre, nome squadra, nome della squadra",
@@ -99,6 +110,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "postazione, posto",
         "group": "gruppo, classe",
         "country": "paese, nazione",
+        "school_id": "matricola",
+        "email": "indirizzo email",
     },
     "Dutch": {
         "name": "teamnaam, ploeg, ploegnaam",
@@ -113,6 +126,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "password": "wachtwoord",
         "seat": "zitplaats, lokaal, zaal",
         "group": "groep, klas",
+        "school_id": "leerlingnummer, studentnummer",
+        "email": "e-mailadres",
     },
     "Swedish, Norwegian and Danish": {
         "name": "lagnamn, lagnavn, holdnavn, lag, hold",
@@ -137,6 +152,8 @@ BY_LANGUAGE: Mapping[str, Mapping[str, str]] = {
         "seat": "stanowisko",
         "group": "grupa, kategoria, klasa",
         "country": "kraj, państwo",
+        "school_id": "numer albumu, numer indeksu",
+        "email": "adres e-mail",
     },
     "Czech and Slovak": {
         "name": "tým, název týmu, jméno týmu, družstvo, názov tímu",

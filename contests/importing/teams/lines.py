@@ -8,12 +8,25 @@ from dataclasses import dataclass, field, replace
 
 from contests.errors import PackageRefused
 from contests.importing.teams import spreadsheet_errors
-from contests.importing.teams.columns import API_TITLES, NAME_PARTS, NAMING, REPEATABLE, TITLES, has_last_name_first, lists_members
+from contests.importing.teams.columns import (
+    API_TITLES,
+    NAME_PARTS,
+    NAMING,
+    OF_A_PERSON,
+    REPEATABLE,
+    TITLES,
+    has_last_name_first,
+    lists_members,
+)
 from contests.importing.teams.table import UNNAMED, Row, Table
 from judging.text import FORMULA, has_control_character
 
 MAX_LENGTHS = {"name": 200, "affiliation": 200, "group": 200, "seat": 64, "label": 64, "icpc_id": 64, "country": 64}
 MAX_LENGTHS |= {"external_id": 200, "affiliation_id": 200, "short_affiliation": 200}
+MAX_LENGTHS |= {"school_id": 64, "email": 254}
+TEXT_FORMULA = re.compile(r"""="([0-9]+)"|'([0-9]+)""")
+"""How people and programs keep a spreadsheet from dropping the zeros of 007."""
+ROUNDED = re.compile(r"[0-9][.,][0-9]+E\+[0-9]+", re.IGNORECASE)
 NUMBER = re.compile(r"#?0*([1-9][0-9]{0,4})(?:[.,]0{0,2})?")
 YES, NO = {"yes", "y", "true", "x", "1"}, {"no", "n", "false", "0", ""}
 
@@ -39,6 +52,8 @@ class Line:
     ranked: bool = True
     profile: dict[str, str] = field(default_factory=dict)
     """Fields of its TeamProfile."""
+    school: dict[str, str] = field(default_factory=dict)
+    """The fields of its TeamProfile that a school's list has."""
     api: dict[str, str] = field(default_factory=dict)
     """The cells of API_TITLES."""
     warnings: list[str] = field(default_factory=list)
@@ -47,7 +62,8 @@ class Line:
     @property
     def details(self) -> list[str]:
         """Return what a preview has no column for."""
-        named = self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
+        of_person = {column: self.school.get(column, "") for column in OF_A_PERSON}
+        named = of_person | self.profile | {"seat": self.seat, "group": ", ".join(self.groups)}
         details = [f"{TITLES[column]} {text}" for column, text in named.items() if text]
         if not self.ranked:
             details.append("Guest")
@@ -117,9 +133,17 @@ def _line(row: Row, table: Table, name_parts: list[str]) -> Line:
         seat=cells["seat"],
         ranked=cells["guest"].lower() not in YES,
         profile={column: cells[column] for column in ("label", "icpc_id", "country") if cells[column]},
+        school=_school_fields(cells, pairs),
         api={column: cells[column] for column in API_TITLES if cells[column]},
         warnings=warnings,
     )
+
+
+def _school_fields(cells: dict[str, str], pairs: list[tuple[str, str]]) -> dict[str, str]:
+    fields = {column: cells[column] for column in OF_A_PERSON}
+    fields["first_name"] = _joined_name(pairs, ["first_name", "middle_name"])
+    fields["last_name"] = _joined_name(pairs, ["last_name"])
+    return {name: text for name, text in fields.items() if text}
 
 
 def _joined_name(pairs: list[tuple[str, str]], name_parts: list[str]) -> str:
@@ -133,11 +157,15 @@ def _warnings(pairs: list[tuple[str, str]]) -> Iterator[str]:
     for column, text in pairs:
         if spreadsheet_errors.is_error(text):
             yield f"{TITLES[column]} looks like a spreadsheet's error"
+        elif column == "email" and text and "@" not in text:
+            yield "Email has no @"
 
 
 def _text(cell: str, column: str) -> str:
     if column == "password":
         return cell if cell.strip() else ""
+    if column == "school_id" and (kept := TEXT_FORMULA.fullmatch(cell)):
+        return kept[1] or kept[2]
     return unicodedata.normalize("NFC", cell.removeprefix("'") if FORMULA.match(cell) else cell).strip()
 
 
@@ -152,6 +180,8 @@ def _faults_of_row(row: Row, table: Table, cells: dict[str, str]) -> Iterator[st
         yield f"{'more than three columns' if is_unnamed else 'a column without a heading'}: choose which is which"
     if cells["number"] and not NUMBER.fullmatch(cells["number"]):
         yield f"{cells['number'][:20]} is no number of a team"
+    if ROUNDED.fullmatch(cells["school_id"]):
+        yield f"a spreadsheet has rounded the Student ID to {cells['school_id']}: format its column as text"
     if cells["guest"].lower() not in YES | NO:
         yield "Guest must be yes or no"
 
@@ -167,11 +197,15 @@ def _faults_of_texts(pairs: list[tuple[str, str]]) -> Iterator[str]:
 def _mark_repeats(lines: list[Line]) -> None:
     first: dict[str, int] = {}
     numbers: dict[int, int] = {}
+    school_ids: dict[str, int] = {}
     met = Counter(line.login for line in lines if line.login)
     for line in lines:
         if met[line.login] > 1:
             before = first.setdefault(line.login, line.number)
             where = f", first in line {before}" if before != line.number else ""
             line.faults.append(f"this login name comes more than once{where}")
+        school_id = line.school.get("school_id")
+        if school_id and school_ids.setdefault(school_id, line.number) != line.number:
+            line.faults.append(f"Student ID {school_id} is also in line {school_ids[school_id]}")
         if line.number_of_team is not None and numbers.setdefault(line.number_of_team, line.number) != line.number:
             line.faults.append(f"team number {line.number_of_team} is also in line {numbers[line.number_of_team]}")

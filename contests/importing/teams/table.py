@@ -8,7 +8,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 
 from contests.errors import PackageRefused
-from contests.importing.teams.columns import NAMING, columns_of, heading_score
+from contests.importing.teams.columns import NAMING, columns_of, columns_of_class, heading_score
 from contests.importing.teams.unknown_headings import may_be_headings
 
 MAX_TEAMS = 5000
@@ -78,7 +78,7 @@ def as_text(rows: Iterable[Sequence[str]]) -> str:
     return text.getvalue()
 
 
-def parse(text: str) -> Table:
+def parse(text: str, *, is_class: bool = False) -> Table:
     """Raises PackageRefused for a table that is too large."""
     lines = re.split(r"\r*\n|\r", re.sub("\r{3,}", "\r", text).lstrip("\ufeff").rstrip("\r\n\x1a"), maxsplit=MAX_ROWS)
     if len(lines) > MAX_ROWS:
@@ -96,6 +96,8 @@ def parse(text: str) -> Table:
         raise PackageRefused(TOO_LONG)
     if any(any(row.cells[MAX_COLUMNS:]) for row in table.rows):
         raise PackageRefused(TOO_WIDE)
+    if is_class and table.has_headings:
+        table.columns = columns_of_class(table.rows[0].cells)
     return table
 
 

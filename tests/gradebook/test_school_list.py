@@ -1,0 +1,72 @@
+"""A school's list comes in, and goes out again with the grades."""
+
+import csv
+import io
+
+import openpyxl
+import pytest
+from django.contrib.auth.models import User
+
+from contests.importing.copying import copy_teams
+from contests.models import TeamProfile
+from contests.submissions.erase import erase_participant
+from tests.factories import ActivityFactory, UserFactory
+from tests.support.dialogs import filled
+from tests.support.reading import texts, words
+
+pytestmark = pytest.mark.slow
+HEADINGS = "First name,Last name,Student ID,Email\n"
+LIST = f"{HEADINGS}Ada,Zorn,007,ada@example.org\nZoë,Ábel,0070,=cmd@example.org\nAda,Zorn,S3,\n"
+
+
+def preview(course, teacher, table):
+    return teacher.post(f"/admin/contests/activity/{course.activity.id}/take-in/", {"table": table})
+
+
+def take_in(course, teacher, table):
+    return teacher.post(
+        f"/admin/contests/activity/{course.activity.id}/take-in/", filled(preview(course, teacher, table)) | {"table": table}
+    )
+
+
+def test_ids_addresses_and_both_names_reach_both_exports_by_last_name(course, teacher):
+    UserFactory(username="Ada.Zorn")
+    assert "Left out" not in words(preview(course, teacher, LIST))
+    assert "a slip for each pupil" in words(take_in(course, teacher, LIST))
+
+    table = teacher.get("/admin/contest/cup/grades.csv").content.decode("utf-8-sig")
+    sheet = openpyxl.load_workbook(io.BytesIO(teacher.get("/admin/contest/cup/grades.xlsx").content)).active
+
+    assert [row[:5] for row in csv.reader(io.StringIO(table))] == [
+        ["Student ID", "Email", "Last name", "First name", "Login"],
+        ["0070", "'=cmd@example.org", "Ábel", "Zoë", "zoe.abel"],
+        ["", "", "Otters", "", "otters"],
+        ["", "", "Ravens", "", "ravens"],
+        ["007", "ada@example.org", "Zorn", "Ada", "ada.zorn3"],
+        ["S3", "", "Zorn", "Ada", "ada.zorn2"],
+    ]
+    assert [(cell.value, cell.data_type) for cell in sheet[2][:2]] == [("0070", "s"), ("=cmd@example.org", "s")]
+    assert texts(teacher.get("/admin/contest/cup/progress/"), ".az-progress tbody th")[0] == "Zoë Ábel"
+    assert not User.objects.filter(email__endswith="@example.org", username__contains=".").exclude(username="Ada.Zorn").exists()
+
+
+def test_a_later_list_fills_in_a_pupil_but_never_the_account_and_tells_namesakes_apart(course, teacher):
+    before = course.ravens.user.email
+    take_in(course, teacher, "Login,Name,ID,E-mail address\nravens,Ravens,001,other@example.org\n")
+    take_in(course, teacher, f"{HEADINGS}Ada,Zorn,007,\n")
+    take_in(course, teacher, f"{HEADINGS}Ada,Zorn,008,\nAda,Zorn,007,ada@example.org\n")
+
+    assert sorted(TeamProfile.objects.values_list("school_id", "email", "team__user__username")) == [
+        ("001", "other@example.org", "ravens"),
+        ("007", "ada@example.org", "ada.zorn"),
+        ("008", "", "ada.zorn2"),
+    ]
+    assert User.objects.get(username="ravens").email == before
+    assert "Ada Zorn has this Student ID already" in words(preview(course, teacher, f"{HEADINGS}Bo,Lind,007,\n"))
+    assert "is also in line 2" in words(preview(course, teacher, f"{HEADINGS}Bo,Lind,9,\nCy,Lind,9,\n"))
+    assert "has rounded the Student ID" in words(preview(course, teacher, f"{HEADINGS}Bo,Lind,1.23457E+11,\n"))
+
+    later = ActivityFactory()
+    copy_teams(later.id, source=course.activity)
+    erase_participant(course.ravens.id, by="user:1", reason="Asked for it.")
+    assert [one.team.activity for one in TeamProfile.objects.filter(school_id="001")] == [later]
