@@ -103,24 +103,45 @@ class AddProblems(Change):
 class GiveExtraTime(Change):
     """A team's extra minutes in one part, or in each part, in place of those given before.
 
-    With `from_now`, the team gets as many as it needs to have `minutes` left.
+    With `from_now`, the team gets as many as it needs to have `minutes` left. With `until`, as many as make that its deadline.
     """
 
     team: UUID
     minutes: int
     part: UUID | None = None
     from_now: bool = False
+    until: datetime | None = None
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         team = str(self.team)
         part = str(schedule.part(self.part).id) if self.part else None
-        if part and self.minutes and schedule.timetable().part(part).is_cancelled:
+        if part and (self.minutes or self.until) and schedule.timetable().part(part).is_cancelled:
             raise TimesRefused(f"{schedule.timetable().part(part).title} is called off. Give it new times first.")
-        minutes = self._minutes_from(now, schedule) if self.from_now else self.minutes
+        minutes = self.minutes
+        if self.until:
+            minutes = self._minutes_until(self.until, schedule)
+        elif self.from_now:
+            minutes = self._minutes_from(now, schedule)
         return with_extra_time(schedule, team, part, minutes)
 
     def concerns(self, sent: SentSubmission, part: UUID) -> bool:
         return sent.team == str(self.team) and self.part in (None, part)
+
+    def _minutes_until(self, until: datetime, schedule: Schedule) -> int:
+        if self.part is None and len(schedule.parts) != 1:
+            raise TimesRefused("Choose the part that gets this deadline.", field="part")
+        team, times = str(self.team), replace(schedule.timetable(), extras={})
+        part = times.part(self.part or schedule.parts[0].id)
+        usual = times.window(part, team).end
+        if usual is None:
+            raise TimesRefused("This part has no deadline that could be extended.", field="until")
+        # Forms show whole minutes, so less than a minute is not earlier.
+        if usual - until >= MINUTE:
+            raise TimesRefused("Without extra time the deadline is {}. Enter that or a later one.", field="until", at=usual)
+        needed = extra_minutes_until(schedule, team, part.id, until=until)
+        if needed > MOST_EXTRA_MINUTES:
+            raise TimesRefused("That is more than a year of extra time.", field="until")
+        return needed
 
     def _minutes_from(self, now: datetime, schedule: Schedule) -> int:
         if self.part is None and len(schedule.parts) != 1:

@@ -5,6 +5,8 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
 
+from django.utils.timesince import TIME_STRINGS
+
 from contests.standings.compute import MINUTE
 from contests.standings.late import Lateness
 from contests.standings.timetable import Part, Phase, Timetable, Window
@@ -37,11 +39,25 @@ class PartView:
     next_deduction: datetime | None = None
 
     @property
+    def extension(self) -> str:
+        return extension_in_words(self.extra_minutes)
+
+    @property
     def deadline(self) -> datetime | None:
         """Return the moment that the clock counts down to: the start, then the deadline, then the end of late work."""
         if self.state is PartState.COMING:
             return self.window.start
         return self.window.end if self.lateness else self.due_at
+
+
+def extension_in_words(minutes: int) -> str:
+    """Return extra time such as "7 days, 2 hours" in the reader's language. Empty for less than a day, which is told in minutes."""
+    hours, minutes = divmod(minutes, 60)
+    days, hours = divmod(hours, 24)
+    if not days:
+        return ""
+    counts = {"day": days, "hour": hours, "minute": minutes}
+    return ", ".join(TIME_STRINGS[unit] % {"num": number} for unit, number in counts.items() if number)
 
 
 def part_view(times: Timetable, part: Part, team: str | None, *, at: datetime) -> PartView:

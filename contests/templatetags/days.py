@@ -10,6 +10,7 @@ from django.utils.timezone import localtime
 from django.utils.translation import gettext
 
 from contests.models.options import is_class
+from contests.site.parts import extension_in_words
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Rules, Scoring
 
@@ -54,3 +55,9 @@ def minute_element(at: datetime, viewer: Viewer) -> str:
     if minute is None:
         return ""
     return format_html("<small>{}</small>", gettext("minute %(minute)s") % {"minute": minute})
+
+
+@register.filter
+def extra_time(minutes: int) -> str:
+    """Return a team's extra time in few words, for operators."""
+    return extension_in_words(minutes) or f"{minutes} min"

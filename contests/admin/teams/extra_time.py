@@ -9,6 +9,7 @@ from unfold.widgets import UnfoldAdminIntegerFieldWidget
 
 from config.shared.admin import html
 from config.shared.admin.actions import Reason, Said
+from config.shared.admin.time_fields import MomentField
 from config.shared.database import database_now
 from contests.admin.shared.part_field import PartField, asks_for_part
 from contests.admin.shared.time_change import TimeChange, switch
@@ -16,20 +17,23 @@ from contests.models import Activity, Participant
 from contests.models.options import is_class
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES, GiveExtraTime
 from contests.schedule.values import Change
+from contests.site.parts import extension_in_words
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Part
 from judging.text import many
 
 
 class ExtraTimeForm(TimeChange, Reason):
-    """Ask for the minutes, and for the part if there are several."""
+    """Ask for a new deadline or for minutes, and for the part if there are several."""
 
+    until = MomentField(label="New deadline", required=False)
     minutes = forms.IntegerField(
         label="Extra minutes",
+        required=False,
         min_value=0,
         max_value=MOST_EXTRA_MINUTES,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="In place of those given before. 0 takes them back. A day has 1440.",
+        help_text="In place of those given before. 0 takes them back.",
     )
     from_now = switch("Count the minutes from now", "For a team whose time is over: it can work again for so long.")
     offers_counting = True
@@ -46,7 +50,22 @@ class ExtraTimeForm(TimeChange, Reason):
         # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
         if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
             self.initial["part"] = nearest.id
-        self.order_fields(["minutes", "from_now", "part"])
+        self.fields["until"].help_text = f"{html.zone_name()}. The part's own deadline takes an extension back."
+        if is_class(self.contest) and not parts.filter(window_length__isnull=False).exists():
+            # Homework is due on a date. Programs can still post minutes.
+            for name in ("minutes", "from_now"):
+                self.fields[name].widget = forms.HiddenInput()
+        self.order_fields(["part", "until", "minutes", "from_now"] if is_class(self.contest) else ["minutes", "from_now", "until", "part"])
+
+    def clean(self) -> dict[str, Any]:
+        """Ask for exactly one of the two ways to say it."""
+        said = self.cleaned_data
+        if not {"until", "minutes"} & self.errors.keys():
+            if said["until"] and (said["minutes"] is not None or said["from_now"]):
+                self.add_error("until", "Give either a new deadline or minutes.")
+            elif not said["until"] and said["minutes"] is None:
+                self.add_error("until" if self["minutes"].is_hidden else "minutes", "This field is required.")
+        return super().clean()
 
     @property
     def contest(self) -> Activity:
@@ -70,7 +89,7 @@ class ExtraTimeForm(TimeChange, Reason):
         """Yield the extra time that the team has now, and its end in the part that concerns it most."""
         for own in self.row.personal_times.filter(extra_minutes__gt=0).select_related("round"):
             where = f" in {own.round.title}" if own.round and self.has_parts else ""
-            yield f"It has {many(own.extra_minutes, 'extra minute')}{where} now."
+            yield f"It has {_in_words(own.extra_minutes)}{where} now."
         part = self._nearest_part()
         if part and (end := self.contest.timetable(self.row.id).window(part, str(self.row.id)).end):
             where = f" in {part.title}" if self.has_parts else ""
@@ -78,7 +97,13 @@ class ExtraTimeForm(TimeChange, Reason):
 
     def describe(self, said: Said) -> Change:
         part = said.get("part")
-        return GiveExtraTime(self.row.id, said["minutes"], part.id if part else None, from_now=said["from_now"])
+        return GiveExtraTime(self.row.id, said["minutes"] or 0, part.id if part else None, from_now=said["from_now"], until=said["until"])
+
+
+def _in_words(minutes: int) -> str:
+    if days := extension_in_words(minutes):
+        return f"{days} of extra time"
+    return many(minutes, "extra minute")
 
 
 def save_extra_time(team: Participant, said: Said) -> str:
@@ -87,9 +112,9 @@ def save_extra_time(team: Participant, said: Said) -> str:
     saved = said["save"]()
     times = saved.plan.after.timetable()
     given_in = times.part(part.id) if part else next(iter(times.parts), None)
-    minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"]
+    minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"] or 0
     where = ""
     if len(times.parts) > 1:
         where = f" in {part.title}" if part else " in each part"
-    message: str = saved.message(f"{team.name} has {many(minutes, 'extra minute')}{where}.")
+    message: str = saved.message(f"{team.name} has {_in_words(minutes)}{where}.")
     return message

@@ -95,6 +95,11 @@ def give_extra_time(session: Session) -> None:
     team, minutes = random.choice(list(contest.teams)), random.choice([0, 5, 20, 90])
     part = random.choice([None, *times.parts]) if len(times.parts) > 1 else None
     typed = {"minutes": minutes, "from_now": random.random() < 0.25, "count_late": random.random() < 0.5}
+    [dated, *_] = [part] if part else times.parts
+    if minutes and not times.parts[dated].window and random.random() < 0.4:
+        # The same minutes as a date. It is refused for each of several parts.
+        until = (times.deadline(dated) + minutes * MINUTE).strftime("%Y-%m-%dT%H:%M:%S")
+        typed |= {"minutes": "", "from_now": False, "until": until}
     session.note(f"Extra time for {team} in {times.parts[part].title if part else 'each part'}: {typed}")
     if not change.ask(f"contests/participant/{contest.teams[team]}/extra-time/", part=part or "", **typed):
         return
