@@ -14,6 +14,7 @@ def _editing(page: Context) -> dict[str, Any]:
 
 
 PANELS.add(Panel("operators/add problems buttons", "writing/write_button.html"))
+PANELS.add(Panel("operators/week buttons", "writing/week_button.html"))
 PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))
 PANELS.add(Panel("operators/problem buttons", "writing/edit_button.html", _editing))
 PANELS.add(Panel("importing/failed generating", "writing/edit_solution.html"))

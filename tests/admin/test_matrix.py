@@ -106,6 +106,7 @@ ACTS = {
         "copy_teams": "AC",
         "copy_problems": "AC",
         "add_part": "AC",
+        "add_week": "AC",
         "print_passwords": "AC",
         "reveal": "AC",
         "publish": "AC",

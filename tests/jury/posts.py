@@ -23,7 +23,7 @@ STEPS = {
     late_work.switch_output: ["contests_assignment_hide_output", "contests_assignment_show_output"],
     late_work.count_late: ["contests_activity_count_late"],
     open_pages.swap_letters: ["contests_assignment_adjust"],
-    parts.add_part: ["contests_activity_add_part", "contests_round_add"],
+    parts.add_part: ["contests_activity_add_part", "contests_activity_add_week", "contests_round_add"],
     parts.change_part: ["contests_round_adjust"],
     parts.move_problem: ["contests_assignment_move"],
     parts.give_extra_time: ["contests_participant_extra_time"],

@@ -22,6 +22,7 @@ from contests.admin.contest.new_contest import new_contest
 from contests.admin.contest.plain_forms import TIMES, ActivityForm
 from contests.admin.contest.rounds import PartForm, RoundsOf, save_part
 from contests.admin.contest.times import ByMinutes, CountingLate, Ending, Revealing, Starting, Times
+from contests.admin.contest.weeks import WeekForm
 from contests.admin.runners.pool_fields import Routed, Settled, ability, following
 from contests.admin.runners.reservation import GivingBack, Room, has_no_room, has_room
 from contests.admin.shared.time_change import COUNT_PERMISSION, SavedChange
@@ -29,6 +30,7 @@ from contests.admin.teams.erasing import Erasing, Removing
 from contests.admin.teams.team_sheet import Renewing, renew_all
 from contests.models import Activity
 from contests.models.contest_api import postponed
+from contests.models.options import is_class
 from contests.pools import reservation, routing
 from contests.schedule import prepare, store
 from contests.standings.compute import MINUTE
@@ -100,6 +102,7 @@ class ActivityPages(Settled):
         "take_back",
         "count_late",
         "add_part",
+        "add_week",
         "print_passwords",
         "reveal",
         "retag",
@@ -207,6 +210,18 @@ class ActivityPages(Settled):
         icon="add",
     )
     def add_part(self, request: HttpRequest, row: Activity, said: Said) -> str:
+        return save_part(said)
+
+    @act(
+        "Add a week",
+        permission="contests.add_round",
+        text="A week has its own problems and deadline. Teams see its problems from its start on.",
+        submit="Add it",
+        form=WeekForm,
+        icon="add",
+        fits=is_class,
+    )
+    def add_week(self, request: HttpRequest, row: Activity, said: Said) -> str:
         return save_part(said)
 
     @act(

@@ -1,6 +1,6 @@
 """The problems of a contest: listed, put in order, and tried with the jury's own solutions."""
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from typing import Any
 from uuid import UUID
 
@@ -15,9 +15,12 @@ from django.views.decorators.http import require_POST
 from config.shared.admin.actions import actor
 from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_points
 from contests.admin.shared.page import contest_page, note, shown
+from contests.models import Round
+from contests.models.options import is_class
 from contests.problems import packages as problem_packages
 from contests.problems import trials
 from contests.problems.review import mark_checked
+from contests.schedule.prepare import ONLY_PART
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
 from judging.models import PromiseState
@@ -33,7 +36,7 @@ ROWS_A_SECOND = 20
 @contest_page("contests.view_assignment")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show the problems, and the ways to add more."""
-    return shown(request, "operators/problems/list.html", viewer, "Problems", **facts(request, viewer))
+    return shown(request, "operators/problems/list.html", viewer, "Problems", is_class=is_class(viewer.contest), **facts(request, viewer))
 
 
 @contest_page("contests.view_assignment")
@@ -50,12 +53,15 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     rows = rows_of(viewer.contest)
     without_limit = [row for row in rows if row.needs_limit]
     parts = viewer.contest.rounds.select_related("window_length").annotate(started=Count("personal_times__started_at")).order_by("position")
+    has_weeks = is_class(viewer.contest) and [part.title for part in parts] not in ([], [ONLY_PART])
     return {
         **incoming.facts,
         "incoming": incoming.checks,
         "poll_seconds": _poll_seconds(rows, is_busy=incoming.is_busy),
         "problems": rows,
         "parts": parts,
+        "has_weeks": has_weeks,
+        "sections": _by_week(rows, parts) if has_weeks else [(None, rows)],
         "unused_points": unused_points(viewer.contest, rows),
         "without_limit": without_limit,
         "proposals": sum(bool(row.proposal.seconds) for row in without_limit),
@@ -64,6 +70,10 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
         "may_add": request.user.has_perm(ADD),
         "may_order": request.user.has_perm(ORDER) and viewer.phase == "before" and len(parts) < 2,
     }
+
+
+def _by_week(rows: list[Row], weeks: Iterable[Round]) -> list[tuple[Round, list[Row]]]:
+    return [(week, [row for row in rows if row.task.round_id == week.id]) for week in weeks]
 
 
 def _poll_seconds(rows: list[Row], *, is_busy: bool) -> int:

@@ -82,6 +82,9 @@ def _open(request: HttpRequest, viewer: Viewer, subject: Subject) -> HttpRespons
     else:
         data = data_of(subject.present_content(), viewer.contest)
         data.update(subject.starting_fields())
+    # The button of a week names it. A draft that the address names has its own.
+    if "part" in request.GET and not (drafted and drafted.form == request.GET.get("draft")):
+        data["part"] = request.GET["part"]
     data["form"] = secrets.token_hex(8)
     data["continues"] = drafted.digest if drafted else ""
     base, start = subject.starting_point(data)

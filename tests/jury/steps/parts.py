@@ -30,6 +30,8 @@ def add_part(session: Session) -> None:
     address, typed = f"contests/activity/{session.id}/add-part/", _typed(part)
     if part.window is None and len(times.parts) > 1 and random.random() < 0.5:
         address, typed = "contests/round/add/", typed | {"activity": session.id, "position": len(times.parts) + 1}
+    elif len(times.parts) > 1:
+        address = f"contests/activity/{session.id}/add-week/"
     if change.ask(address, **typed):
         [key] = set(session.ids_on("problems/", "round")) - times.parts.keys()
         times.parts[key] = part
