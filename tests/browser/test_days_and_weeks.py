@@ -62,8 +62,10 @@ def set_part(page, button, name, start, end, *, window=""):
     page.locator("#parts").get_by_role("button", name=button).click()
     dialog = page.get_by_role("dialog")
     dialog.locator("[name=title]:focus").wait_for()
-    for label, value in {"Name": name, "Start": in_hours(start), "Deadline": in_hours(end), "Personal window": window}.items():
+    for label, value in {"Name": name, "Start": in_hours(start), "Deadline": in_hours(end)}.items():
         dialog.get_by_label(label).fill(value)
+    if window:
+        dialog.get_by_label("Personal window").fill(window)
     click(page, re.compile("Save|Add it"))
 
 
@@ -183,8 +185,8 @@ def test_a_two_day_olympiad_with_windows_and_extra_time(director, visit, clock, 
 
 def test_a_class_with_a_joining_code_two_weeks_practice_and_grades(director, visit, clock, shoot, tmp_path):
     contest = new_contest(director, "Algorithms", "class")
-    set_part(director, "Change", "Week 1", 2, 168)
-    set_part(director, "Add a part", "Week 2", 168, 336)
+    set_part(director, "Add a week", "Week 1", 2, 168)
+    set_part(director, "Add a week", "Week 2", 168, 336)
     add_problem(director, "Loops", "Week 1")
     add_problem(director, "Lists", "Week 2")
     director.goto("/admin/contest/algorithms/teams/")
