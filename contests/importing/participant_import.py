@@ -40,9 +40,9 @@ UNTOLD = "joins; gets an account if there is none of this name, else keeps its o
 FOUND_LATE = "the account existed already and keeps its password"
 
 
-def read(text: str, *, is_class: bool = False) -> list[Line]:
+def read(text: str) -> list[Line]:
     """PURE: the lines of a table, with the columns that its headings name. Raises PackageRefused."""
-    return lines_of(parse(text, is_class=is_class))
+    return lines_of(parse(text))
 
 
 def mark_of(lines: Iterable[Line]) -> str:

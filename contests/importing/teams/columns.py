@@ -16,7 +16,7 @@ API_TITLES = {
 NAME_PARTS = {"first_name": "First name", "middle_name": "Middle name", "last_name": "Last name"}
 """A list of persons can have these instead of the team's name. They are joined."""
 OF_A_PERSON = {"school_id": "Student ID", "email": "Email"}
-"""Beside a team's name, such a heading is about one of its members, and is left out."""
+"""Only a class takes these without being asked. Elsewhere they can be those of one member of a team."""
 TITLES = {
     "name": "Team",
     **NAME_PARTS,
@@ -77,12 +77,11 @@ def columns_of(cells: Sequence[str]) -> list[str]:
 
     found = ["group" if KINDS.get(word) == "group" else "" for word in words]
     for kind, place in places.items():
-        if kind in TITLES and kind not in NAME_PARTS:
+        if kind in TITLES and kind not in NAME_PARTS | OF_A_PERSON:
             found[place] = kind
-    if "name" in places:
-        return ["" if column in OF_A_PERSON else column for column in found]
-    for place, column in _columns_of_name(places).items():
-        found[place] = column
+    if "name" not in places:
+        for place, column in _columns_of_name(places).items():
+            found[place] = column
     return found
 
 
@@ -93,10 +92,12 @@ def columns_of_class(cells: Sequence[str]) -> list[str]:
     if {"first_name", "last_name"} <= set(without_name):
         found = without_name
     words = _known_words(cells)
-    for place, word in enumerate(words):
-        column = "school_id" if word == "id" else KINDS.get(word)
-        if column in OF_A_PERSON and column not in found:
-            found[place] = column
+    for column in OF_A_PERSON:
+        named = [place for place, word in enumerate(words) if KINDS.get(word) == column]
+        if named:
+            found[named[0]] = column
+    if "id" in words and "school_id" not in found:
+        found[words.index("id")] = "school_id"
     return found
 
 
