@@ -14,6 +14,7 @@ from django.test.utils import CaptureQueriesContext
 from contests import publishing
 from contests.audited import audited_of
 from contests.errors import ResultsUnproved
+from contests.gradebook.grades import give_grade
 from contests.models import Activity, Assignment, Interruption, Participant, PersonalTime, WindowLength
 from contests.models.contests import LatePeriod
 from contests.pools.routing import configure
@@ -112,6 +113,7 @@ def test_an_audit_names_any_column_that_results_are_computed_from(finished, stud
     judge(factories.box())
     rulings.set_verdict(other, verdict="Partial", points=[1, 2], max_score=10, by="user:1", reason="appeal")
     rulings.disqualify(Participant.objects.get().id, by="user:1", reason="copied")
+    give_grade(Participant.objects.get().id, Assignment.objects.get().id, points=4, max_score=10, note="Late.", by="user:1")
     subtasks = [{"id": "all", "name": "all", "points": 10}]
     VersionFacts.objects.create(version=ProblemVersion.objects.get(), tests=1, max_score=10, subtasks=subtasks)
     FactsSupplement.objects.create(facts=VersionFacts.objects.get(), is_one_point=True)
