@@ -8,8 +8,8 @@ from contests.registry import ERASING, EXPORTED, GRADEBOOK, PERSONAL, STALE, Era
 
 GRADEBOOK.add(Gradebook(dialog="jury_grade", excel="jury_grades_xlsx", csv="jury_grades_csv"))
 EXPORTED.add(export.files_of)
-PANELS.add(Panel("site/contest", "gradebook/grades.html", site.own_grades))
-PANELS.add(Panel("site/problem", "gradebook/grades.html", site.own_grade))
+PANELS.add(Panel("site/own problems", "gradebook/grades.html", site.own_grades))
+PANELS.add(Panel("site/below limits", "gradebook/grades.html", site.own_grade))
 
 PERSONAL.add(lambda team: ManualGrade.objects.filter(team=team))
 # In an exam, the moment of an event would tell that a hidden grade was given.

@@ -50,8 +50,8 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
     assert texts(teacher.get(f"{JURY}/progress/"), ".az-progress-total") == ["0", "80.5"]
     pupil = course.browser(Role.TEAM)
     for page in ("/contests/cup", "/contests/cup/problems/A"):
-        shown = "Graded by the teacher Zebra crossing: 80.5 points Name <b>your</b> variables. Submissions do not change this."
-        assert [text.replace(" :", ":") for text in texts(pupil.get(page), "#grades")] == [shown]
+        shown = "Graded by the teacher · Zebra crossing · 80.5 points Name <b>your</b> variables. Submissions do not change this."
+        assert texts(pupil.get(page), "#grades") == [shown]
     document = publish(course.activity)
     assert document["standings"][0]["score"] == "80.5"
     assert "variables" not in json.dumps(document)
