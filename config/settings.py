@@ -95,6 +95,7 @@ INSTALLED_APPS = [
     "judging",
     "runners",
     "config",
+    "config.backup",
     # After contests, whose createsuperuser and changepassword know when two logins are the same.
     "django.contrib.auth",
 ]

@@ -58,7 +58,7 @@ def new_link() -> str | None:
 @never_cache
 def create(request: HttpRequest) -> HttpResponse:
     """Ask for a name and a password, make the account, and log it in."""
-    if not _is_valid(request.GET.get("token", "")):
+    if not is_valid(request.GET.get("token", "")):
         return _page(request, None)
     form = AdministratorForm(request.POST if request.method == "POST" else None)
     if not form.is_valid():
@@ -79,9 +79,14 @@ def _page(request: HttpRequest, form: AdministratorForm | None) -> HttpResponse:
     return TemplateResponse(request, "admin/first_administrator.html", context, status=HTTPStatus.OK if form else HTTPStatus.NOT_FOUND)
 
 
-def _is_valid(token: str) -> bool:
+def is_valid(token: str) -> bool:
+    return is_newest(token) and not _has_administrator()
+
+
+def is_newest(token: str) -> bool:
+    """Return True if this is the token of the last link, and that has created no administrator."""
     try:
-        return secrets.compare_digest(_hash_file().read_text(), _hash(token)) and not _has_administrator()
+        return secrets.compare_digest(_hash_file().read_text(), _hash(token))
     except FileNotFoundError:
         return False
 

@@ -3,12 +3,13 @@
 import os
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
-from datetime import datetime
+from datetime import datetime, timedelta
 from pathlib import Path, PurePosixPath
 
 from django.conf import settings
 from django.core.files.base import ContentFile, File
 from django.core.files.storage import default_storage
+from django.utils import timezone
 
 from config.backup.archive import STORED_NAME, digest_of
 from config.backup.postgres import Session, column
@@ -16,6 +17,7 @@ from judging.files import run_outputs
 from judging.files.blobs import blob_name, local_path
 
 LAST_BACKUP = "last-backup"
+BACKUP_LATE = timedelta(days=2)
 
 
 def blobs(database: Session) -> dict[str, str]:
@@ -66,3 +68,7 @@ def last_backup_at() -> datetime | None:
     with suppress(FileNotFoundError, ValueError), default_storage.open(LAST_BACKUP) as stream:
         return datetime.fromisoformat(stream.read().decode())
     return None
+
+
+def is_late(last_backup: datetime | None) -> bool:
+    return last_backup is None or timezone.now() - last_backup > BACKUP_LATE

@@ -2,7 +2,6 @@
 
 import shutil
 from collections.abc import Iterator
-from datetime import timedelta
 from uuid import uuid4
 
 from django.conf import settings
@@ -10,7 +9,6 @@ from django.core import checks
 from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 from django.template.defaultfilters import filesizeformat
-from django.utils import timezone
 from django.utils.timesince import timesince
 
 from config.backup import stored
@@ -19,7 +17,6 @@ from judging.files.blobs import blob_name, local_path
 from judging.models import StoredFile
 
 LOW_BYTES = 2 * 1024**3
-BACKUP_LATE = timedelta(days=2)
 SAMPLE = 50
 
 
@@ -62,6 +59,6 @@ def check_files() -> Iterator[checks.CheckMessage]:
 
 def check_backup() -> Iterator[checks.CheckMessage]:
     last = stored.last_backup_at()
-    if last is None or timezone.now() - last > BACKUP_LATE:
+    if stored.is_late(last):
         finding = f"The last backup is {timesince(last)} old." if last else "No backup has been made."
         yield checks.Warning(finding, f"Run `{settings.COMMAND} backup FOLDER` daily, to another disk.", id="assize.backup")

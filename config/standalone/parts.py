@@ -14,12 +14,13 @@ Say = Callable[[str], None]
 
 ASSIZE = (sys.executable, "-m", "config")
 LONGEST_PAUSE_SECONDS = 30.0
-JOBS = {
+CRON_JOBS = {
     "reap": timedelta(minutes=1),
     "audit --since-mark": timedelta(minutes=5),
     "prune": timedelta(days=1),
     "audit": timedelta(weeks=1),
 }
+JOBS = CRON_JOBS | {"backup --daily": timedelta(days=1)}
 RETRY = timedelta(minutes=5)
 """A job that could not run is tried again after this time, or when it is due anyway."""
 

@@ -14,6 +14,7 @@ from django.db import connections
 
 from config import dev_postgres
 from config.admin_site import first_administrator
+from config.backup import handover
 from config.shared.accounts import demo_passwords
 from config.shared.errors import Refusal
 from config.standalone.disk_watch import DiskWatch
@@ -21,6 +22,7 @@ from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
 from config.standalone.network import LOOPBACK, Listener
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
+from config.standalone.restoring import restore_handed_over
 from config.standalone.static_files import collect_if_changed
 from contests.demo.own_python import offer_own_python
 from contests.demo.processes import STOP_SECONDS, Child, Died
@@ -57,13 +59,14 @@ class Supervisor:
             self._start(with_runner=with_runner)
             while True:
                 self._check()
+                if handover.is_waiting():
+                    self._restore(with_runner=with_runner)
                 time.sleep(1)
         except KeyboardInterrupt:
             self._say("Stopping.")
         finally:
             ignore_signals()
-            for part in reversed(self._parts):
-                part.stop()
+            self._stop_parts()
 
     def _start(self, *, with_runner: bool) -> None:
         self._disk.check()
@@ -72,14 +75,32 @@ class Supervisor:
         self._migrate()
         self._shut_out_demo()
         offer_own_python(self._data / "runner")
-        urls = [settings.PUBLIC_URL] if settings.PUBLIC_URL else self._listener.urls()
+        handover.forget()
         setup = first_administrator.new_link()
-        self._serve(urls[0])
+        self._start_parts(with_runner=with_runner)
+        self._obtain_pandoc()
+        self._announce(self._urls(), setup)
+
+    def _urls(self) -> list[str]:
+        return [settings.PUBLIC_URL] if settings.PUBLIC_URL else self._listener.urls()
+
+    def _start_parts(self, *, with_runner: bool) -> None:
+        self._serve(self._urls()[0])
         if with_runner:
             self._judge()
         self._parts.append(PeriodicJobs(self._logs, self._say))
-        self._obtain_pandoc()
-        self._announce(urls, setup)
+
+    def _stop_parts(self) -> None:
+        while self._parts:
+            self._parts[-1].stop()
+            self._parts.pop()
+
+    def _restore(self, *, with_runner: bool) -> None:
+        self._say("Restoring a backup. The site is stopped meanwhile.")
+        self._stop_parts()
+        restore_handed_over(self._logs / "restore.log", self._say)
+        self._shut_out_demo()
+        self._start_parts(with_runner=with_runner)
 
     def _make_private_folders(self) -> None:
         """An earlier command, such as `restore` or `doctor`, may have made one that every user can enter."""

@@ -7,7 +7,7 @@ from contextlib import ExitStack
 import pytest
 import yaml
 
-from config.standalone.parts import JOBS
+from config.standalone.parts import CRON_JOBS
 from runners.agent import VERSION
 from runners.agent.cli import parser
 from tests.support.deployment import DEPLOY, certificate, free_ports, from_conda_forge, listening
@@ -184,4 +184,4 @@ def test_the_chart_has_the_products_version_and_periodic_commands(render):
     commands = [pod["containers"][0]["command"] for name, pod in workloads(render({})).items() if name.startswith("CronJob/")]
 
     assert (chart["version"], chart["appVersion"]) == (VERSION, VERSION)
-    assert sorted(" ".join(command) for command in commands) == sorted(f"assize {job}" for job in JOBS)
+    assert sorted(" ".join(command) for command in commands) == sorted(f"assize {job}" for job in CRON_JOBS)

@@ -8,6 +8,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
 
+from config.backup import daily, handover
 from config.backup.failures import explained, lost_files
 from config.backup.stored import note_backup
 from config.backup.write import write_backup
@@ -21,23 +22,39 @@ class Command(BaseCommand):
 
     def add_arguments(self, parser: ArgumentParser) -> None:
         parser.add_argument("target", nargs="?", default=".", help="a new file, or a folder for a file named by the time (this folder)")
+        parser.add_argument(
+            "--daily",
+            action="store_true",
+            dest="is_daily",
+            help=f"write into backups/ of the data folder and keep the last {daily.KEPT} there, as `start` does",
+        )
         add_data_option(parser)
 
-    def handle(self, *, target: str, **_: Any) -> None:
+    def handle(self, *, target: str, is_daily: bool, **_: Any) -> None:
+        if is_daily and target != ".":
+            raise CommandError("--daily chooses the folder itself. Leave out either it or the target.")
         with explained("No backup was written"):
-            file = _new_file(target)
+            if is_daily and handover.is_site_empty():
+                self.stdout.write("The site is empty, so there is nothing to back up.")
+                return
+            file = _new_file(str(daily.prepare_folder()) if is_daily else target)
             manifest, lost = write_backup(file)
+        if lost and is_daily:
+            # `start` tries again every few minutes, which must neither fill the disk nor push out the whole ones.
+            file = file.replace(file.with_name("INCOMPLETE.zip"))
         self.stdout.write(f"Wrote {file}: the database and {many(len(manifest.files), 'file')}, {filesizeformat(file.stat().st_size)}.")
         if lost:
             raise lost_files(lost, "The backup holds everything else. Check ASSIZE_DATA, and keep your earlier backups.")
         with explained("The backup is whole, but its time could not be noted for `doctor`"):
             note_backup(manifest.made_at)
+        if is_daily:
+            daily.delete_old(file)
 
 
 def _new_file(target: str) -> Path:
     file = Path(target).absolute()
     if file.is_dir() or target.endswith("/"):
-        file /= f"assize-{timezone.now():%Y%m%dT%H%M%SZ}.zip"
+        file /= timezone.now().strftime(daily.NAME_FORMAT)
     if not file.parent.is_dir():
         raise CommandError(f"There is no folder {file.parent}. Create or mount it first.")
     if file.exists():

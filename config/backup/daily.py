@@ -1,0 +1,58 @@
+"""The daily backups that `start` keeps in the data folder."""
+
+import re
+import shutil
+from dataclasses import dataclass
+from datetime import UTC, datetime
+from pathlib import Path
+
+from django.conf import settings
+from django.core.management import CommandError
+
+from config.disk import MIB, NEARLY_FULL_BYTES
+
+KEPT = 3
+NAME_FORMAT = "assize-%Y%m%dT%H%M%SZ.zip"
+_NAME = re.compile(r"assize-\d{8}T\d{6}Z\.zip")
+
+
+@dataclass(frozen=True, slots=True)
+class DailyBackup:
+    path: Path
+    made_at: datetime
+    size: int
+
+
+def folder() -> Path:
+    return settings.DATA_DIR / "backups"
+
+
+def kept() -> list[DailyBackup]:
+    """Return them, the newest first. A file that somebody put there under another name is none of them."""
+    paths = sorted(folder().glob("*.zip"), reverse=True)
+    return [_described(path) for path in paths if _NAME.fullmatch(path.name)]
+
+
+def prepare_folder() -> Path:
+    """Return the folder. Raises CommandError if another backup would leave the site too little room."""
+    folder().mkdir(mode=0o700, exist_ok=True)
+    for draft in folder().glob("assize-*.part"):
+        draft.unlink()  # of a backup that was stopped
+
+    expected = max((backup.size for backup in kept()), default=0)
+    free = shutil.disk_usage(folder()).free
+    if free - expected < NEARLY_FULL_BYTES:
+        raise CommandError(f"No backup was written: only {free // MIB} MB are free in {folder()}.")
+    return folder()
+
+
+def delete_old(newest: Path) -> None:
+    """Keep this one in any case: after the clock was put back, its name is not the last."""
+    others = [backup for backup in kept() if backup.path != newest]
+    for backup in others[KEPT - 1 :]:
+        backup.path.unlink()
+
+
+def _described(path: Path) -> DailyBackup:
+    made_at = datetime.strptime(path.name, NAME_FORMAT).replace(tzinfo=UTC)
+    return DailyBackup(path, made_at, path.stat().st_size)

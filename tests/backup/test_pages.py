@@ -1,0 +1,153 @@
+"""Backups without a shell: the daily ones, the download, and the page of an empty site."""
+
+import io
+import zipfile
+from datetime import timedelta
+
+import pytest
+from django.contrib.auth.models import Group, Permission, User
+from django.core.files.storage import default_storage
+from django.core.files.uploadedfile import SimpleUploadedFile
+from django.core.management import CommandError
+from django.utils import timezone
+
+from config.admin_site import first_administrator
+from config.backup import daily, handover, stored
+from config.backup.archive import verified
+from config.standalone.restoring import restore_handed_over
+from judging.files.blobs import blob_name
+from judging.models import StoredFile
+from tests import factories
+from tests.support.operating import run
+from tests.support.reading import words
+
+pytestmark = [pytest.mark.slow, pytest.mark.django_db(transaction=True)]
+PAGE = "/admin/backups/"
+PASSWORD = "chalk and blackboard"
+
+
+@pytest.fixture(autouse=True)
+def _data_folder(settings, tmp_path):
+    settings.DATA_DIR = tmp_path
+    default_storage.delete(stored.LAST_BACKUP)
+
+
+@pytest.fixture
+def teacher(client):
+    client.force_login(User.objects.create_superuser("teacher", password=PASSWORD))
+    return client
+
+
+def download(client, backup="new", password=PASSWORD):
+    return client.post(PAGE, {"backup": backup, "password": password})
+
+
+def earlier_backups(*days):
+    folder = daily.prepare_folder()
+    for day in days:
+        (folder / f"assize-202001{day:02}T000000Z.zip").write_bytes(f"day {day}".encode())
+
+
+def lose_a_file():
+    factories.submission()
+    default_storage.delete(blob_name(StoredFile.objects.first().sha256))
+
+
+def test_a_download_is_a_whole_backup_and_ends_the_warning(teacher, tmp_path):
+    factories.submission()
+    assert "No backup has been made. Open Backups" in words(teacher.get("/admin/health/"))
+
+    (tmp_path / "got.zip").write_bytes(download(teacher).getvalue())
+
+    with verified(tmp_path / "got.zip") as (_, manifest):
+        assert manifest.files
+    assert "Open Backups" not in words(teacher.get("/admin/health/"))
+    stored.note_backup(timezone.now() - timedelta(days=3))
+    assert "The last backup is 3 days old" in " ".join(words(teacher.get("/admin/health/")).split())
+
+
+def test_only_an_administrator_with_the_password_gets_one(teacher):
+    assert "This is not your password" in words(download(teacher, password="a guess"))
+    assert "Choose another" not in words(teacher.get(PAGE))
+    assert not download(teacher, backup="../secret").streaming
+
+    operator = User.objects.create_user("operator", password=PASSWORD, is_staff=True)
+    operator.user_permissions.set(Permission.objects.all())
+    operator.groups.set(Group.objects.all())
+    teacher.force_login(operator)
+    assert teacher.get(PAGE).status_code == download(teacher).status_code == 403
+    assert "Open Backups" not in words(teacher.get("/admin/health/"))
+
+
+def test_a_download_that_lacks_a_file_says_so(teacher):
+    lose_a_file()
+
+    assert "INCOMPLETE" in download(teacher)["Content-Disposition"]
+    assert "Missing or damaged in the storage: 1 file" in words(teacher.get(PAGE))
+    assert stored.last_backup_at() is None
+
+
+def test_three_daily_ones_are_kept_and_offered(teacher):
+    earlier_backups(1, 2, 3)
+    (daily.folder() / "mine.zip").touch()
+
+    run("backup", "--daily")
+
+    newest, *older = daily.kept()
+    assert [backup.made_at.day for backup in older] == [3, 2]
+    assert zipfile.is_zipfile(newest.path)
+    assert (daily.folder() / "mine.zip").exists()
+    assert download(teacher, backup=older[0].path.name).getvalue() == b"day 3"
+
+
+def test_an_incomplete_daily_one_pushes_no_whole_one_out():
+    earlier_backups(1, 2, 3)
+    lose_a_file()
+
+    with pytest.raises(CommandError, match="Missing or damaged"):
+        run("backup", "--daily")
+
+    assert [backup.made_at.day for backup in daily.kept()] == [3, 2, 1]
+
+
+def test_an_empty_site_makes_no_daily_one():
+    run("backup", "--daily")
+
+    assert daily.kept() == []
+    assert stored.last_backup_at() is None
+
+
+def send(client, page, content):
+    return client.post(page, {"file": SimpleUploadedFile("chosen.zip", content)}, follow=True)
+
+
+def test_the_page_of_an_empty_site_hands_over_only_a_whole_backup(client, tmp_path):
+    run("backup", tmp_path / "whole.zip")
+    whole = (tmp_path / "whole.zip").read_bytes()
+    other = io.BytesIO()
+    zipfile.ZipFile(other, "w").close()
+    link = first_administrator.new_link()
+    page = link.replace("/?", "/restore/?")
+    assert "Restore a backup" in words(client.get(link))
+
+    assert send(client, f"{page}x", whole).status_code == 404
+    for wrong in (whole[:-100], other.getvalue(), b"a text"):
+        assert "chosen.zip is damaged, or is not a backup" in words(send(client, page, wrong))
+    assert not handover.is_waiting()
+
+    assert "Assize restores the backup" in words(send(client, page, whole))
+    assert handover.take().read_bytes() == whole
+
+
+def test_a_site_that_is_no_longer_empty_is_not_replaced(client, tmp_path):
+    link = first_administrator.new_link()
+    handover.hand_over([b"never read"])
+    User.objects.create_user("pupil")
+    said = []
+
+    restore_handed_over(tmp_path / "restore.log", said.append)
+
+    assert said == ["The site is no longer empty. Nothing was changed."]
+    assert "Restore a backup" not in words(client.get(link))
+    send(client, link.replace("/?", "/restore/?"), b"never read")
+    assert not handover.is_under_way()
