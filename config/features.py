@@ -9,6 +9,7 @@ FEATURES = [
     "contests.similarity",
     "contests.writing",
     "contests.importing",
+    "contests.practice",
     "contests.publishing",
     "contests.contest_api",
     "contests.shadow",

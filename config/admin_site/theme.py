@@ -28,12 +28,17 @@ def style(name: str, request: HttpRequest) -> str:
     return static(f"judging/css/{name}.css")
 
 
+def fonts(request: HttpRequest) -> str:
+    """The typefaces, which the teams' pages have too."""
+    return static("site/fonts.css")
+
+
 def script(name: str, request: HttpRequest) -> str:
     return static(f"judging/{name}.js")
 
 
 def icon(request: HttpRequest) -> str:
-    """The picture in the browser's tab."""
+    """The mark, in the side bar and in the browser's tab."""
     return static("judging/assize.svg")
 
 
@@ -55,12 +60,12 @@ PRIMARY = {
 UNFOLD: dict[str, Any] = {
     "SITE_TITLE": "Assize",
     "SITE_HEADER": "Assize",
-    "SITE_SYMBOL": "balance",
+    "SITE_ICON": icon,
     "SITE_FAVICONS": [{"rel": "icon", "type": "image/svg+xml", "href": icon}],
     "SITE_URL": None,
     "SHOW_VIEW_ON_SITE": False,
     "COLORS": {"primary": PRIMARY},
-    "STYLES": [partial(style, name) for name in STYLE_SHEETS],
+    "STYLES": [fonts, *(partial(style, name) for name in STYLE_SHEETS)],
     "SCRIPTS": [partial(script, name) for name in SCRIPTS],
     "LOGIN": {"form": "config.admin_site.login.OperatorLogin"},
     "DASHBOARD_CALLBACK": "judging.admin.dashboard.callback",

@@ -13,6 +13,7 @@ from contests.models.logins import LoginAddress
 from contests.models.onsite import DeliveredBalloon, Printout
 from contests.models.options import ContestOptions, options_of
 from contests.models.personal_time import PersonalTime, WindowLength
+from contests.models.practice import PracticeCopy, PracticeProblem
 from contests.models.problems import StatementPdf, VersionOrigin
 from contests.models.publications import Override, Publication, PublicationWithdrawal
 from contests.models.reservations import Reservation, ReservedRunner
@@ -63,6 +64,8 @@ __all__ = [
     "Participant",
     "PersonalTime",
     "PointsCorrection",
+    "PracticeCopy",
+    "PracticeProblem",
     "Printout",
     "ProblemDraft",
     "Publication",

@@ -30,6 +30,8 @@ class ContestOptions(models.Model):
     joining_code = models.CharField(max_length=32, blank=True, default="")
     """An invitation that a teacher reads out again and again, so it is not hashed."""
     practice_after_end = models.BooleanField(default=False)
+    practice_for_all = models.BooleanField(default=False, db_default=False)
+    """Once the contest is over, any account can practise on its problems."""
     balloons_in_freeze = models.BooleanField(default=False)
     gold_medals = models.PositiveSmallIntegerField(default=4)
     silver_medals = models.PositiveSmallIntegerField(default=4)

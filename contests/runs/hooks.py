@@ -24,6 +24,7 @@ def _threads(team: UUID) -> list[UUID]:
     return list(threads_of_runs(team).values_list("id", flat=True))
 
 
+PANELS.add(Panel("site/beside submit", "runs/run_button.html", panel_facts))
 PANELS.add(Panel("site/submit form", "runs/run.html", panel_facts))
 SETTINGS.add(RunOptions)
 TROUBLES.add(troubles)

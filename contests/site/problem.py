@@ -189,9 +189,11 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str])
         return {"tasks": tasks(board, None)}
     sent = viewer.submissions.latest(SHOWN, lane=task.lane_id)
     latest = entries(viewer, sent, board)
+    form = SubmitForm(viewer, problem=task.slug, program=program)
+    form.propose_language(last_used=sent[0].language if sent else "")
     return {
         "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),
         "submissions": latest,
-        "form": SubmitForm(viewer, problem=task.slug, program=program),
+        "form": form,
         "assignment": task,
     }

@@ -19,6 +19,7 @@ from contests.models.letters import letters_of, present_letters
 from contests.models.options import ContestKind
 from contests.problems.offered import ANSWERS
 from contests.problems.starter_code import starter_code
+from contests.problems.statements import statement_of
 from contests.site.languages import ANOTHER, endings, guessed, name_of
 from contests.site.parts import PartState
 from contests.site.problem_set import read_problem_set
@@ -38,6 +39,8 @@ from runners.keys import new_id
 NOT_OFFERED = gettext_noop("This language is not offered in this contest.")
 NONE_OFFERED = gettext_noop("This problem takes none of the offered languages. Tell the jury.")
 GONE = gettext_lazy("Not sent: this problem is no longer there. Nothing that you typed is lost.")
+USUAL_ENDING = ".py"
+"""Of the language that a beginner gets at a problem without a solution."""
 SHORTEST_WORD = 3
 """So many letters must a file's name share with a title."""
 
@@ -58,6 +61,8 @@ class SubmitForm(forms.Form):
     file_name = forms.CharField(widget=forms.HiddenInput, max_length=255, required=False)
     # The question that the form has asked the team: sending the same again means yes.
     asked = forms.CharField(widget=forms.HiddenInput, max_length=160, required=False)
+    # The language that the page began with. Its script empties this, because it guesses from a file's name where the team sees it.
+    proposed = forms.CharField(widget=forms.HiddenInput, max_length=64, required=False)
 
     def __init__(
         self, viewer: Viewer, data: QueryDict | None = None, files: Any = None, *, problem: str = "", program: tuple[str, str] = ("", "")
@@ -109,6 +114,23 @@ class SubmitForm(forms.Form):
             field.widget.attrs["data-taken"] = json.dumps({"titles": titles, "byProblem": narrower})
         if self.taken.get(self.initial["problem"]) == [ANSWERS]:
             self.initial["language"] = ANSWERS.id
+
+    def propose_language(self, *, last_used: str) -> None:
+        """Begin with the likeliest language for the form's problem. `last_used` is that of the team's last try at it."""
+        if self.initial["language"]:
+            return
+        assignment = self.tasks[self.initial["problem"]]
+        taken = self.taken[assignment.slug]
+        likely = [last_used, *self._starters(assignment)]
+        if len(taken) == 1:
+            likely.append(taken[0].id)
+        # Where teams mostly send files, a guess could only make pasted code fail, and cost a penalty.
+        if self.opens_editor and (version := self.versions.get(assignment.id)):
+            endings_of_solutions = (*statement_of(version).solution_endings, USUAL_ENDING)
+            fitting = (guessed(f"solution{ending}", taken) for ending in endings_of_solutions)
+            likely += [language.id for language in (*fitting, *taken) if language]
+        offered = {language.id for language in taken}
+        self.initial["language"] = self.initial["proposed"] = next((one for one in likely if one in offered), "")
 
     @property
     def most_bytes(self) -> int:
@@ -243,7 +265,11 @@ class SubmitForm(forms.Form):
     def _tool(self, given: dict[str, Any], name: str, task: Assignment | None) -> Language | None:
         chosen = next((language for language in self.languages if language.id == given.get("language")), None)
         taken = self.taken[task.slug] if task else self.languages
-        found = chosen or guessed(name, (*taken, *self.languages, ANSWERS))
+        by_name = guessed(name, (*taken, *self.languages, ANSWERS))
+        # A file's ending says more than a language that nobody chose.
+        if chosen and by_name and chosen.id == given.get("proposed") and not guessed(name, [chosen]):
+            chosen = None
+        found = chosen or by_name
         if found is None and task is not None and task.problem.problem_type == IMAGE_TYPE:
             return ANOTHER
         if found is None and "language" not in self.errors:

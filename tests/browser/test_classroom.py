@@ -125,7 +125,7 @@ def test_waiting_runs_and_halls_of_another_contest_leave_room_for_a_question(win
 
     # The run loses its place to the windows that are used after it, and still gets its result.
     for page in pages[1:4]:
-        page.get_by_role("heading", name="Submit a solution").click()
+        page.get_by_role("heading", level=1).click()
     until(lambda: holders([*halls, *pages]) == pages[1:4] and not held)
     asking = window(f"{CONTEST}/clarifications")
     asking.locator("textarea[name=question]").fill("May we use a calculator?")

@@ -173,6 +173,7 @@ def test_the_request_to_choose_a_language_goes_when_one_is_chosen(visit, lesson)
     page = visit(refused="422")
     log_in(page)
     opened(page).fill("print(1)")
+    page.locator("#id_language").select_option("")
     page.get_by_role("button", name="Submit to A").click()
     page.get_by_text("Choose the language.").wait_for()
 

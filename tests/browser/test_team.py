@@ -67,7 +67,7 @@ def test_from_the_countdown_to_the_final_result(visit, shoot, contest, size):
 
     # The page opens by itself when the contest does.
     page.get_by_role("link", name="Zebra crossing").click()
-    page.get_by_text("Submit a solution").wait_for()
+    page.get_by_role("button", name="Submit to A").wait_for()
     assert page.evaluate("document.documentElement.scrollWidth <= innerWidth")
     shoot(page, f"team-problem-{name}")
     page.get_by_label("Code").fill(PROGRAM)
@@ -242,7 +242,7 @@ def test_a_page_without_a_stream_stays_open_for_each_submission_and_polls_for_th
     shoot(page, "team-sent-in-place")
 
 
-def test_what_is_sent_to_another_problem_is_shown_on_the_contests_page(visit, contest):
+def test_a_problems_page_has_no_menu_of_problems_and_asks_about_a_file_named_for_another(visit, contest):
     contest.at("running")
     task = contest.activity.rounds.get().assignments.get()
     assign(task.round, task.problem, slug="B")
@@ -250,13 +250,13 @@ def test_what_is_sent_to_another_problem_is_shown_on_the_contests_page(visit, co
     log_in(page)
     page.wait_for_url("**/contests/cup")
     page.goto("/contests/cup/problems/A")
-    page.locator("#id_problem").select_option("B")
+    expect(page.locator("#id_problem")).to_be_hidden()
     page.locator("#id_file").set_input_files({"name": "B.py", "mimeType": "text/plain", "buffer": PROGRAM.encode()})
 
-    page.get_by_role("button", name="Submit to B").click()
+    page.get_by_role("button", name="Submit to A").click()
 
-    page.wait_for_url("**/contests/cup")
-    page.get_by_text("Queued").first.wait_for()
+    page.get_by_text("The file is named for B.").wait_for()
+    assert not Submission.objects.exists()
 
 
 def test_a_lost_connection_is_said_until_it_is_back(visit, contest):

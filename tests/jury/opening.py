@@ -40,7 +40,7 @@ def _create(session: Session, kind: str) -> None:
     made = session.do("contests/activity/add/", title="Cup", kind=kind, opens_at=typed_moment(start), length="10:00", freeze=200)
     session.slug = made.next_page.split("/")[-2]
     [session.id] = session.ids_on("", "activity")
-    session.do(f"contest/{session.slug}/settings/", public=True, scoreboard_hidden=hides_scoreboard)
+    session.do(f"contest/{session.slug}/settings/", public=True, practice_for_all=True, scoreboard_hidden=hides_scoreboard)
 
     secret = create_key(Activity.objects.get(id=session.id), name="tool", role="admin")
     session.tool = Client(headers={"Authorization": "Basic " + base64.b64encode(f"tool:{secret}".encode()).decode()})

@@ -6,11 +6,11 @@ from tests.jury.invariants import check_all
 from tests.jury.opening import prepare
 from tests.jury.packages import Shape
 from tests.jury.session import Session
-from tests.jury.steps import editing, grades, judging, late_work, open_pages, parts, removing, rulings, times
+from tests.jury.steps import editing, grades, judging, late_work, newcomers, open_pages, parts, removing, rulings, times
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
-LAST_STEPS = (removing.erase_team, removing.delete_all_submissions)
+LAST_STEPS = (newcomers.practise, removing.erase_team, removing.delete_all_submissions)
 
 
 def weights(session: Session) -> dict[Callable, float]:

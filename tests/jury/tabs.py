@@ -25,7 +25,7 @@ def stored_values(form: Tag) -> dict[str, object]:
 
 def _is_same(typed: object, shown: object) -> bool:
     if isinstance(typed, bool):
-        return typed == bool(shown)
+        return typed == (shown not in ("", "False", None, False))
     with suppress(TypeError, ValueError):
         return float(typed) == float(shown)
     return str(typed) == str(shown)

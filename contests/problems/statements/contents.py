@@ -84,6 +84,8 @@ class Statement:
     wants_answers: bool = False
     needs_limit: bool = False
     has_model_solution: bool = False
+    solution_endings: tuple[str, ...] = ()
+    """Those of the files of its correct solutions."""
 
     included: tuple[str, ...] = ()
     """The names of the files that are added to a team's program."""
@@ -180,6 +182,7 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
         _limits(package),
         samples=samples,
         has_model_solution=any(root.glob(f"{MODEL_SOLUTION}.*")),
+        solution_endings=tuple(sorted({path.suffix.lower() for path in root.glob("submissions/accepted/*")})),
         samples_zip=_keep_zip(folder, offered, root.with_name("samples.zip")),
         attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),

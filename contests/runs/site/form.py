@@ -105,4 +105,12 @@ def panel_facts(page: Context) -> dict[str, Any]:
         "program_bytes": LIMITS.run_source_bytes,
         "program_refusal": program_too_large(),
     }
-    return {"runnable": offer_for(page["viewer"], assignment) if assignment else None, "limits": limits}
+    # The button and the result are two panels, and the answer costs a query.
+    offers: dict[UUID, Runnable | None] = page["viewer"].once(_no_offers)
+    if assignment and assignment.id not in offers:
+        offers[assignment.id] = offer_for(page["viewer"], assignment)
+    return {"runnable": offers[assignment.id] if assignment else None, "limits": limits}
+
+
+def _no_offers(_viewer: Viewer) -> dict[UUID, Runnable | None]:
+    return {}

@@ -110,6 +110,8 @@ document.addEventListener("DOMContentLoaded", () => {
 
   function showTarget() {
     offerLanguages();
+    // A problem's page has no menu of problems, unless its own problem is gone.
+    if (!problem.value) form.querySelector("[data-problem]").hidden = false;
     button.textContent = problem.value ? `${button.dataset.to} ${problem.value}` : firstLabels.button;
     colour();
   }
@@ -223,7 +225,10 @@ document.addEventListener("DOMContentLoaded", () => {
   }
 
   async function restore() {
-    if (!language.value) chooseLanguage(localStorage.getItem(usualLanguage));
+    // The server's proposal gives way to what the team chose last in this browser.
+    const { proposed } = form.elements;
+    if (language.value === proposed.value) chooseLanguage(localStorage.getItem(usualLanguage));
+    proposed.value = "";
     // The server gives an old program as it was sent, and a refused one back. The latter is newer than a draft.
     const isRefused = code.defaultValue && !query.has("edit");
     // What somebody typed before the scripts arrived goes below the draft, which they could not see yet.

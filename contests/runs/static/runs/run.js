@@ -4,7 +4,7 @@
   const panel = document.querySelector("[data-run]");
   const form = panel.closest("form");
   const result = panel.querySelector("#run-result");
-  const buttons = panel.querySelectorAll("button[name=run]");
+  const buttons = form.querySelectorAll("button[name=run]");
   const LONGEST_ANSWER_MS = 60000;
   // Our server holds a request until the run ends. Another one answers at once, and must not be asked without a pause.
   const SHORTEST_ROUND_MS = 500;
@@ -125,17 +125,20 @@
       box.scrollTo(mark.offsetLeft + mark.offsetWidth - box.clientWidth * 0.9, mark.offsetTop - box.clientHeight / 2);
     }
     // Somebody who went on typing must not lose sight of the cursor.
-    const isTyping = form.contains(document.activeElement) && !panel.contains(document.activeElement);
+    const isTyping = form.querySelector("[data-code]").contains(document.activeElement);
     if (!isTyping) result.scrollIntoView({ block: "nearest" });
   }
 
-  panel.addEventListener("click", (event) => {
+  form.addEventListener("click", (event) => {
     const button = event.target.closest("button[name=run]");
-    const link = event.target.closest("[data-line]");
+    const link = event.target.closest("#run-result [data-line]");
     if (button || link) event.preventDefault();
     if (button && !isRunning) run(button);
     if (link) codeEditor.goToLine(form.elements.code, Number(link.dataset.line));
   });
+
+  // The verdict is the result that matters now, and the run's would push it out of view.
+  document.addEventListener("assize:sent", () => isRunning || result.replaceChildren());
 
   // In the editor these keys submit. In the input they must not: a try could be lost by mistake.
   panel.addEventListener("keydown", (event) => {

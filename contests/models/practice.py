@@ -1,0 +1,31 @@
+"""Which contest and which problems are the copies in which any account practises (contests/practice/)."""
+
+from django.db import models
+
+from contests.models.contests import Activity, Assignment
+
+
+class PracticeCopy(models.Model):
+    """The contest in which newcomers practise on the problems of a finished one."""
+
+    original = models.OneToOneField(Activity, on_delete=models.CASCADE, primary_key=True, related_name="practice_copy")
+    copy = models.OneToOneField(Activity, on_delete=models.CASCADE, related_name="copy_for_practice")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"practice on {self.original}"
+
+
+class PracticeProblem(models.Model):
+    """One problem in both. Letters can change, so they do not tell."""
+
+    original = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="practice_copy")
+    copy = models.OneToOneField(Assignment, on_delete=models.CASCADE, related_name="copy_for_practice")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"practice on {self.original}"

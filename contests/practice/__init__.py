@@ -1,0 +1,1 @@
+"""Any account practises on the problems of a finished contest."""

@@ -1,0 +1,14 @@
+"""What the feature adds to the site and to contests."""
+
+from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from contests.practice import views
+from contests.practice.copies import follow_originals
+from contests.practice.settings import PracticeOptions
+from contests.registry import SETTINGS
+
+PANELS.add(Panel("site/below limits", "practice/button.html", views.button_facts))
+PANELS.add(Panel("site/news", "practice/note.html", views.copy_facts))
+PANELS.add(Panel("site/contests", "practice/link.html", views.front_page_facts))
+PANELS.add(Panel("operators/above settings", "practice/on_settings.html", views.copy_facts))
+SETTINGS.add(PracticeOptions)
+PERIODIC.add(Periodic(Every.MINUTE, follow_originals))

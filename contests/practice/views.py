@@ -1,0 +1,64 @@
+"""The list of all problems for practice, and the button that begins with one."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from django.contrib.auth.models import User
+from django.http import Http404, HttpRequest, HttpResponse
+from django.shortcuts import redirect, render
+from django.template import Context
+from django.views.decorators.http import require_safe
+
+from config.shared.database import database_now
+from contests.models import Activity, PracticeCopy, PracticeProblem, options_of
+from contests.models.letters import is_named
+from contests.practice.copies import enter
+from contests.practice.offer import open_contests, open_problems
+from contests.practice.solved import solved_by
+from contests.site.viewer import Viewer, viewer_of
+from judging.rules.states import Priority
+
+
+@require_safe
+def listed(request: HttpRequest) -> HttpResponse:
+    """List them by contest, the latest first."""
+    now = database_now()
+    sections = [(contest, open_problems(contest, at=now)) for contest in open_contests().order_by("-closes_at")]
+    problems = [problem for _, of_contest in sections for problem in of_contest]
+    account = request.user.pk
+    facts = {"sections": sections, "total": len(problems), "solved": solved_by(account, problems) if account else set()}
+    return render(request, "practice/list.html", facts)
+
+
+def begin(request: HttpRequest, slug: str, letter: str) -> HttpResponse:
+    """Lead to the page on which the reader can submit to this problem. A GET comes from a login, and changes nothing."""
+    viewer = viewer_of(request, slug)
+    problem = next((one for one in open_problems(viewer.contest, at=viewer.now) if is_named(one, letter)), None)
+    if problem is None or not _is_open(viewer):
+        raise Http404
+    if request.method != "POST" or not isinstance(request.user, User) or viewer.may_practise:
+        return redirect("problem", slug, problem.slug)
+
+    copy = enter(viewer.contest, request.user)
+    return redirect("problem", copy.slug, PracticeProblem.objects.get(original=problem).copy.slug)
+
+
+def button_facts(page: Context) -> Mapping[str, Any]:
+    """A team that can practise in its own contest needs no button."""
+    viewer: Viewer = page["viewer"]
+    return {"offers_practice": not viewer.may_practise and _is_open(viewer)}
+
+
+def copy_facts(page: Context) -> Mapping[str, Any]:
+    contest: Activity = page["contest"]
+    # The priority spares all other contests a query.
+    links = PracticeCopy.objects.filter(copy=contest) if contest.priority == Priority.PRACTICE else PracticeCopy.objects.none()
+    return {"practice_link": links.select_related("original").first()}
+
+
+def front_page_facts(_page: Context) -> Mapping[str, Any]:
+    return {"has_practice": open_contests().exists()}
+
+
+def _is_open(viewer: Viewer) -> bool:
+    return options_of(viewer.contest).practice_for_all and open_contests(Activity.objects.filter(id=viewer.contest.id)).exists()

@@ -1,0 +1,147 @@
+"""Any account practises on a finished contest, and enters none of its results."""
+
+from datetime import timedelta
+
+import pytest
+from django.test import Client
+
+from contests.access import Feedback, Role
+from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, PersonalTime, options_of
+from contests.pools.routing import assign
+from contests.practice.copies import follow_originals
+from contests.problems import sharing
+from judging.models import Job, LedgerRecord, present_version
+from judging.rules.states import Priority
+from judging.transactions import one_transaction
+from tests import factories
+from tests.factories import ProblemVersionFactory, UserFactory, logged_in
+from tests.support.checker import checked, publish
+from tests.support.doors import site_addresses
+from tests.support.ledger import equal
+from tests.support.open_forms import OpenForm
+from tests.support.reading import texts, words
+from tests.support.site import PHASES, cup, files_apart
+
+__all__ = ["cup", "files_apart"]
+BEGIN = "/contests/cup/problems/A/practise"
+COPY = "/contests/practice-spring-cup"
+
+
+@pytest.fixture
+def finished(cup):
+    ContestOptions.objects.create(activity=cup.activity, practice_for_all=True, feedback=Feedback.FAILED_TEST)
+    cup.at("running")
+    cup.accepted = cup.judged(cup.otters, "Accepted")
+    cup.activity.closes_at = cup.accepted.created_at + timedelta(microseconds=1)
+    cup.activity.freeze_at = cup.activity.thaw_at = None
+    cup.activity.save()
+    return cup
+
+
+@pytest.fixture
+def newcomer(finished):
+    return logged_in(UserFactory(username="newt"))
+
+
+def send(client, code="print(1)"):
+    assert client.post(BEGIN).url == f"{COPY}/problems/A"
+    sent = client.post(f"{COPY}/submit", {"problem": "A", "language": "python3", "code": code, "key": code})
+    assert sent.status_code == 302
+
+
+def listed(client):
+    return texts(client.get("/practice"), ".rows li")
+
+
+def test_a_newcomer_gets_a_verdict_and_a_mark(finished, newcomer):
+    assert "Problems for practice" in words(Client().get("/"))
+    assert "Log in to practise" in words(Client().get("/contests/cup/problems/A"))
+    assert "Practise this problem" in words(newcomer.get("/contests/cup/problems/A"))
+
+    send(newcomer)
+    assert Job.objects.latest("created_at").lane.priority == Priority.PRACTICE
+    finished.judge("Wrong answer")
+    assert "Wrong answer" in words(newcomer.get(f"{COPY}/problems/A"))
+    assert listed(newcomer) == ["A Zebra crossing"]
+    send(newcomer, "print(2)")
+    finished.judge("Accepted")
+
+    assert listed(newcomer) == listed(logged_in(finished.otters.user)) == ["A Zebra crossing Solved"]
+    assert listed(logged_in(finished.ravens.user)) == listed(Client()) == ["A Zebra crossing"]
+
+
+@pytest.mark.slow
+def test_no_door_of_the_contest_and_no_record_of_it_knows_a_newcomer(finished, newcomer, tmp_path):
+    document = publish(finished.activity)
+    records = LedgerRecord.objects.filter(thread=finished.activity.id).count()
+    jury = finished.browser(Role.JURY)
+
+    send(newcomer)
+    finished.judge("Accepted")
+    follow_originals()
+
+    assert [door for door in site_addresses(finished.accepted) if b"newt" in jury.get(door).getvalue()] == []
+    assert LedgerRecord.objects.filter(thread=finished.activity.id).count() == records
+    assert checked(document, tmp_path).startswith("equal")
+    assert jury.get("/admin/").url == "/admin/contest/cup/"
+    assert options_of(Activity.objects.get(copy_for_practice__isnull=False)).feedback == Feedback.EVERYTHING
+    equal()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("phase", PHASES)
+def test_it_opens_only_when_it_is_allowed_public_and_over(finished, newcomer, phase):
+    for is_allowed, is_public in ((False, True), (True, False), (True, True)):
+        ContestOptions.objects.filter(activity=finished.activity).update(practice_for_all=is_allowed)
+        finished.activity.public = is_public
+        finished.at(phase)
+        is_open = is_allowed and is_public and phase in {"ended, still frozen", "results shown"}
+
+        for client in (newcomer, logged_in(finished.ravens.user)):
+            assert client.post(BEGIN).status_code == (302 if is_open else 404)
+            assert bool(listed(client)) is is_open
+
+
+@pytest.mark.slow
+def test_it_closes_while_a_team_has_extra_time(finished, newcomer):
+    send(newcomer)
+    extra = PersonalTime.objects.create(activity=finished.activity, team=finished.ravens, extra_minutes=60)
+
+    follow_originals()
+    finished.judge("Wrong answer")
+
+    assert newcomer.post(BEGIN).status_code == 404
+    assert "Wrong answer" not in words(newcomer.get(f"{COPY}/problems/A"))
+    extra.delete()
+    follow_originals()
+    assert "Wrong answer" in words(newcomer.get(f"{COPY}/problems/A"))
+
+
+@pytest.mark.slow
+def test_the_copy_follows_mended_tests_and_new_letters(finished, newcomer):
+    send(newcomer)
+    finished.judge("Accepted")
+    original = Assignment.objects.get(round__activity=finished.activity)
+    with one_transaction():
+        sharing.unshare(original)
+    mended = ProblemVersionFactory(problem=original.problem, number=2, package=present_version(original).package)
+    Assignment.objects.filter(id=original.id).update(slug="B")
+    assign(original.round, factories.ProblemFactory(title="Yak"), slug="A", position=2)
+
+    follow_originals()
+
+    assert present_version(Assignment.objects.get(copy_for_practice__original=original)) == mended
+    assert newcomer.post("/contests/cup/problems/B/practise").url == f"{COPY}/problems/A"
+    assert newcomer.post(BEGIN).url == f"{COPY}/problems/B"
+    assert listed(newcomer) == ["B Zebra crossing Solved", "A Yak"]
+    assert ContestSubmission.objects.filter(contest=finished.activity).count() == 1
+    equal()
+
+
+@pytest.mark.slow
+def test_the_switch_is_refused_where_it_would_do_nothing(cup):
+    cup.at("before")
+    form = OpenForm(cup.browser(Role.JURY), "/admin/contest/cup/settings/")
+
+    assert not form.send(practice_for_all=True, public=False)
+    assert "Only a contest that everybody sees" in form.errors
