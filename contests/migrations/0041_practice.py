@@ -7,7 +7,7 @@ from django.db import migrations, models
 class Migration(migrations.Migration):
 
     dependencies = [
-        ('contests', '0039_checked_warnings'),
+        ('contests', '0040_grades'),
     ]
 
     operations = [

@@ -57,7 +57,8 @@ def test_a_function_is_set_and_tried(visit, log_in, shoot, *, live_server, lesso
     shoot(page, "functions-run")
 
     page.set_viewport_size(PHONE)
-    page.get_by_label("Try your own call").fill("warmest([])")
+    page.get_by_text("Try your own call").click()
+    page.get_by_label("Call", exact=True).fill("warmest([])")
     run("input", "def warmest(days):\n    return max(days)")
     expect(result).to_contain_text("ValueError")
     shoot(page, "functions-run-phone")
