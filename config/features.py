@@ -1,6 +1,7 @@
 """The features of contests. Each is an app, and this list is all that the rest of Assize knows of them."""
 
 FEATURES = [
+    "contests.solutions",
     "contests.clarifications",
     "contests.comments",
     "contests.gradebook",

@@ -11,6 +11,7 @@ from contests.changes import points, secrets, versions
 from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening, changed_deadlines, reached_by_extra_time, reopenings
 from contests.changes.secrets import Secret
 from contests.changes.setup import Setup, read_setup
+from contests.changes.solutions import reopened_solutions
 from contests.models import Activity
 from contests.scoreboard.changes import own_changes
 from judging.models import StoredFile
@@ -28,6 +29,7 @@ class Topic(Enum):
     OPENED_PROBLEMS = auto()
     REVEALED_RESULTS = auto()
     TYPED_WORK = auto()
+    MODEL_SOLUTIONS = auto()
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,16 +45,19 @@ class Effects:
     reopenings: Sequence[Reopening] = ()
     typed_work: Sequence[str] = ()
     """The letters of the problems whose text and tests were typed on the site, and are replaced."""
+    reopened_solutions: Sequence[str] = ()
+    """The letters of the problems that get more time, although teams may know their model solutions."""
 
     def __bool__(self) -> bool:
-        return any((self.teams, self.disclosures, self.new_samples, self.deadlines, self.extra_time, self.reopenings, self.typed_work))
+        of_times = (self.deadlines, self.extra_time, self.reopenings, self.reopened_solutions)
+        return any((self.teams, self.disclosures, self.new_samples, self.typed_work, *of_times))
 
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
-        secrets_shown = (self.disclosures, self.new_samples)
+        secrets_shown = (self.disclosures, self.new_samples, self.reopened_solutions)
         return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work
 
     def _cells(self) -> object:
@@ -83,11 +88,13 @@ class Trial:
     extra_time: Sequence[ReachedByExtraTime]
     reopenings: Sequence[Reopening]
     typed_work: Sequence[str]
+    reopened_solutions: Sequence[str]
 
     @property
     def is_harmless(self) -> bool:
         """Return True if it is known, without a ranking, that the change has no effects."""
-        return not any((self.work, self.openings, self.packages, self.deadlines, self.extra_time, self.reopenings, self.typed_work))
+        of_times = (self.deadlines, self.extra_time, self.reopenings, self.reopened_solutions)
+        return not any((self.work, self.openings, self.packages, self.typed_work, *of_times))
 
     @property
     def basis(self) -> object:
@@ -107,6 +114,7 @@ class Trial:
             extra_time=self.extra_time,
             reopenings=self.reopenings,
             typed_work=self.typed_work,
+            reopened_solutions=self.reopened_solutions,
         )
 
 
@@ -128,8 +136,11 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
         extra_time=list(reached_by_extra_time(before, after)),
         reopenings=list(reopenings(before, after, now=now)),
         typed_work=[] if Topic.TYPED_WORK in said else versions.replaced_typed_work(before, after),
+        reopened_solutions=reopened_solutions(before, after, now=now),
     )
 
 
 def _topic_of(secret: Secret) -> Topic:
+    if secret is Secret.MODEL_SOLUTION:
+        return Topic.MODEL_SOLUTIONS
     return Topic.OPENED_PROBLEMS if secret in {Secret.STATEMENT, Secret.OUTPUT} else Topic.REVEALED_RESULTS

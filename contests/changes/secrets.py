@@ -19,9 +19,10 @@ ALL = datetime.max.replace(tzinfo=UTC)
 
 
 class Secret(Enum):
-    """Something about a problem that a reader may not see. All but the first are about its submissions."""
+    """Something about a problem that a reader may not see. All but the first two are about its submissions."""
 
     STATEMENT = auto()
+    MODEL_SOLUTION = auto()
     OWN_RESULTS = auto()
     SCOREBOARD = auto()
     BALLOONS = auto()
@@ -31,6 +32,9 @@ class Secret(Enum):
     FAILED_TEST_DATA = auto()
     EXACT_VERDICTS = auto()
     OUTPUT = auto()
+
+
+OF_THE_PROBLEM = frozenset({Secret.STATEMENT, Secret.MODEL_SOLUTION})
 
 
 class Reader(NamedTuple):
@@ -73,7 +77,7 @@ def openings(before: Setup, after: Setup, *, now: datetime) -> list[Opening]:
 def disclosures(after: Setup, opened: Collection[Opening]) -> list[Disclosure]:
     """Return the openings that show anything: a result is a secret only if there is a submission or a grade by hand."""
     sent = _lanes_with_submissions(opened)
-    shown = {one.sight for one in opened if one.sight[1] is Secret.STATEMENT or one.sight[2] in sent[one.since, one.until]}
+    shown = {one.sight for one in opened if one.sight[1] in OF_THE_PROBLEM or one.sight[2] in sent[one.since, one.until]}
     if after.rules.scoring in POINTS:
         shown |= _sights_of_grades(after, opened)
     letters: dict[tuple[Reader, Secret], list[str]] = defaultdict(list)
@@ -98,6 +102,8 @@ def _sights(setup: Setup, readers: Collection[Reader], now: datetime) -> dict[Si
         for lane, problem in setup.problems.items():
             if access.shows(problem.round, at=now):
                 found |= {(reader, secret, lane): until for secret, until in _secrets_shown(setup, reader, access, lane)}
+                if reader.role is Role.TEAM and setup.shows_solution(lane, at=now):
+                    found[reader, Secret.MODEL_SOLUTION, lane] = ALL
     return found
 
 

@@ -17,6 +17,7 @@ from judging.text import many
 
 DISCLOSED = {
     Secret.STATEMENT: "{problems}",
+    Secret.MODEL_SOLUTION: "the model solution of {problems}",
     Secret.OWN_RESULTS: "their verdicts and points in {problems}",
     Secret.SCOREBOARD: "results in {problems} on the scoreboard that were hidden",
     Secret.BALLOONS: "balloons for {problems} that the freeze held back",
@@ -36,6 +37,9 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
         yield _disclosure(disclosure, contest)
     for letter, tests in effects.new_samples:
         yield f"{_teams(contest).capitalize()} can then read {many(tests, 'secret test')} of problem {letter} among its samples."
+    if letters := effects.reopened_solutions:
+        known = f"{_teams(contest).capitalize()} may have read the model solution of {_problems(letters)} already."
+        yield f"{known} It is hidden until the new time is over for everybody."
     for letter in effects.typed_work:
         yield f"Problem {letter} was written or edited on this site. Its text and tests are replaced."
 
@@ -63,9 +67,12 @@ def _teams(contest: Activity) -> str:
     return f"{_team_word(contest)}s"
 
 
+def _problems(letters: Sequence[str]) -> str:
+    return f"problem{'s' * (len(letters) > 1)} {', '.join(letters)}"
+
+
 def _disclosure(disclosure: Disclosure, contest: Activity) -> str:
-    problems = f"problem{'s' * (len(disclosure.letters) > 1)} {', '.join(disclosure.letters)}"
-    what = DISCLOSED[disclosure.secret].format(problems=problems)
+    what = DISCLOSED[disclosure.secret].format(problems=_problems(disclosure.letters))
     return f"{_reader(disclosure.reader, contest)} can then see {what}."
 
 

@@ -7,12 +7,15 @@ from uuid import UUID
 
 from contests.access import clock_start
 from contests.models import Activity, Assignment, options_of
-from contests.models.problems import HiddenOutput
+from contests.models.problems import HiddenOutput, ReadSolution
+from contests.problems.model_solutions import is_due
+from contests.problems.statements import statement_of
 from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.stored import assignments_of, rules_of
 from contests.scoreboard.submissions import Reading
 from contests.standings.compute import Rules
 from contests.standings.timetable import Timetable
+from judging.models import present_versions
 
 
 @dataclass(frozen=True, slots=True)
@@ -31,12 +34,20 @@ class Setup:
     started_parts: frozenset[str]
     """The parts in which any team has started its window."""
     hiding_output: frozenset[UUID]
+    offered_solutions: frozenset[UUID]
+    """The problems that have a model solution, if the contest shows those afterwards."""
+    read_solutions: frozenset[UUID]
     columns: tuple[object, ...]
     """The rows of the contest, its options and its problems, so that two setups are equal only if these are."""
 
     @property
     def reading(self) -> Reading:
         return Reading.of(self.versions, self.rules.scoring)
+
+    def shows_solution(self, lane: str, *, at: datetime) -> bool:
+        """Return True if a team that can read this problem can read its model solution too."""
+        problem = self.problems[lane]
+        return problem.id in self.offered_solutions and is_due(problem, self.problems.values(), self.timetable, at=at)
 
     def grading(self, lanes: Collection[str]) -> object:
         """Return all that turns submissions to these problems into points. While it stays equal, no ranking need be computed."""
@@ -66,6 +77,7 @@ def read_setup(contest_id: UUID) -> Setup | None:
     timetable = contest.timetable()
     started = contest.personal_times.filter(started_at__isnull=False).values_list("round", flat=True)
     hiding = HiddenOutput.objects.filter(assignment__in=assignments).values_list("assignment", flat=True)
+    read = ReadSolution.objects.filter(assignment__in=assignments).values_list("assignment", flat=True)
     rows = [contest, options_of(contest), *assignments]
     return Setup(
         contest=contest,
@@ -76,5 +88,14 @@ def read_setup(contest_id: UUID) -> Setup | None:
         versions=present_points(assignments),
         started_parts=frozenset(map(str, started.distinct())),
         hiding_output=frozenset(hiding),
+        offered_solutions=_offered_solutions(contest, assignments),
+        read_solutions=frozenset(read),
         columns=tuple(getattr(row, column.attname) for row in rows for column in row._meta.concrete_fields),
     )
+
+
+def _offered_solutions(contest: Activity, assignments: Collection[Assignment]) -> frozenset[UUID]:
+    if not options_of(contest).model_solutions:
+        return frozenset()
+    versions = present_versions(assignments)
+    return frozenset(problem for problem, version in versions.items() if statement_of(version).model_solution)

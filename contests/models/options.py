@@ -23,6 +23,8 @@ class ContestOptions(models.Model):
     kind = models.CharField(max_length=16, choices=ContestKind.choices, blank=True, default="", db_default="")
     runs = models.BooleanField(default=False, db_default=False)
     """Teams can run a program on the samples or on their own input."""
+    model_solutions = models.BooleanField(default=False, db_default=False)
+    """Teams read a problem's model solution once its part is over for everybody."""
     feedback = models.CharField(max_length=16, choices=Feedback.choices, default=Feedback.EVERYTHING)
     simplified_verdicts = models.BooleanField(default=False)
     languages = ArrayField(models.TextField(), default=list, blank=True)

@@ -85,6 +85,18 @@ class HiddenOutput(models.Model):
         return f"hidden output of {self.assignment}"
 
 
+class ReadSolution(models.Model):
+    """The mark of a problem whose model solution some team has opened. It does not say which."""
+
+    assignment = models.OneToOneField(Assignment, on_delete=models.CASCADE, primary_key=True, related_name="read_solution")
+
+    class Meta:
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return f"read solution of {self.assignment}"
+
+
 class CheckedWarnings(models.Model):
     """The warnings about a problem that a director has checked. They are known by their texts, so a new one is open again."""
 

@@ -5,7 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from contests.problems.statements.contents import MODEL_SOLUTION
+from contests.problems.statements.contents import MAX_SOLUTION_BYTES, MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
     MAX_POINTS,
@@ -35,7 +35,6 @@ from runners.agent.packages.icpc.points import Points
 from runners.agent.packages.icpc.scoring import Folder
 from runners.agent.packages.yaml_documents import parse_yaml
 
-MAX_SOLUTION_BYTES = 256 << 10
 GROUP_KEYS = frozenset({"output_validator_args", "max_score", "score_aggregation"})
 SOLUTION_KEYS = frozenset({"language", "permitted"})
 OTHER_POINTS = "it gives points in a way that the form does not have"

@@ -19,6 +19,7 @@ def check_all(session: Session) -> None:
     for team in (None, session.random.choice(list(session.contest.teams))):
         sees_no_problem_early(session, team)
         sees_no_result_early(session, team)
+        sees_no_solution_early(session, team)
     the_public_api_tells_nothing_early(session)
 
 
@@ -104,6 +105,18 @@ def sees_no_problem_early(session: Session, team: str | None) -> None:
         session.expect(Rule.NO_PROBLEM_EARLY, status == 404, f"{team or 'The public'}: problem {problem.letter} answers {status}.")
     if team:
         _expect_teams_page(session, team)
+
+
+def sees_no_solution_early(session: Session, team: str | None) -> None:
+    browser = session.browsers[team] if team else session.public
+    due = session.contest.solutions_for(team, session.now)
+    for problem in session.contest.problems:
+        answer = browser.get(f"/contests/{session.slug}/problems/{problem.letter}/solution")
+        is_shown = f"The answer to Riddle {problem.name}" in answer.content.decode()
+        session.expect(Rule.NO_SOLUTION_EARLY, is_shown == (problem.letter in due), f"{team} and {problem.letter}: {answer.status_code}.")
+        if is_shown:
+            session.contest.read_solutions.add(problem.id)
+            session.tally["solutions"] += 1
 
 
 def _expect_teams_page(session: Session, team: str) -> None:

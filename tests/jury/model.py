@@ -127,6 +127,9 @@ class Contest:
     is_exam: bool = False
     grades: dict[tuple[str, str], Grade] = field(default_factory=dict)
     """By the team's name and the problem's id."""
+    shows_solutions: bool = False
+    read_solutions: set[str] = field(default_factory=set)
+    """The ids of the problems whose model solution a team has opened."""
 
     @property
     def disqualified(self) -> set[str]:
@@ -135,6 +138,12 @@ class Contest:
     def letters_for(self, team: str | None, now: datetime) -> set[str]:
         """Return the problems that a team, or the public, may read."""
         return {problem.letter for problem in self.problems if self.times.shows(problem.part, team, now)}
+
+    def solutions_for(self, team: str | None, now: datetime) -> set[str]:
+        """Return the problems whose model solution a team, or the public, may read."""
+        if team is None or not self.shows_solutions:
+            return set()
+        return {problem.letter for problem in self.problems if now >= self.times.last_end(problem.part)} & self.letters_for(team, now)
 
     def withheld(self, now: datetime) -> set[str]:
         """Return the problems of an exam that somebody can still work on."""

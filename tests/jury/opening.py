@@ -13,6 +13,7 @@ from tests.jury.dialogs import typed_moment
 from tests.jury.model import Contest, Problem
 from tests.jury.packages import any_package, zipped
 from tests.jury.session import PASSWORD, UUID, Session
+from tests.jury.steps.late_work import switch_solutions
 from tests.jury.steps.parts import add_part
 from tests.jury.timetable import MINUTE, Part, Timetable
 
@@ -29,6 +30,8 @@ def prepare(session: Session, kind: str) -> None:
     for letter in "AB" if session.random.random() < 0.5 else "ABC":
         _add_problem(session, letter)
     _add_teams(session)
+    if kind != "icpc":
+        switch_solutions(session)
     session.api_teams = {team["id"]: team["name"] for team in session.api("teams")}
     session.api_letters = {problem["id"]: problem["label"] for problem in session.api("problems")}
 

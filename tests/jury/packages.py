@@ -100,7 +100,7 @@ def _new_inputs(random: Random) -> int:
 
 def zipped(package: Package, *, title: str, edition: int) -> bytes:
     """Return the ZIP. Its statement names the edition, so that no two are equal and a runner can tell which it got."""
-    files = {"problem.yaml": _problem_yaml(package, title)}
+    files = {"problem.yaml": _problem_yaml(package, title), "submissions/accepted/model.py": f"# The answer to {title}\n"}
     if package.shape in LEGACY:
         files |= {"problem_statement/problem.md": f"Edition {edition}\n", ".timelimit": "1\n"}
         files |= _legacy_settings(package)

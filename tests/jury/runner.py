@@ -6,6 +6,7 @@ import zipfile
 from dataclasses import dataclass, replace
 from random import Random
 
+from judging.models import Submission
 from tests import factories
 from tests.jury.packages import Package, Shape
 from tests.support.protocol import Api
@@ -61,6 +62,11 @@ class Runner:
                 [statement] = [name for name in package.namelist() if name.endswith(".md")]
                 self.editions[file] = int(re.findall(rb"\d+", package.read(statement))[0])
         return self.editions[file]
+
+    def accept_model_solution(self, job: dict) -> None:
+        """The site tries the model solution of each new package. No team has sent it."""
+        assert Submission.objects.get(id=job["submissionId"]).author is None
+        assert Api(self.box).about(job, "report", verdict="Accepted").status_code == 200
 
     def report(self, job: dict, report: Report) -> None:
         fields = {"verdict": report.verdict, "score": report.score, "props": {"groupScores": report.group_scores}}

@@ -39,6 +39,7 @@ class Rule(StrEnum):
     ONE_FORMAT = "points have all their digits and at most two decimals"
     NO_PROBLEM_EARLY = "nobody sees a problem early"
     NO_RESULT_EARLY = "nobody sees a result of a freeze or an exam early"
+    NO_SOLUTION_EARLY = "teams read a model solution once nobody can work on it, and not before"
     PARTS_INSIDE = "no part lies outside the contest"
     WORDS_COME_TRUE = "the dialog's words come true"
     NOTHING_UNSAID = "the dialog says what follows"

@@ -57,6 +57,7 @@ def weights(session: Session) -> dict[Callable, float]:
         late_work.set_late_terms: (2 if has_late_terms else 6) * has_points,
         late_work.switch_exam: 1.5,
         late_work.switch_scoreboard: 0.7,
+        late_work.switch_solutions: 0.3 if contest.shows_solutions else 2,
         late_work.switch_output: 0.7,
         late_work.count_late: 1 * any(one.is_left_out_as_late for one in contest.submissions),
         times.end_later_under_advanced: 0.5,

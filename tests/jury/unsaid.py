@@ -3,6 +3,7 @@
 import re
 from copy import deepcopy
 from dataclasses import dataclass, field
+from datetime import datetime
 from typing import NamedTuple
 
 from tests.jury.dialogs import Outcome
@@ -21,6 +22,7 @@ class Seen(NamedTuple):
     times: Timetable
     secrets: dict[tuple[str, str | None, str], frozenset]
     graded: frozenset[tuple[str, str]]
+    last_ends: dict[str, datetime]
 
 
 def _grade(contest: Contest, team: str, problem: Problem) -> float:
@@ -40,6 +42,8 @@ def observe(contest: Contest, now) -> Seen:
             sent = [one for one in contest.submissions if one.problem is problem]
             own = frozenset(one for one in sent if one.team == reader)
             secrets["statement", reader, problem.id] = frozenset([problem.id])
+            if problem.letter in contest.solutions_for(reader, now):
+                secrets["model solution", reader, problem.id] = frozenset([problem.id])
             if not problem.hides_output:
                 secrets["output", reader, problem.id] = own
             if problem.letter in withheld:
@@ -50,7 +54,8 @@ def observe(contest: Contest, now) -> Seen:
                 moments = {one: one.at for one in sent} | {cell: grade.at for cell, grade in grades.items()}
                 shown = (one for one, at in moments.items() if not is_frozen or at < contest.times.freeze)
                 secrets["scoreboard", reader, problem.id] = frozenset(shown)
-    return Seen(cells, deepcopy(contest.times), secrets, frozenset(contest.grades))
+    last_ends = {problem.id: contest.times.last_end(problem.part) for problem in contest.problems}
+    return Seen(cells, deepcopy(contest.times), secrets, frozenset(contest.grades), last_ends)
 
 
 @dataclass
@@ -74,7 +79,12 @@ class Change:
         if not self.outcomes:
             return []
         after = observe(contest, now)
-        return [*self._cells(contest, after), *self._deadlines(contest, after), *self._secrets(contest, after)]
+        return [
+            *self._cells(contest, after),
+            *self._deadlines(contest, after),
+            *self._secrets(contest, after),
+            *self._known_solutions(contest, after, now),
+        ]
 
     def _cells(self, contest: Contest, after: Seen):
         if re.search(r"submissions? (is|are) deleted", self.asked):
@@ -106,6 +116,13 @@ class Change:
                 if not is_named:
                     yield f"The time of {team} in {part.title} went from {old.closing(team, key)} to {new.closing(team, key)}."
 
+    def _known_solutions(self, contest: Contest, after: Seen, now):
+        for problem in (one for one in contest.problems if one.id in contest.read_solutions):
+            old, new = self.before.last_ends[problem.id], after.last_ends[problem.id]
+            is_warned = re.search(rf"may have read the model solution of problems? ([A-Z], )*{problem.letter}\b", self.asked)
+            if new > max(old, now) and not is_warned and not after.times.is_called_off(problem.part):
+                yield f"The model solution of {problem.letter} was read, and its last deadline went from {old} to {new}."
+
     def _secrets(self, contest: Contest, after: Seen):
         for (kind, reader, key), shown in after.secrets.items():
             [letter] = [problem.letter for problem in contest.problems if problem.id == key]
@@ -114,6 +131,7 @@ class Change:
             opened = rf"{problem}[A-Z, ]* opens? now|can then see {problem}"
             sentences = {
                 "statement": opened,
+                "model solution": rf"can then see the model solution of {problem}",
                 "output": rf"{opened}|printed in {problem}",
                 "results": rf"{revealed}|verdicts and points in {problem}",
                 "scoreboard": rf"{revealed}|results in {problem}[A-Z, ]* on the scoreboard",

@@ -134,7 +134,7 @@ def run_program(pupil: Client) -> str:
 def planted(cup, rf) -> Planted:
     cup.activity.scoring = Scoring.BEST
     cup.at("running")
-    ContestOptions.objects.create(activity=cup.activity, kind="class", runs=True, feedback=Feedback.FAILED_TEST)
+    ContestOptions.objects.create(activity=cup.activity, kind="class", runs=True, model_solutions=True, feedback=Feedback.FAILED_TEST)
     teacher, pupil = logged_in(StaffFactory(role="contest operator")), cup.browser(Role.TEAM)
     note_login(rf.get("/", REMOTE_ADDR=PLANTED["login address"]), cup.ravens.user)
 
@@ -173,6 +173,9 @@ def test_a_pupil_finds_only_own_secrets_and_the_public_finds_none(planted):
                 addresses += planted.doors(jury_addresses)
             found = planted.found_in(read(client, addresses, logins.get(who)))
 
+            solution = found.pop("model solution", None)
+            is_due = phase == "results shown" and who != "public"
+            assert solution == (["/contests/cup/problems/B/solution"] if is_due else None), (phase, who)
             assert found.keys() == (own if who == "owner" else set()), (phase, who, found)
             assert found.get("draft key") in (None, ["/contests/cup/draft-key"]), "a browser keeps pages on its disk"
 

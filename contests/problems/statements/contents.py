@@ -22,6 +22,7 @@ from judging.files import blob_name
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
 from runners.agent.errors import AgentError, Invalid
+from runners.agent.judging.language_table import language_of
 from runners.agent.packages.examples import promised_by
 from runners.agent.packages.facts import Limits, is_pass_fail, limits_of_package
 from runners.agent.packages.features import FUNCTION_CALLS
@@ -32,6 +33,7 @@ KEPT = 256
 """A process remembers this many versions."""
 MODEL_SOLUTION = PurePosixPath("submissions/accepted/model")
 """Without its ending. The form for writing problems shows this solution, and has it compute answers."""
+MAX_SOLUTION_BYTES = 256 << 10
 CONVERTED_CHECKING = "output_validator/assize.json"
 """Where the conversion of another system's problem says how its checker is called."""
 NO_DIALOGUE = "Teams see no sample: the sample tests are for the validator. Add a dialogue as a file such as 1.interaction beside them."
@@ -86,6 +88,8 @@ class Statement:
     has_model_solution: bool = False
     solution_endings: tuple[str, ...] = ()
     """Those of the files of its correct solutions."""
+    model_solution: Download | None = None
+    """A secret until `contests.problems.model_solutions` says otherwise."""
 
     included: tuple[str, ...] = ()
     """The names of the files that are added to a team's program."""
@@ -183,11 +187,19 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
         samples=samples,
         has_model_solution=any(root.glob(f"{MODEL_SOLUTION}.*")),
         solution_endings=tuple(sorted({path.suffix.lower() for path in root.glob("submissions/accepted/*")})),
+        model_solution=_keep_model_solution(root, folder),
         samples_zip=_keep_zip(folder, offered, root.with_name("samples.zip")),
         attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),
     )
     return _with_texts(statement, root, folder, list(offered.values()))
+
+
+def _keep_model_solution(root: Path, folder: str) -> Download | None:
+    sources = [path for path in sorted(root.glob(f"{MODEL_SOLUTION}.*")) if path.is_file() and language_of(path.name)]
+    if not sources or sources[0].stat().st_size > MAX_SOLUTION_BYTES:
+        return None
+    return cache.keep(folder, sources[0])
 
 
 def _limits(package: Any) -> Statement:

@@ -11,6 +11,7 @@ from django.http import QueryDict
 
 from contests.importing.formats.problem import whole_shares
 from contests.problems.packages import MAX_SECONDS
+from contests.problems.statements.contents import MAX_SOLUTION_BYTES
 from contests.writing.admin.hidden_code_form import HiddenCodeForm, add_hidden_code
 from contests.writing.admin.rows import TestRow, add_row, code_field, rows_in
 from contests.writing.content import (
@@ -26,7 +27,6 @@ from contests.writing.content import (
     WrittenTests,
     as_file_content,
 )
-from contests.writing.tests_reader import MAX_SOLUTION_BYTES
 from runners.agent.judging.hidden_code import HiddenCode
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language

@@ -62,6 +62,9 @@ def judge(session: Session, rejudging: Rejudging | None = None) -> int:
     # Drawn beforehand, so that the queue's order changes nothing.
     seed, count = session.random.random(), 0
     while job := session.runner.claim():
+        if job["submissionId"] not in submissions:
+            session.runner.accept_model_solution(job)
+            continue
         submission, edition = submissions[job["submissionId"]], session.runner.edition_of(job)
         promised = len(submission.problem.versions) - 1 if rejudging else submission.edition
         session.expect(Rule.WORDS_COME_TRUE, edition == promised, f"{submission} is judged by edition {edition}, not {promised}.")

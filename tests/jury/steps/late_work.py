@@ -42,6 +42,13 @@ def switch_scoreboard(session: Session) -> None:
     session.do(f"contest/{session.slug}/settings/", scoreboard_hidden=contest.hides_scoreboard)
 
 
+def switch_solutions(session: Session) -> None:
+    contest = session.contest
+    contest.shows_solutions = not contest.shows_solutions
+    session.note(f"Model solutions are {'shown afterwards' if contest.shows_solutions else 'hidden'} now")
+    session.do(f"contest/{session.slug}/settings/", model_solutions=contest.shows_solutions)
+
+
 def switch_output(session: Session) -> None:
     problem = session.random.choice(session.contest.problems)
     button = "show-output" if problem.hides_output else "hide-output"
