@@ -168,6 +168,7 @@ def part(name, code, verdict, message):
     [
         part("a.cpp", "\ufeffint twice(int n) {\r\n  return 2 * n;\r\n} // end", "Accepted", "8"),
         part("a.cpp", "int twice(int n) {\n  return 2 * m;\n}", "Compilation error", "a.cpp:2:14: error"),
+        part("a.cpp", "#include <set>\nstruct A {};\nint twice(int) { std::set<A>{A()}; }", "Compilation error", "error: no match for"),
         part("a.cpp", "int twize(int n) { return 2 * n; }", "Compilation error", ERROR_ELSEWHERE),
         part("a.cpp", "int twice(int n) { return 0; }\nint main() {}\n#line 1\noops", "Compilation error", ERROR_ELSEWHERE),
         part("Main.java", "static int twice(int n) { return 2 * n; }", "Accepted", "8"),

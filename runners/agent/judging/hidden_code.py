@@ -49,7 +49,16 @@ class OwnCode:
 
     def compiler_log(self, log: str, *, has_failed: bool) -> str:
         """Return the messages about the team's own lines. Any other can quote hidden code, or name its parts."""
-        own = [lines for place, lines in self._messages(log) if place is not None and self._own_number(place)]
+        own = []
+        is_own = False
+        for place, lines in self._messages(log):
+            if place is not None:
+                is_own = self._own_number(place) is not None
+                if is_own:
+                    own.append(lines)
+            elif is_own and lines and " error: " in lines[0]:
+                # An error in a library's template follows the line that has caused it.
+                own.append(lines[:1])
         text = self.program_output("\n".join(line for lines in own for line in lines))
         are_only_warnings = all(re.search(r"\b(?:warning|note):", lines[0]) for lines in own)
         if has_failed and are_only_warnings:
