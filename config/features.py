@@ -8,6 +8,7 @@ FEATURES = [
     "contests.runs",
     "contests.onsite",
     "contests.similarity",
+    "contests.colleagues",
     "contests.writing",
     "contests.importing",
     "contests.practice",

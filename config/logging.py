@@ -6,11 +6,11 @@ from typing import Any
 
 import structlog
 
-RESET_TOKEN = re.compile(r"(/account/reset/[^/]+/)[^/?]+")
+RESET_TOKEN = re.compile(r"(/account/reset/[^/]+/|/invitation/)[^/?]+")
 
 
 def _without_reset_token(_logger: object, _method: str, event: dict[str, Any]) -> dict[str, Any]:
-    """The address of a mailed link opens an account until the link is used."""
+    """The address of a mailed link or an invitation opens an account until the link is used."""
     if isinstance(request := event.get("request"), str):
         event["request"] = RESET_TOKEN.sub(r"\1...", request)
     return event

@@ -30,6 +30,7 @@ class Matter:
     icon: str = "error"
     permission: str = ""
     for_setup: bool = False
+    names_runners: bool = False
 
 
 @dataclass(frozen=True, slots=True)

@@ -1,20 +1,22 @@
 """Find the activities, problems, submissions and results that a user may see.
 
-An operator's account may belong to one organization, and then sees that organization's contests only. What all
-organizations share (runners, pools, the ledger, accounts, maintenance) is closed to such an account, because each of
-these tells something about the others.
+An operator may be limited to the contests of one organization, or as a colleague to single classes. What the whole site
+shares (runners, pools, the ledger, accounts, maintenance) is closed to such an account, because each of these tells
+something about the others.
 """
 
 from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
+from django.apps import apps
 from django.conf import settings
-from django.contrib.auth.models import User
+from django.contrib.auth.models import Permission, User
 from django.db import transaction
 from django.db.models import Prefetch, Q, QuerySet
 
 from config.shared.database import database_now
+from config.shared.limit import Limit, reaches
 from config.shared.prepared import Parameter, prepared
 from config.shared.signing import sign
 from contests.access import Role, access_to, ended_now, has_ended, is_over
@@ -33,6 +35,13 @@ HELPER = ("contests.view_clarification", "contests.deliver_balloon")
 """The permissions of which one is enough to see a contest as its teams do."""
 NO_ACCOUNT = 0
 """No user has this id."""
+NOT_FOR_COLLEAGUES = ("add_activity", "delete_activity", "retag_activity", "retag_round", "reserve_room", "_organization", "_operator")
+"""How those permissions of contests end that reach beyond a class."""
+JUDGING_FOR_COLLEAGUES = (
+    *("view_submission", "view_submissionfile", "view_attachment", "view_runnerattachment", "exclude_submission", "delete_submission"),
+    *("view_rejudging", "rejudge_submission", "apply_rejudging"),
+    *("view_problemversion", "add_problemversion", "verify_problemversion", "view_verification"),
+)
 
 
 def may(user: Any, permission: str) -> bool:
@@ -42,11 +51,54 @@ def may(user: Any, permission: str) -> bool:
     return not settings.OPERATOR_2FA or bool(getattr(user, "is_verified", bool)())
 
 
-def organization_of(user: Any) -> UUID | None:
-    """The only organization this account may see as an operator; None when it may see all, or is not an operator."""
+def limit_of(user: Any) -> Limit | None:
+    """Return what this account is limited to as an operator; None when it may see all, or is not an operator."""
     if not user.is_authenticated or user.is_superuser or not user.is_staff:
         return None
-    return Operator.objects.filter(user=user.pk).values_list("organization", flat=True).first()
+    if classes := _classes_of(user):
+        return Limit(contests=classes)
+    organization = Operator.objects.filter(user=user.pk).values_list("organization", flat=True).first()
+    return Limit(organization=organization) if organization else None
+
+
+def organization_of(user: Any) -> UUID | None:
+    """Return the organization of an account's limit; None without a limit."""
+    limit = limit_of(user)
+    return limit.organization if limit else None
+
+
+def has_own_rights(user: User) -> bool:
+    """Return True if an administrator has said what this account may do."""
+    return not User.objects.filter(_without_own_rights(), id=user.pk).exists()
+
+
+def _without_own_rights() -> Q:
+    return Q(is_superuser=False, groups=None, user_permissions=None, operates=None)
+
+
+def _classes_of(user: Any) -> frozenset[UUID]:
+    """Return the classes in which an account is a colleague.
+
+    Permissions hold wherever the limit reaches. So an account with rights of its own is no colleague: each would widen the other.
+    Its permissions and its limit come from this one reading, or a removal between two would leave the first without the second.
+    """
+    if not user.is_staff or user.is_superuser:
+        return frozenset()
+    if not hasattr(user, "_classes"):
+        teaching = User.objects.filter(_without_own_rights(), id=user.pk, teaches__isnull=False)
+        user._classes = frozenset(teaching.values_list("teaches__activity", flat=True))
+    classes: frozenset[UUID] = user._classes
+    return classes
+
+
+def permissions_as_colleague(user: Any) -> set[str]:
+    """Return what a colleague may do in her classes. A new permission of contests or of a feature is among it."""
+    if not _classes_of(user):
+        return set()
+    labels = [app.label for app in apps.get_app_configs() if app.name.partition(".")[0] == "contests"]
+    found = Permission.objects.filter(content_type__app_label__in=labels).values_list("content_type__app_label", "codename")
+    of_contests = {f"{label}.{name}" for label, name in found if not name.endswith(NOT_FOR_COLLEAGUES)}
+    return of_contests | {f"judging.{name}" for name in JUDGING_FOR_COLLEAGUES}
 
 
 def known_to(user: Any) -> Q:
@@ -75,8 +127,8 @@ def _operated_by(user: Any) -> Q:
     """Return the condition for the contests that an account knows as the jury or its helper. It is empty for other accounts."""
     if not any(may(user, permission) for permission in (JURY, *HELPER)):
         return Q()
-    only = organization_of(user)
-    return Q(organization=only) if only else Q(id__isnull=False)
+    limit = limit_of(user)
+    return limit.on_contest() if limit else Q(id__isnull=False)
 
 
 PAGE = 100
@@ -190,26 +242,26 @@ def enrolled_in(user: User) -> set[UUID]:
     return set(Participant.objects.filter(user=user).values_list("activity", flat=True))
 
 
-def visible_to(user: User, *, everything: bool, only: UUID | None = None) -> QuerySet[Activity]:
+def visible_to(user: User, *, everything: bool, only: Limit | None = None) -> QuerySet[Activity]:
     """The activities that are public, and those an account takes part in or may join.
 
-    `everything` is for operators, of one organization with `only`.
+    `everything` is for operators, with their limit as `only`.
     """
     found = Activity.objects.all()
     if everything and only is None:
         return found
     joined = Q(enrolment_open=True) | Q(public=True) | Q(id__in=Participant.objects.filter(user=user).values("activity"))
-    return found.filter(joined | Q(organization=only) if everything else joined)
+    return found.filter(joined | only.on_contest() if everything and only else joined)
 
 
-def look_into(user: User, slug: str, *, everything: bool, only: UUID | None = None) -> Seen:
+def look_into(user: User, slug: str, *, everything: bool, only: Limit | None = None) -> Seen:
     """Return what an account may see inside an activity: problems of begun rounds, if it takes part. As for `visible_to`.
 
     Raises NotFound for one that is not visible, as for an unknown one.
     """
     seen = visible_to(user, everything=everything, only=only).filter(slug=slug)
     found = _one(seen.prefetch_related("rounds__assignments__problem"))
-    is_jury = everything and only in (None, found.organization_id)
+    is_jury = everything and reaches(only, found)
     team = Participant.objects.filter(user=user, activity=found).values_list("id", flat=True).first()
     now, times = database_now(), found.timetable(team)
     access = access_to(found, Role.JURY if is_jury else Role.TEAM if team else Role.PUBLIC, at=now, team=team, timetable=times)
@@ -224,7 +276,7 @@ def not_over(contests: QuerySet[Activity]) -> list[UUID]:
     return [contest.id for contest in candidates if not is_over(contest, at=now)]
 
 
-def enrol(user: User, slug: str, *, everything: bool, only: UUID | None = None) -> tuple[Participant, bool]:
+def enrol(user: User, slug: str, *, everything: bool, only: Limit | None = None) -> tuple[Participant, bool]:
     """The account's place in an activity, and whether it is new. As for `look_into`. Raises NotFound, EnrolmentClosed."""
     activity = _one(visible_to(user, everything=everything, only=only).filter(slug=slug))
     there = Participant.objects.select_related("activity").filter(activity=activity, user=user).first()

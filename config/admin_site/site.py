@@ -24,6 +24,7 @@ from django.urls import reverse
 from unfold.sites import UnfoldAdminSite
 
 from config.shared.contests import contests
+from config.shared.limit import Limit
 
 # Unfold's scripts are evaluated from attributes and its styles are inline; neither may come from elsewhere.
 CONTENT_SECURITY = "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
@@ -70,16 +71,22 @@ class OperatorsSite(UnfoldAdminSite):
 
         return keeping_texts
 
-    def organization(self, request: HttpRequest) -> UUID | None:
-        """The only organization this account may see; None when it may see every one. Asked once a request."""
+    def limit(self, request: HttpRequest) -> Limit | None:
+        """Return what this account is limited to; None when it may see all. Asked once a request."""
         asked: Any = request
-        if not hasattr(asked, "_organization"):
-            asked._organization = self.organization_of(request.user)
-        return asked._organization
+        if not hasattr(asked, "_limit"):
+            asked._limit = contests().limit_of(request.user)
+        return asked._limit
+
+    def organization(self, request: HttpRequest) -> UUID | None:
+        """Return the organization of the account's limit; None when it may see every one."""
+        limit = self.limit(request)
+        return limit.organization if limit else None
 
     def organization_of(self, user: Any) -> UUID | None:
         """The same of an account."""
-        return contests().organization_of(user)
+        limit = contests().limit_of(user)
+        return limit.organization if limit else None
 
     def index(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
         """Lead to the contest that this person works on; without one, to the health of judging."""

@@ -9,6 +9,7 @@ from django.http import HttpRequest
 from unfold.dataclasses import SearchResult
 
 from config.shared.hooks import Hook
+from config.shared.limit import Limit
 
 T = TypeVar("T")
 MenuGroup = dict[str, Any]
@@ -18,9 +19,13 @@ MenuGroup = dict[str, Any]
 class Contests:
     """The answers without contests. The app `contests` adds a subclass to `ANSWERS`."""
 
-    def organization_of(self, user: Any) -> UUID | None:
-        """Return the only organization that this account may see; None if it may see all."""
+    def limit_of(self, user: Any) -> Limit | None:
+        """Return what this account is limited to; None if it may see all."""
         return None
+
+    def permissions_of(self, user: Any) -> set[str]:
+        """Return the permissions that an account has without a role, for the contests of its limit."""
+        return set()
 
     def home(self, request: HttpRequest) -> str | None:
         """Return the address to which a login leads; None for the health of judging."""

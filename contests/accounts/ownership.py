@@ -2,6 +2,8 @@
 
 Any operator can add any login to a contest, so taking part proves nothing. An account belongs to the organization whose list of
 teams, joining code or shadow made it, or to which an administrator has handed it.
+
+A colleague cannot add a stranger's login. For her, an account is her own if it takes part in her classes and nowhere else.
 """
 
 from collections.abc import Collection
@@ -12,12 +14,14 @@ from django.contrib.auth.models import User
 from django.db.models import CharField, Exists, OuterRef, QuerySet, Value
 from django.db.models.functions import Cast, Concat
 
-from contests.models import AccountOwner, Clarification, Participant, Printout, Registration
+from config.shared.limit import Limit
+from contests.models import AccountOwner, Activity, Clarification, Participant, Printout, Registration
 from judging.models import LedgerRecord, Submission
 
 OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
 BY_OPENID = "It logs in through OpenID."
 NOT_OURS = "Your organizer did not make this account: an administrator can change its password."
+NOT_ONLY_HERE = "It also belongs somewhere outside your classes: an administrator can change its password."
 USED_ELSEWHERE = "It is in use in a contest of another organizer: an administrator can change its password."
 
 
@@ -30,19 +34,19 @@ def set_owner(accounts: Collection[User], organization: UUID | None) -> None:
     AccountOwner.objects.bulk_create(rows, update_conflicts=True, unique_fields=["user"], update_fields=["organization"])
 
 
-def protected(accounts: Collection[User], *, only: UUID | None) -> dict[User, str]:
+def protected(accounts: Collection[User], *, only: Limit | None) -> dict[User, str]:
     """Return those of these accounts whose password an operator may not replace, each with the reason.
 
-    `only` is the organization to which the operator is limited.
+    `only` is what the operator is limited to.
     """
     vouched = set(Registration.objects.filter(user__in=accounts).exclude(subject="").values_list("user", flat=True))
-    ours = set(AccountOwner.objects.filter(user__in=accounts, organization=only).values_list("user", flat=True))
-    used_elsewhere = _used_elsewhere(accounts, only) if only else set()
+    ours = owned(accounts, only) if only else set()
+    used_elsewhere = _used_elsewhere(accounts, only.organization) if only and not only.contests else set()
     reasons = {}
     for account in accounts:
         # This comes first, so that a limited operator does not learn what a stranger's account is.
         if only is not None and account.pk not in ours:
-            reasons[account] = NOT_OURS
+            reasons[account] = NOT_ONLY_HERE if only.contests else NOT_OURS
         elif account.is_staff or account.is_superuser:
             reasons[account] = OF_AN_OPERATOR
         elif account.pk in vouched:
@@ -50,6 +54,18 @@ def protected(accounts: Collection[User], *, only: UUID | None) -> dict[User, st
         elif account.pk in used_elsewhere:
             reasons[account] = USED_ELSEWHERE
     return reasons
+
+
+def owned(accounts: Collection[User], limit: Limit) -> set[int]:
+    """Return the ids of those accounts that belong to an operator with this limit."""
+    owners = AccountOwner.objects.filter(user__in=accounts)
+    if not limit.contests:
+        return set(owners.filter(organization=limit.organization).values_list("user", flat=True))
+    organizations = Activity.objects.filter(limit.on_contest(), organization__isnull=False).values("organization")
+    of_others = owners.exclude(organization__in=organizations).values_list("user", flat=True)
+    places = Participant.objects.filter(user__in=accounts).values_list("user", flat=True)
+    inside = limit.on_contest("activity")
+    return set(places.filter(inside)) - set(places.exclude(inside)) - set(of_others)
 
 
 def _used_elsewhere(accounts: Collection[User], organization: UUID) -> set[int]:

@@ -8,6 +8,7 @@ from django.db.models import QuerySet
 
 from config.shared.accounts.passwords import generate, hash_generated
 from config.shared.database import database_now
+from config.shared.limit import Limit
 from contests.accounts.ownership import protected
 from contests.errors import NotATeamsAccount
 from contests.models import Activity, Participant
@@ -15,10 +16,10 @@ from contests.visibility import not_over
 from judging.transactions import one_transaction
 
 
-def renew(teams: Iterable[Participant], *, only: UUID | None) -> dict[UUID, str]:
+def renew(teams: Iterable[Participant], *, only: Limit | None) -> dict[UUID, str]:
     """Give new passwords to the teams whose accounts are not protected, and return them by team. That logs those teams out.
 
-    `only` is the organization to which the operator is limited. Raises NotATeamsAccount if every account is protected.
+    `only` is what the operator is limited to. Raises NotATeamsAccount if every account is protected.
     """
     rows = list(teams)
     with one_transaction():
@@ -39,13 +40,13 @@ def why_kept(account: User, reason: str) -> str:
     return f"{account.username} gets no new password. {reason}"
 
 
-def other_contests(teams: Iterable[Participant], *, only: UUID | None) -> QuerySet[Activity]:
+def other_contests(teams: Iterable[Participant], *, only: Limit | None) -> QuerySet[Activity]:
     """Return the other contests, not over yet, that these teams' accounts take part in. For `only` see `renew`."""
     rows = list(teams)
     found = Activity.objects.filter(participants__user__in=[team.user_id for team in rows], practice_for=None)
     found = found.exclude(id__in={team.activity_id for team in rows})
     found = Activity.objects.filter(id__in=not_over(found))
-    return (found if only is None else found.filter(organization=only)).distinct().order_by("title")
+    return (found if only is None else found.filter(only.on_contest())).distinct().order_by("title")
 
 
 def note_sheet(contest: UUID) -> None:

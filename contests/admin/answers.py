@@ -11,6 +11,7 @@ from django.http import HttpRequest
 from unfold.dataclasses import SearchResult
 
 from config.shared.contests import Contests, MenuGroup
+from config.shared.limit import Limit
 from contests.accounts import logins
 from contests.accounts.login_addresses import note_login
 from contests.accounts.registration import awaiting_approval
@@ -20,7 +21,7 @@ from contests.changes.path import find_effects
 from contests.models import Activity, Round
 from contests.models.options import is_class
 from contests.site.wording import worded
-from contests.visibility import organization_of
+from contests.visibility import limit_of, permissions_as_colleague
 
 T = TypeVar("T")
 
@@ -28,8 +29,11 @@ T = TypeVar("T")
 class WithContests(Contests):
     """The answers of a site with contests."""
 
-    def organization_of(self, user: Any) -> UUID | None:
-        return organization_of(user)
+    def limit_of(self, user: Any) -> Limit | None:
+        return limit_of(user)
+
+    def permissions_of(self, user: Any) -> set[str]:
+        return permissions_as_colleague(user)
 
     def home(self, request: HttpRequest) -> str | None:
         return menu.home(request)

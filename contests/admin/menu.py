@@ -3,7 +3,7 @@
 from datetime import timedelta
 from typing import Any
 
-from django.db.models import F, Q
+from django.db.models import Exists, F, OuterRef, Q
 from django.http import HttpRequest
 from django.urls import Resolver404, ResolverMatch, resolve, reverse
 
@@ -11,14 +11,20 @@ from config.shared.admin.actions import path_of_page
 from config.shared.admin.side_bar import Mark, item
 from config.shared.contests import MenuGroup
 from config.shared.database import Clock
+from config.shared.limit import is_for_single_contests
 from contests.access import ended_now, started_now
-from contests.admin.shared.page import LAST, contests_of
-from contests.models import Activity
+from contests.admin.shared.page import LAST, contests_of, limit_in
+from contests.models import Activity, ContestOptions
+from contests.models.options import ContestKind, is_class
 from contests.registry import CONTEST_MENU, ContestPage
 from contests.site.wording import worded
+from judging.health import queries
+from judging.health.why_waiting import strength
+from judging.models import Installation, Lane, Maintenance
 
 SOON = timedelta(days=1)
 MOST_OTHERS = 4
+MOST_TO_SWITCH = 12
 
 
 def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
@@ -27,8 +33,46 @@ def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> li
     if contest is None:
         return [judging, outside]
     own = {"title": contest.title, "items": _of_contest(request, contest)}
+    if is_class(contest):
+        return _of_class(request, contest, own, judging, outside)
     items = [*_others(request, others), *outside["items"]]
     return [own, judging, {"title": worded("Outside this contest", contest), "items": items}]
+
+
+def _of_class(request: HttpRequest, contest: Activity, own: MenuGroup, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:
+    """Let the class's name switch to the others, and keep judging out of a teacher's way until it needs her."""
+    switching = own | {"switch": _switch(request, contest)}
+    if is_for_single_contests(limit_in(request)):
+        return [switching]
+    needs_care = bool(judging["items"]) and (any(entry["mark"] for entry in judging["items"]) or not _can_judge(contest))
+    return [switching, outside | {"title": ""}, judging | {"collapsible": True, "is_open": needs_care}]
+
+
+def _switch(request: HttpRequest, contest: Activity) -> list[dict[str, Any]]:
+    """Return the links to the account's classes and contests: classes first, and of each kind those that are not over."""
+    found = contests_of(request).filter(practice_for=None).select_related("shadow", "options")
+    as_class = ContestOptions.objects.filter(activity=OuterRef("id"), kind=ContestKind.CLASS)
+    found = found.annotate(is_over=ended_now(), is_a_class=Exists(as_class))
+    nearest = list(found.order_by("-is_a_class", "is_over", "title")[: MOST_TO_SWITCH + 1])
+    items = []
+    for other in nearest[:MOST_TO_SWITCH]:
+        icon = "school" if other.is_a_class else "trophy"
+        if link := _first_page(request, other):
+            items.append(item(other.title, "check" if other.id == contest.id else icon, link, is_active=False))
+    if len(nearest) > MOST_TO_SWITCH and request.user.has_perm("contests.view_activity"):
+        items.append(item("More", "list", reverse("admin:contests_activity_changelist"), is_active=False))
+    if request.user.has_perm("contests.add_activity"):
+        items.append(item("New class", "add", reverse("admin:contests_activity_add", query={"kind": "class"}), is_active=False))
+    return items
+
+
+def _can_judge(contest: Activity) -> bool:
+    """Return True if the site takes work, and a runner is there for each of the contest's problems."""
+    if Installation.read().level != Maintenance.OPEN:
+        return False
+    squads = queries.squads()
+    lanes = Lane.objects.filter(assignment__round__activity=contest)
+    return all(strength(queries.need_of(lane), squads).available for lane in lanes)
 
 
 def home(request: HttpRequest) -> str | None:

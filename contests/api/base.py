@@ -9,14 +9,15 @@ from uuid import UUID
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.core.exceptions import RequestDataTooBig
-from django.db.models import TextChoices
+from django.db.models import Q, TextChoices
 from django.http import UnreadablePostError
 from rest_framework.parsers import BaseParser
 from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
 
+from config.shared.limit import Limit
 from contests.api.authentication import SessionLogin
-from contests.visibility import may, organization_of
+from contests.visibility import limit_of, may
 from judging.api.base import ApiView
 from judging.errors import MalformedJson, MalformedRequest, NotAllowed, NotFound, PayloadTooLarge, ServerMaintenance, Unauthenticated
 from judging.models import Installation, Maintenance, Submission
@@ -86,9 +87,9 @@ def is_operator(request: Request, permission: str) -> bool:
     return may(account(request), permission)
 
 
-def only_of(request: Request) -> UUID | None:
-    """The only organization whose work this account may see as an operator; None when it may see all."""
-    return organization_of(account(request))
+def only_of(request: Request) -> Limit | None:
+    """Return what this account is limited to as an operator; None when it may see all."""
+    return limit_of(account(request))
 
 
 def operator(request: Request, permission: str) -> str:
@@ -102,9 +103,10 @@ def operator_of(request: Request, permission: str, submission: UUID) -> str:
     """The same, for one submission. Raises NotAllowed, and NotFound for another organization's as for an unknown one."""
     if not is_operator(request, permission):
         raise NotAllowed
-    found = Submission.objects.filter(id=submission).values_list("organization", flat=True).first()
-    if (only := only_of(request)) is not None and only != found:
-        raise NotFound
+    if only := only_of(request):
+        inside = only.on_contest("lane__assignment__round__activity") if only.contests else Q(organization=only.organization)
+        if not Submission.objects.filter(inside, id=submission).exists():
+            raise NotFound
     return f"user:{account(request).pk}"
 
 

@@ -119,7 +119,7 @@ def _operates(request: Request, slug: str) -> bool:
     if not is_operator(request, VIEW):
         return False
     only = only_of(request)
-    return only is None or Activity.objects.filter(slug=slug, organization=only).exists()
+    return only is None or Activity.objects.filter(only.on_contest(), slug=slug).exists()
 
 
 def _own(request: Request, slug: str) -> OwnSubmissions:

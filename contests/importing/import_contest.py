@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import timedelta
-from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.contrib.auth.password_validation import validate_password
@@ -11,6 +10,7 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from config.shared.database import database_now
+from config.shared.limit import Limit
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, RosterMoved, SentOutside, TimesRefused
 from contests.importing import participant_import
@@ -31,7 +31,7 @@ from judging.transactions import one_transaction
 MIN_PASSWORD_LENGTH = 8
 
 
-def teams_in(package: ContestPackage, contest: Activity, *, only: UUID | None) -> tuple[list[Line], list[str]]:
+def teams_in(package: ContestPackage, contest: Activity, *, only: Limit | None) -> tuple[list[Line], list[str]]:
     """Return the checked teams, and notes. Raises PackageRefused."""
     table = parse(package.teams)
     lines, notes = lines_of(table), []
@@ -106,7 +106,13 @@ def unused_times(package: ContestPackage, plan: Plan) -> Iterator[str]:
 
 
 def take_over(
-    contest: Activity, package: ContestPackage, problems: ContestProblems, lines: list[Line], *, only: UUID | None, past_start: bool = False
+    contest: Activity,
+    package: ContestPackage,
+    problems: ContestProblems,
+    lines: list[Line],
+    *,
+    only: Limit | None,
+    past_start: bool = False,
 ) -> dict[str, str]:
     """Give a contest that has not begun these times, problems and teams, all or nothing. Return the generated passwords by login name.
 

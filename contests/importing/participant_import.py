@@ -18,6 +18,7 @@ from django.core.exceptions import ValidationError
 from django.db import IntegrityError
 
 from config.shared.accounts.passwords import generate, hash_generated
+from config.shared.limit import Limit, is_for_single_contests
 from contests.accounts import logins, ownership
 from contests.accounts.logins import Namesakes
 from contests.errors import RosterMoved
@@ -50,10 +51,10 @@ def mark_of(lines: Iterable[Line]) -> str:
     return hashlib.sha256(repr([(each, each.password) for each in lines]).encode("utf-8", "backslashreplace")).hexdigest()
 
 
-def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_weak: bool = False) -> None:
+def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow_weak: bool = False) -> None:
     """Add to each line the faults and notes that only the accounts and the activity know. A few queries for any number.
 
-    `only` is the one organization that whoever asks may see: of an account that never took part there nothing is told,
+    `only` is the limit of whoever asks: of an account that never took part there nothing is told,
     not even that there is one.
     """
     spell_as_stored(lines, only=only)
@@ -72,7 +73,10 @@ def check(activity: UUID, lines: list[Line], *, only: UUID | None = None, allow_
             line.faults.append(f"{name} has number {line.number_of_team} already")
     for line in lines:
         user = known.get(line.login)
-        if user is None:
+        if user is None and is_for_single_contests(only) and namesakes.of(line.login):
+            # She could then give that account a new password: see contests/accounts/ownership.py.
+            line.faults.append("somebody outside your classes has this login: choose another, or let that pupil join with the code")
+        elif user is None:
             line.faults += _faults_of_account(line, allow_weak=allow_weak)
             line.note = UNTOLD if only is not None and not line.made_up else line.note if line.password else NEEDS_PASSWORD
         elif user.is_staff and only is None:
@@ -123,10 +127,10 @@ def _mark_registered(lines: list[Line], namesakes: Namesakes) -> None:
             line.faults.append("somebody registered this login: choose another, or leave out the password if the account is this team's")
 
 
-def _teams_elsewhere(usernames: list[str], only: UUID | None) -> dict[str, str]:
+def _teams_elsewhere(usernames: list[str], only: Limit | None) -> dict[str, str]:
     """Return the latest team of each account, in words."""
     teams = Participant.objects.filter(user__username__in=usernames)
-    teams = teams if only is None else teams.filter(activity__organization=only)
+    teams = teams if only is None else teams.filter(only.on_contest("activity"))
     rows = teams.order_by("joined_at").values_list("user__username", "name", "activity__title")
     return {login: f"the account of {name} in {contest}" for login, name, contest in rows}
 
@@ -158,7 +162,7 @@ class Accounts:
     generated: dict[str, str]
 
 
-def take_in(activity: UUID, lines: list[Line], *, only: UUID | None = None) -> tuple[int, dict[str, str]]:
+def take_in(activity: UUID, lines: list[Line], *, only: Limit | None = None) -> tuple[int, dict[str, str]]:
     """Make the accounts and places that are missing, all or none. Raises NotFound, RosterMoved.
 
     Return how many places are new, and the generated passwords by login name. For `only` see `check`.
@@ -173,7 +177,7 @@ def take_in(activity: UUID, lines: list[Line], *, only: UUID | None = None) -> t
         raise RosterMoved from error
 
 
-def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
+def accounts_of(lines: list[Line], *, only: Limit | None) -> Accounts:
     """Find the accounts of a table, and hash the passwords of new ones. That takes long, so call it before the transaction.
 
     Each line gets its account's spelling of the login. For `only` see `check`: a line whose account the preview did not tell of is
@@ -186,6 +190,8 @@ def accounts_of(lines: list[Line], *, only: UUID | None) -> Accounts:
         if not line.made_up and (account := namesakes.meant_by(line.login)):
             line.login = account.username
             known[line.login] = account
+            if line.login not in told and is_for_single_contests(only):
+                raise RosterMoved
             if line.login not in told:
                 line.note = FOUND_LATE
     new = [line for line in lines if line.login not in known]

@@ -8,6 +8,7 @@ from uuid import UUID
 from django.contrib.auth.models import User
 
 from config.shared.accounts.login_keys import key_of
+from config.shared.limit import Limit
 from contests.accounts.logins import Namesakes
 from contests.importing.teams.lines import Line
 from contests.models import Activity, Participant, TeamProfile
@@ -20,15 +21,15 @@ LONGEST_NAME = 40
 LIGATURES = str.maketrans({"æ": "ae", "œ": "oe", "þ": "th", "ð": "d"})
 
 
-def known_accounts(namesakes: Namesakes, only: UUID | None) -> dict[str, User]:
-    """Return these accounts by login. With `only`, return those alone that take part in a contest of this organization."""
+def known_accounts(namesakes: Namesakes, only: Limit | None) -> dict[str, User]:
+    """Return these accounts by login. With `only`, return those alone that take part within this limit."""
     if only is None:
         return {account.username: account for account in namesakes.accounts}
-    teams = Participant.objects.filter(user__in=namesakes.accounts, activity__organization=only)
+    teams = Participant.objects.filter(only.on_contest("activity"), user__in=namesakes.accounts)
     return {team.user.username: team.user for team in teams.select_related("user")}
 
 
-def spell_as_stored(lines: list[Line], *, only: UUID | None) -> None:
+def spell_as_stored(lines: list[Line], *, only: Limit | None) -> None:
     """Give the login of each known account its stored spelling. Add a fault where a login is ambiguous, or is another line's."""
     named = [line for line in lines if line.login]
     namesakes = Namesakes(line.login for line in named)

@@ -3,6 +3,7 @@
 from contests.access import Feedback
 from contests.models.accounts import AccountOwner, Registration, RegistrationMode, RegistrationPolicy
 from contests.models.clarifications import Clarification, TakenMatter
+from contests.models.colleagues import Colleague, Invitation
 from contests.models.comments import LineComment
 from contests.models.contest_api import ApiKey, CountdownPause, EventFeed, FeedObject, KeyRole, countdown_pause_of
 from contests.models.contests import HEX, POOL_HELP, Activity, Assignment, Grain, Interruption, LatePeriod, Operator, Organization, Round
@@ -36,6 +37,7 @@ __all__ = [
     "AssignmentProfile",
     "CandidateState",
     "Clarification",
+    "Colleague",
     "ContestOptions",
     "ContestSubmission",
     "CountdownPause",
@@ -52,6 +54,7 @@ __all__ = [
     "Grain",
     "GroupProfile",
     "Interruption",
+    "Invitation",
     "KeyRole",
     "LatePeriod",
     "LineComment",

@@ -10,6 +10,7 @@ from django.contrib.auth.models import User
 from django.db.models import Q, QuerySet
 
 from config.shared.database import Clock, database_now
+from config.shared.limit import Limit, reaches
 from config.shared.signing import signed
 from contests.access import Role, access_to
 from contests.errors import PublicationWithdrawn
@@ -32,7 +33,7 @@ class Comparison:
     lock: Lock = field(default_factory=Lock)
 
 
-def published_in(user: User, slug: str, *, everything: bool, only: UUID | None) -> QuerySet[Publication]:
+def published_in(user: User, slug: str, *, everything: bool, only: Limit | None) -> QuerySet[Publication]:
     """Return an activity's publications, newest first, for who takes part; `everything` as in contests.visibility.
 
     Operators see those that were withdrawn, too. Everybody else sees none while any result or problem is hidden from the teams.
@@ -41,12 +42,12 @@ def published_in(user: User, slug: str, *, everything: bool, only: UUID | None) 
     found = Activity.objects.filter(slug=slug)
     if not everything or only is not None:
         takes_part = Q(id__in=Participant.objects.filter(user=user).values("activity"))
-        found = found.filter(takes_part | Q(organization=only) if everything else takes_part)
+        found = found.filter(takes_part | only.on_contest() if everything and only else takes_part)
     activity = found.first()
     if activity is None:
         raise NotFound
     found_in = Publication.objects.filter(activity=activity).select_related("withdrawal")
-    if everything and only in (None, activity.organization_id):
+    if everything and reaches(only, activity):
         return found_in
     now = database_now()
     access = access_to(activity, Role.TEAM, at=now)

@@ -5,13 +5,13 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta
 from functools import cached_property
 from typing import Any, Self, TypeVar
-from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.db.models import QuerySet
 from django.http import Http404, HttpRequest
 
 from config.shared.database import database_now
+from config.shared.limit import reaches
 from config.shared.pages.blanks import Blank, is_for_newcomers
 from config.shared.pages.refusals import LoginNeeded
 from config.shared.prepared import Parameter, prepared
@@ -22,7 +22,7 @@ from contests.secrecy import OwnSubmissions, Secrecy
 from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
-from contests.visibility import HELPER, JURY, known_contest, may, organization_of
+from contests.visibility import HELPER, JURY, known_contest, limit_of, may
 
 T = TypeVar("T")
 
@@ -187,7 +187,7 @@ def viewer_of(request: HttpRequest, slug: str) -> Viewer:
         raise Http404 if user.is_authenticated else LoginNeeded
     teams = _teams(contest.id, user.pk) if user.is_authenticated else []
     if not teams:
-        return _viewer(contest, _role_of(user, contest.organization_id), None)
+        return _viewer(contest, _role_of(user, contest), None)
     (team,) = teams
     team.activity = contest
     return _viewer(contest, Role.TEAM, team)
@@ -220,9 +220,9 @@ def _newcomer(request: HttpRequest, contest: Activity) -> Viewer:
     return _viewer(contest, Role.TEAM, Participant(activity=contest, user=request.user, name=Blank.NAME.mark))
 
 
-def _role_of(user: Any, organization: UUID | None) -> Role:
+def _role_of(user: Any, contest: Activity) -> Role:
     """Return the role of a reader who takes no part."""
-    if organization_of(user) not in (None, organization):
+    if not reaches(limit_of(user), contest):
         return Role.PUBLIC
     if may(user, JURY):
         return Role.JURY

@@ -12,6 +12,7 @@ from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import User
 from django.db.models import Q, QuerySet
 
+from config.shared.limit import Limit
 from contests.accounts.erasing import end_logins, why_account_stays
 from contests.errors import NotATrialRun
 from contests.models import Activity, Participant, TeamProfile
@@ -31,10 +32,10 @@ def with_practice(team: Participant) -> QuerySet[Participant]:
     return Participant.objects.filter(Q(id=team.id) | practice).select_related("user")
 
 
-def erase_participant(participant: UUID, *, by: str, reason: str, with_account: bool = False, only: UUID | None = None) -> int:
+def erase_participant(participant: UUID, *, by: str, reason: str, with_account: bool = False, only: Limit | None = None) -> int:
     """Erase a participant with everything that it sent, to the practice contest too. Return how many submissions were withdrawn.
 
-    `with_account` also deletes its account, if an operator who is limited to the organization `only` may. The ledger keeps `reason`.
+    `with_account` also deletes its account, if an operator with the limit `only` may. The ledger keeps `reason`.
     May be said again after a crash; once the participant is gone, `finish_erasing` does the rest. Raises NotFound, StorageUnavailable.
     """
     place = Participant.objects.filter(id=participant).first()
@@ -46,8 +47,10 @@ def erase_participant(participant: UUID, *, by: str, reason: str, with_account: 
 
     def remove() -> None:
         account = User.objects.select_for_update().filter(id=place.user_id).first()
+        # Asked first: a colleague owns an account by its place in her class.
+        takes_account = with_account and account and not why_account_stays(account, with_practice(place), only=only)
         _delete_teams(with_practice(place))
-        if with_account and account and not why_account_stays(account, Participant.objects.none(), only=only):
+        if takes_account and account:
             traces.blank_history_of([account])
             end_logins(account)
             account.delete()

@@ -92,6 +92,7 @@ ACTS = {
     },
     "runners.Pool": {"rename": "AC", "retag_runners": "AC"},
     "contests.Activity": {
+        **dict.fromkeys(("add_teacher", "withdraw_invitation", "remove_teacher"), "AC"),
         "change_times": "AC",
         "start_now": "AC",
         "extend": "AC",

@@ -16,6 +16,7 @@ from tests.jury.session import PASSWORD, UUID, Session
 from tests.jury.steps.late_work import switch_solutions
 from tests.jury.steps.parts import add_part
 from tests.jury.timetable import MINUTE, Part, Timetable
+from tests.support.colleagues import accepting, link_in
 
 SCORING = {"icpc": "icpc", "olympiad": "subtasks", "class": "best"}
 TEAMS = ("Otters", "Ravens", "Voles")
@@ -25,6 +26,7 @@ def prepare(session: Session, kind: str) -> None:
     _create(session, kind)
     if kind == "class":
         _set_homework(session)
+        _invite_colleague(session)
     if session.random.random() < 0.6:
         add_part(session)
     for letter in "AB" if session.random.random() < 0.5 else "ABC":
@@ -59,6 +61,15 @@ def _set_homework(session: Session) -> None:
     session.note(f"The deadline is {deadline:%d %H:%M}, and late work loses 15% on each of 3 days")
     session.do(f"contests/round/{part}/adjust/", closes_at=typed_moment(deadline), late_percent=15, late_days=3)
     session.read_times()
+
+
+def _invite_colleague(session: Session) -> None:
+    """From now on a colleague works the class's dialogs too."""
+    session.note("A colleague is invited")
+    made = session.jury.post(f"/admin/contests/activity/{session.id}/add-teacher/", {"name": "Colleague"})
+    session.posted.add("contests_activity_add_teacher")
+    session.colleague = accepting(link_in(made), f"colleague-{session.slug}", password=PASSWORD)
+    session.colleague.cookies["time_zone"] = "UTC"
 
 
 def _add_problem(session: Session, letter: str) -> None:

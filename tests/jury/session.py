@@ -23,6 +23,8 @@ from tests.jury.unsaid import Change, observe
 
 UUID = r"[0-9a-f]{8}-[0-9a-f-]{27}"
 PASSWORD = "abcde-fghjk-mnpqr"
+OF_THE_SITE = ("judging/job/", "judging/problem/")
+"""Dialogs that are closed to a colleague."""
 
 
 def field_in(address: str) -> str:
@@ -62,6 +64,7 @@ class Session:
         for operator in self.operators:
             operator.cookies["time_zone"] = "UTC"
         self.jury = self.operators[0]
+        self.colleague: Client | None = None
         self.step = 0
         self.tabs: dict[str, list[Tab]] = {}
         self.problem_pages: dict[str, tuple[Problem, dict[str, object]]] = {}
@@ -93,6 +96,9 @@ class Session:
     def ask(self, address: str, **typed: object) -> Outcome:
         """Work a dialog that may refuse."""
         operator, path = self.random.choice(self.operators), f"/admin/{address}"
+        if self.colleague and operator is not self.jury and not address.startswith(OF_THE_SITE):
+            operator = self.colleague
+            self.tally["dialogs of the colleague"] += 1
         form = form_with(page(operator, path), field_in(address))
         outcome = self._send_old_tab(address, form, typed) or dialogs.send(operator, path, typed, form=form, having=field_in(address))
         self.note_post(path, outcome)

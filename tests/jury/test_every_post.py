@@ -237,6 +237,12 @@ def _contests(jury: Operating) -> None:
     jury.send("contests_activity_remove", copy)
     jury.send("contests_round_change", jury.cup.later, title="Week 2")
     jury.send("contests_round_remove", factories.RoundFactory(activity=contest, position=3))
+    ContestOptions.objects.filter(activity=contest).update(kind="class")
+    jury.send("contests_activity_add_teacher", contest, name="Colleague")
+    jury.send("contests_activity_withdraw_invitation", contest, query=f"?which={contest.invitations.get().id}")
+    colleague = contest.colleagues.create(user=factories.UserFactory(), name="Colleague")
+    jury.send("contests_activity_remove_teacher", contest, query=f"?which={colleague.id}")
+    ContestOptions.objects.filter(activity=contest).update(kind="")
     jury.press("jury_api_keys", name="resolver", role="analyst")
     jury.send("contests_publication_withdraw", jury.cup.publish(winner="Otters"))
 

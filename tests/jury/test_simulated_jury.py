@@ -36,4 +36,5 @@ def test_every_invariant_holds_after_every_step(still_clock, tmp_path, kind, see
 
     assert session.tally["refusals"] < STEPS / 3, "A site that refuses everything breaks no invariant."
     if (kind, seed) == ("class", 1) and STEPS >= 30:
+        assert session.tally["dialogs of the colleague"]
         assert session.tally["deductions"], "The short run must meet late work that loses points."

@@ -26,6 +26,7 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import ProblemVersionFactory, StaffFactory, logged_in
 from tests.similarity.programs import DISGUISED, ORIGINAL
+from tests.support.colleagues import accepting, invite
 from tests.support.contest_api import Tool
 from tests.support.doors import first_events, jury_addresses, site_addresses, unpacked
 from tests.support.ledger import damage
@@ -164,12 +165,15 @@ def test_a_pupil_finds_only_own_secrets_and_the_public_finds_none(planted):
     # The tool's new password would end a session, so it comes first.
     logins = {"owner": Tool.of_team(cup.ravens).headers, "classmate": Tool.of_team(cup.otters).headers}
     readers = {"owner": logged_in(cup.ravens.user), "classmate": logged_in(cup.otters.user), "public": Client()}
+    elsewhere = factories.ActivityFactory(slug="elsewhere")
+    ContestOptions.objects.create(activity=elsewhere, kind="class")
+    readers["colleague elsewhere"] = accepting(invite(planted.teacher, elsewhere))
 
     for phase, own in OF_THE_OWNER.items():
         cup.at(phase)
         for who, client in readers.items():
             addresses = planted.doors(site_addresses)
-            if (phase, who) == ("running", "owner"):
+            if phase == "running" and who in {"owner", "colleague elsewhere"}:
                 addresses += planted.doors(jury_addresses)
             found = planted.found_in(read(client, addresses, logins.get(who)))
 
@@ -198,6 +202,7 @@ def test_an_operator_finds_what_the_role_allows_but_no_run_and_no_draft_of_anoth
     readers = {
         "administrator": (logged_in(StaffFactory(role="administrator")), {*of_the_jury, "login address"}),
         "observer": (logged_in(StaffFactory(role="observer")), {"grade's note"}),
+        "colleague": (accepting(invite(planted.teacher, planted.cup.activity)), {*of_the_jury, "login address"}),
         "clarifications": (logged_in(StaffFactory(role="clarifications")), set()),
     }
 

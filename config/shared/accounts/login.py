@@ -46,6 +46,11 @@ class NameAndPassword(ModelBackend):
         request.opened = account  # type: ignore[attr-defined] # for LoginPolicy
         return account
 
+    def get_group_permissions(self, user_obj: Any, obj: Any = None) -> set[str]:
+        """Return the permissions of the account's roles, and those that single contests give it."""
+        of_roles = super().get_group_permissions(user_obj, obj)
+        return of_roles | contests().permissions_of(user_obj) if user_obj.is_active and obj is None else of_roles
+
 
 class LoginPolicy:
     """Middleware: an operator stays logged in for a shift, the account knows the browser from now on, and its address is noted."""

@@ -26,6 +26,7 @@ from config.shared.admin.actions import actor, offered
 from config.shared.admin.merging import MergingForm
 from config.shared.admin.time_fields import Moment, MomentField
 from config.shared.contests import contests
+from config.shared.limit import Limit
 from config.shared.signing import sign
 
 HEX = frozenset("0123456789abcdef")
@@ -84,8 +85,10 @@ class Page(ModelAdmin):
     when_empty = ""
     formfield_overrides = MOMENTS
     change_form_before_template = "operators/shared/row_question.html"
+    contest_path: str | None = None
+    """From a row to its contest. Without it, the page is closed to accounts that are limited to single contests."""
     organization_path: str | None = None
-    """From a row to the organization whose work it is; None for what all share, which limited accounts do not see."""
+    """From a row to its organization, if that is not its contest's. A page with neither path is closed to all limited accounts."""
     can_delete = False
     """Django's own delete asks for no reason, and most rows are referred to by others."""
 
@@ -145,10 +148,25 @@ class Page(ModelAdmin):
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         """Return the rows that this account may see, in the list and on a row's own page."""
         found: QuerySet[Any] = super().get_queryset(request)
-        organization = self.organization(request)
-        if organization is None:
+        limit = self.limit(request)
+        if limit is None:
             return found
-        return found.filter(**{self.organization_path: organization}) if self.organization_path else found.none()
+        inside = self.within(limit)
+        return found.none() if inside is None else found.filter(inside)
+
+    def within(self, limit: Limit) -> Q | None:
+        """Return the condition for the rows that an account with this limit sees; None if the page is closed to it."""
+        if self.organization_path and not limit.contests:
+            return Q(**{self.organization_path: limit.organization})
+        if self.contest_path:
+            # A subquery, so that a row with several ways to its contests is listed once.
+            return Q(pk__in=self.model._base_manager.filter(limit.on_contest(self.contest_path)).values("pk"))
+        return None
+
+    def limit(self, request: HttpRequest) -> Limit | None:
+        """Return what this account is limited to; None when it may see all."""
+        site: Any = self.admin_site
+        return site.limit(request)
 
     def organization(self, request: HttpRequest) -> UUID | None:
         """The only organization whose work this account may see; None when it may see all."""
@@ -157,7 +175,8 @@ class Page(ModelAdmin):
 
     def is_open_to(self, request: HttpRequest) -> bool:
         """Return whether this page is for accounts like this one at all."""
-        return self.organization_path is not None or self.organization(request) is None
+        limit = self.limit(request)
+        return limit is None or self.within(limit) is not None
 
     def has_module_permission(self, request: HttpRequest) -> bool:
         """As Django has it, where the page is open to the account."""
@@ -189,7 +208,7 @@ class Page(ModelAdmin):
     def get_field_queryset(self, db: Any, db_field: Any, request: HttpRequest) -> QuerySet[Any] | None:
         """Return what may be chosen in a form: rows that this account sees on their own page."""
         model = db_field.remote_field.model
-        if self.organization(request) is None or not self.admin_site.is_registered(model):
+        if self.limit(request) is None or not self.admin_site.is_registered(model):
             return super().get_field_queryset(db, db_field, request)
         return self.admin_site.get_model_admin(model).get_queryset(request)
 

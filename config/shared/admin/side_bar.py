@@ -12,6 +12,7 @@ from django.urls import reverse
 
 from config.shared.contests import MenuGroup, contests
 from config.shared.hooks import Hook
+from config.shared.limit import is_for_single_contests
 
 
 class Group(Enum):
@@ -56,7 +57,10 @@ def navigation(request: HttpRequest) -> list[MenuGroup]:
     judging = {"title": "Judging", "items": _items(request, Group.JUDGING)}
     outside = {"title": "Contests and users", "items": _items(request, Group.OUTSIDE)}
     advanced = {"title": "Advanced", "collapsible": True, "items": _items(request, Group.ADVANCED)}
-    groups: list[MenuGroup] = [*contests().side_bar(request, judging, outside), advanced]
+    groups = contests().side_bar(request, judging, outside)
+    site: Any = admin.site
+    if not is_for_single_contests(site.limit(request)):
+        groups.append(advanced)
     return [group for group in groups if group["items"]]
 
 

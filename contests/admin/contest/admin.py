@@ -79,7 +79,7 @@ class ActivityPages(Settled):
     list_filter: Any = [("organization", SeenSelectFilter)]
     list_filter_submit = True
     search_fields = ("title", "slug")
-    organization_path = "organization"
+    contest_path = "pk"
     fields: Any = [
         ("title", "slug"),
         "organization",

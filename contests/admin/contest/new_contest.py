@@ -16,6 +16,7 @@ from config.shared.admin.actions import actor
 from config.shared.signing import signed
 from contests.admin.contest.times import ContestTimes
 from contests.models import Activity
+from contests.models.options import ContestKind
 from contests.schedule import prepare
 from contests.schedule.contest_changes import SetTimes
 from contests.schedule.kinds import KINDS
@@ -41,6 +42,8 @@ class NewContest(ContestTimes):
         tomorrow = timezone.localtime() + timedelta(days=1)
         start = tomorrow.replace(hour=10, minute=0, second=0, microsecond=0)
         self.initial = {"opens_at": start, "length": USUAL_LENGTH, "freeze": USUAL_FREEZE}
+        if self.request.GET.get("kind") == ContestKind.CLASS:
+            self.initial = {"kind": ContestKind.CLASS, "opens_at": start}
 
     def times(self) -> SetTimes:
         """Return the name and the times of a valid form."""

@@ -173,7 +173,7 @@ class RoundPages(Settled):
     list_select_related = ["activity"]
     autocomplete_fields = ["activity"]
     search_fields = ("title", "activity__title", "activity__slug")
-    organization_path = "activity__organization"
+    contest_path = "activity"
     fields: Any = ["activity", ("position", "title"), "opens_at", "closes_at", ("pools", "runners")]
     settled = ("activity", "pools")
     when_empty = "A contest has one part unless you add another on its page Problems."

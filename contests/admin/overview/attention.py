@@ -102,6 +102,7 @@ def _silent(contest: Activity, now: datetime) -> Iterator[Matter]:
             f"Open {name}",
             address,
             seen,
+            names_runners=True,
         )
 
 
@@ -127,12 +128,14 @@ def _lost(contest: Activity, now: datetime, *, waits: bool) -> Iterator[Matter]:
             address,
             seen,
             red=False,
+            names_runners=True,
         )
     elif lost:
         names = ", ".join(runner.name for runner in lost[:5]) + (f" and {len(lost) - 5} more" if len(lost) > 5 else "")
         words = f"{names}." + (" Submissions wait for a runner." if waits else "")
         address = reverse("admin:runners_runner_changelist")
-        yield Matter("runners", f"{len(lost)} runners do not answer.", words, "Open runners", address, lost[0].last_seen_at, red=False)
+        bold = f"{len(lost)} runners do not answer."
+        yield Matter("runners", bold, words, "Open runners", address, lost[0].last_seen_at, red=False, names_runners=True)
 
 
 def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:

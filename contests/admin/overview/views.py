@@ -7,20 +7,22 @@ from typing import Any
 
 from django.db.models import F, Prefetch, Q
 from django.http import HttpRequest, HttpResponse
+from django.utils.html import format_html
 
 from config.shared.admin import html
+from config.shared.limit import is_for_single_contests
 from contests.access import EVERYTHING, is_frozen
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
-from contests.admin.shared.page import contest_page, shown
+from contests.admin.shared.page import contest_page, limit_in, may_open, shown
 from contests.admin.shared.taken import takers
 from contests.admin.submissions.rows import contest_time, rows_of
 from contests.admin.submissions.verdicts import length
 from contests.admin.teams import list_view as teams
 from contests.admin.teams import progress
-from contests.matters import DONE, WARNING
+from contests.matters import DONE, WARNING, Matter
 from contests.models import Activity, ContestSubmission, options_of
 from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of, board_of
@@ -49,9 +51,23 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
     checks = allowed(after_end(viewer), request.user) if viewer.phase == "ended" else []
     context = facts(viewer, public=is_public(request))
+    context["attention"] = _for_reader(request, context["attention"])
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
+
+
+def _for_reader(request: HttpRequest, attention: list[tuple[Matter, Any]]) -> list[tuple[Matter, Any]]:
+    """Tell a colleague that submissions wait, but nothing about single runners, and lead her to no page that is closed."""
+    if not is_for_single_contests(limit_in(request)):
+        return attention
+    told = []
+    for matter, taker in attention:
+        if may_open(request, matter.address):
+            told.append((matter, taker))
+        elif not matter.names_runners:
+            told.append((replace(matter, rest=format_html("{} Tell the administrator.", matter.rest), button=""), taker))
+    return told
 
 
 def _is_set_up(contest: Activity) -> bool:
@@ -78,7 +94,7 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     else:
         matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now)
     taken = takers(viewer.contest, now=viewer.now) if matters else {}
-    found["attention"] = [(line, taken.get(line.matter)) for line in matters]
+    found["attention"] = _for_reader(request, [(line, taken.get(line.matter)) for line in matters])
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
 
 

@@ -79,7 +79,8 @@ def holding_matters(waiting: list[Heap], now: datetime) -> Iterator[Matter]:
         assert job.claimed_at is not None
         bold = f"{job.runner.name} has been busy with one long job for {length(now - job.claimed_at)}."
         rest = "Submissions wait for it. Start another runner. If this one is older than Assize 0.4.0, upgrade it so that it gives way."
-        yield Matter(f"holding {job.id}", bold, rest, "Open the job", reverse("admin:judging_job_change", args=[job.id]), job.claimed_at)
+        address = reverse("admin:judging_job_change", args=[job.id])
+        yield Matter(f"holding {job.id}", bold, rest, "Open the job", address, job.claimed_at, names_runners=True)
 
 
 def side_matters(contest: Activity, now: datetime) -> Iterator[Matter]:

@@ -77,7 +77,7 @@ class AssignmentPages(WithJuryPage):
     list_filter_submit = True
     list_select_related = ["round__activity", "problem", "version", "lane"]
     autocomplete_fields = [ROUND, PROBLEM, "version"]
-    organization_path = "round__activity__organization"
+    contest_path = "round__activity"
     search_fields = ("slug", "problem__slug", "round__activity__slug")
     fields: Any = [ROUND, PROBLEM, ("slug", "position"), ("version", "submission_limit"), "config"]
     when_empty = "Drop the problems' ZIP files on the contest's page Problems."

@@ -270,6 +270,7 @@ class VersionPages(Verifying, Watched):
     list_filter: Any = [("problem", SeenSelectFilter)]
     list_filter_submit = True
     search_fields = ("problem__slug",)
+    contest_path = "problem__assignments__round__activity"
     organization_path = "problem__organization"
     ordering = ["-created_at"]
     when_empty = "A version is made on its problem's page, from a package."

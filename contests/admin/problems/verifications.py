@@ -138,6 +138,7 @@ class VerificationPages(FoundById):
     list_filter: Any = [("state", ChoicesCheckboxFilter), ("version__problem", SeenSelectFilter)]
     list_filter_submit = True
     list_select_related = ["version__problem", "lane"]
+    contest_path = "version__problem__assignments__round__activity"
     organization_path = "version__problem__organization"
     when_empty = "On the page of a problem version, try the jury's solutions: what came of it is listed here."
     actions_detail = ["cancel"]

@@ -6,6 +6,7 @@ from functools import cached_property
 from typing import Any
 
 from django.contrib import admin
+from django.db.models import Exists, OuterRef, Q
 from django.http import HttpRequest
 from django.urls import reverse
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
@@ -15,11 +16,12 @@ from config.shared.admin import html
 from config.shared.admin.actions import Reason, Said, act, actor
 from config.shared.admin.base import FoundById, column
 from config.shared.admin.confirmation import Seen
+from config.shared.limit import Limit
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
 from contests.admin.shared.with_jury_page import WithJuryPage
 from judging import rejudging
-from judging.models import Rejudging, RejudgingState
+from judging.models import Rejudging, RejudgingItem, RejudgingState
 from judging.text import many
 
 
@@ -65,6 +67,14 @@ class RejudgingPages(WithJuryPage, FoundById):
     now = column("Now", lambda row: html.badge(*views.STATES[RejudgingState(row.state)]))
     how = column("How", "rejudgings/how_cell")
     made = column("Begun", lambda row: html.moment(row.created_at))
+
+    def within(self, limit: Limit) -> Q | None:
+        """Leave out a rejudging that also has submissions outside the limit's contests."""
+        if not limit.contests:
+            return super().within(limit)
+        items = RejudgingItem.objects.filter(rejudging=OuterRef("pk"))
+        inside = limit.on_contest("submission__lane__assignment__round__activity")
+        return Q(Exists(items.filter(inside)), ~Exists(items.exclude(inside)))
 
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         return {"title": f"Rejudging: {row.reason}"[:120], **views.facts_of(request, row, rejudging.compare(row))}

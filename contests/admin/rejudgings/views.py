@@ -20,7 +20,7 @@ from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
-from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among
+from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among, organization_for
 from contests.admin.submissions.rows import contest_time
 from contests.admin.submissions.verdicts import Shown, verdict
 from contests.models import Activity, Assignment, ContestSubmission, Participant
@@ -29,7 +29,6 @@ from contests.scoreboard.board import Balloon, Board, board_of
 from contests.site.cells import penalty_time
 from contests.site.viewer import Viewer
 from contests.standings.compute import Row, Scoring, Standings
-from contests.visibility import organization_of
 from judging import rejudging
 from judging.admin.actors import actors
 from judging.errors import Refusal
@@ -84,8 +83,7 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids)
     refused = ""
     if form.is_valid():
-        said, site = form.cleaned_data, admin.site
-        organization = site.organization(request)  # type: ignore[attr-defined]
+        said, organization = form.cleaned_data, organization_for(request)
         words = ", ".join(chosen.values()) or f"all of {viewer.contest.title}"
         wanted = rejudging.Wanted(said["reason"], words, aside=said["aside"], organization=organization)
         try:
@@ -199,7 +197,7 @@ def facts_of(request: HttpRequest, batch: Rejudging, found: rejudging.Comparison
     problems = {one.lane_id: one for one in Assignment.objects.filter(lane__in={each.lane for each in standings})}
     return {
         "rejudging": batch,
-        "is_own": organization_of(request.user) in (None, batch.organization),
+        "is_own": admin.site.get_model_admin(Rejudging).get_queryset(request).filter(id=batch.id).exists(),
         "state": STATES[RejudgingState(batch.state)],
         "by": names[batch.by].name,
         "settled_by": names[batch.settled_by].name,

@@ -4,6 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import Any
 
 from django import forms
+from django.contrib.admin.utils import flatten
 from django.db.models import QuerySet
 from django.http import HttpRequest
 from django.utils.html import format_html
@@ -12,6 +13,7 @@ from django.utils.safestring import SafeString
 from config.shared.admin import html
 from config.shared.admin.actions import Note
 from config.shared.admin.base import Page
+from config.shared.limit import is_for_single_contests
 from contests.models import Activity, Round
 from judging.health import queries
 from judging.health.why_waiting import Need, Squad, stranded, strength
@@ -20,6 +22,8 @@ from judging.text import many
 from runners.admin.pool_choice import PoolChoice, pool_names
 from runners.models import pools_of
 from runners.registration import note_pools
+
+OF_THE_SITE = frozenset({"organization", "pools", "runners", "priority", "grain", "demo"})
 
 
 class Pooled(forms.ModelForm):
@@ -83,6 +87,13 @@ class Settled(Page):
     """
 
     settled: tuple[str, ...] = ()
+
+    def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
+        """Leave out for a colleague what decides about the site's runners."""
+        rows = super().get_fields(request, obj)
+        if not is_for_single_contests(self.limit(request)):
+            return rows
+        return [row for row in rows if OF_THE_SITE.isdisjoint(flatten([row]))]
 
     def get_readonly_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Return what queues were made from, once there are any; the pools are named by those who may see them."""

@@ -3,14 +3,17 @@
 from collections.abc import Callable
 from functools import wraps
 from typing import Any, Concatenate, ParamSpec
+from urllib.parse import urlsplit
 
 from django.contrib import admin
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse, StreamingHttpResponse
 from django.template.response import TemplateResponse
+from django.urls import Resolver404, resolve
 
 from config.shared.admin.actions import actor
 from config.shared.database import database_now
+from config.shared.limit import Limit
 from config.shared.signing import signed
 from contests.access import EVERYTHING, Role
 from contests.models import Activity
@@ -55,10 +58,24 @@ def contest_page(*permissions: str) -> Callable[[Callable[Concatenate[HttpReques
 
 def contests_of(request: HttpRequest) -> Any:
     """Return the contests that this account may see."""
+    limit = limit_in(request)
+    return Activity.objects.filter(limit.on_contest()) if limit else Activity.objects.all()
+
+
+def limit_in(request: HttpRequest) -> Limit | None:
+    """Return what this account is limited to; None if it may see all."""
     site: Any = admin.site
-    organization = site.organization(request)
-    found = Activity.objects.all()
-    return found if organization is None else found.filter(organization=organization)
+    return site.limit(request)
+
+
+def may_open(request: HttpRequest, address: str) -> bool:
+    """Return False for an address among the pages of a model that this account may not see."""
+    try:
+        view = resolve(urlsplit(address).path).func
+    except Resolver404:
+        return True
+    pages = getattr(view, "model_admin", None)
+    return pages is None or bool(pages.has_view_permission(request))
 
 
 def note(request: HttpRequest, row: Any, words: str) -> None:

@@ -68,6 +68,7 @@ class SubmissionPages(WithJuryPage, Downloads):
     list_filter_submit = True
     search_help_text = "The id of a submission, its author or its thread, or how it begins"
     also_found_by = ("author", "thread")
+    contest_path = f"lane__{ACTIVITY}"
     organization_path = "organization"
     when_empty = "Submissions appear here as teams send them. Reset the filters to see them all."
     list_before_template = "operators/submissions/listed.html"

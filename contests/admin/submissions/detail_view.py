@@ -13,8 +13,9 @@ from django.http import Http404, HttpRequest, HttpResponse
 
 from config.shared.admin.html import spoken
 from config.shared.database import database_now
+from config.shared.limit import is_for_single_contests
 from contests.access import EVERYTHING
-from contests.admin.shared.page import contest_page, shown
+from contests.admin.shared.page import contest_page, limit_in, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
 from contests.admin.submissions.listing import listed_files
@@ -22,7 +23,7 @@ from contests.admin.submissions.program import program_of
 from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
-from contests.admin.submissions.waiting import history, why
+from contests.admin.submissions.waiting import Why, history, why
 from contests.models import ContestSubmission, SubmissionKind
 from contests.problems.same_judging import versions_alike
 from contests.registry import JURY_LINE_NOTES
@@ -164,6 +165,9 @@ def _waiting(request: HttpRequest, sent: ContestSubmission, job: Job | None, now
         return {}
     found = why(job, now=now)
     cures = [cure for cure in found.cures if request.user.has_perm(cure.permission)]
+    if is_for_single_contests(limit_in(request)):
+        # The history, and the cause while it is judged, name the site's runners.
+        return {"why": Why("It is being judged.") if job.state == JobState.RUNNING else found, "cures": cures}
     return {"why": found, "cures": cures, "history": list(history(sent.submission, job, sender_of(sent), now=now))}
 
 

@@ -5,7 +5,6 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.contrib import admin
 from django.http import HttpRequest
 from unfold.widgets import (
     UnfoldAdminIntegerFieldWidget,
@@ -15,6 +14,7 @@ from unfold.widgets import (
 )
 
 from config.shared.admin.actions import Reason, actor
+from contests.admin.shared.page import limit_in
 from contests.models import ContestSubmission
 from judging import rejudging
 from judging.models import Rejudging
@@ -106,9 +106,14 @@ class RejudgeMany(Rejudge):
 
 def begin(request: HttpRequest, submissions: Sequence[UUID], said: Any, *, chosen: str) -> Rejudging:
     """Store the decision that the form asked for. Raises NothingChosen, TooManyChosen."""
-    site: Any = admin.site
-    wanted = wanted_by(said, chosen=chosen, organization=site.organization(request))
+    wanted = wanted_by(said, chosen=chosen, organization=organization_for(request))
     return Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
+
+
+def organization_for(request: HttpRequest) -> UUID | None:
+    """Return the organization to which this operator's rejudgings belong, if the operator has one."""
+    limit = limit_in(request)
+    return limit.organization if limit and not limit.contests else None
 
 
 def wanted_by(said: Any, *, chosen: str, organization: UUID | None) -> Wanted:

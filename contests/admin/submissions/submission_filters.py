@@ -57,9 +57,9 @@ class VerdictWord(DropdownFilter):
     most_words = 30
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        organization = model_admin.organization(request)
-        seen = Job.objects.filter(finished_at__isnull=False, **({"thread__organization": organization} if organization else {}))
-        seen = seen.exclude(is_private("lane"))
+        seen = Job.objects.filter(finished_at__isnull=False).exclude(is_private("lane"))
+        if limit := model_admin.limit(request):
+            seen = seen.filter(limit.on_contest("lane__assignment__round__activity"))
         lately = seen.order_by("-finished_at").values_list("result__verdict", flat=True)[:1000]
         return [(word, word) for word in sorted({word for word in lately if word})[: self.most_words]]
 

@@ -59,7 +59,7 @@ class ParticipantPages(WithJuryPage):
     list_filter_submit = True
     list_select_related = ["activity", "user"]
     autocomplete_fields = ["activity", "user"]
-    organization_path = "activity__organization"
+    contest_path = "activity"
     search_fields = ("name", "user__username", "affiliation")
     fields: Any = [
         "activity",
@@ -130,7 +130,7 @@ class ParticipantPages(WithJuryPage):
         icon="key",
     )
     def new_password(self, request: HttpRequest, row: Participant, said: Said) -> Done:
-        made = team_passwords.renew([row], only=self.organization(request))
+        made = team_passwords.renew([row], only=self.limit(request))
         return sheet(request, row.activity, f"{row.name} has a new password.", {row: made[row.id]})
 
     @act(
@@ -190,5 +190,5 @@ class ParticipantPages(WithJuryPage):
     def erase(self, request: HttpRequest, row: Participant, said: Said) -> str:
         require_no_overtime(row)
         with_account = said.get("with_account", False)
-        withdrawn = erase_participant(row.id, by=actor(request), reason=ERASED, with_account=with_account, only=self.organization(request))
+        withdrawn = erase_participant(row.id, by=actor(request), reason=ERASED, with_account=with_account, only=self.limit(request))
         return f"{row.name} was erased, with {many(withdrawn, 'submission')}."

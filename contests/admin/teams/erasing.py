@@ -4,13 +4,13 @@ from collections.abc import Iterator
 from typing import Any
 
 from django import forms
-from django.contrib import admin
 from django.db.models import Count
 from unfold.widgets import UnfoldBooleanWidget
 
 from config.shared.admin.actions import Reason
 from config.shared.admin.confirmation import Sworn
 from contests.accounts.erasing import why_account_stays
+from contests.admin.shared.page import limit_in
 from contests.models import Activity
 from contests.registry import ERASING
 from contests.site.wording import worded
@@ -46,9 +46,8 @@ class ErasingTeam(Erasing):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        site: Any = admin.site
         self.teams = with_practice(self.row)
-        self.account_stays = why_account_stays(self.row.user, self.teams, only=site.organization(self.request))
+        self.account_stays = why_account_stays(self.row.user, self.teams, only=limit_in(self.request))
         self.fields["with_account"].label = f"Also delete the account {self.row.user.get_username()}"
         if self.account_stays:
             del self.fields["with_account"]

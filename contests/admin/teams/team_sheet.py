@@ -3,7 +3,6 @@
 from collections.abc import Iterable, Iterator, Mapping
 
 from django.conf import settings
-from django.contrib import admin
 from django.db.models import F, QuerySet
 from django.http import HttpRequest
 from django.urls import reverse
@@ -13,6 +12,7 @@ from config.shared.admin.actions import Reason, Secret
 from contests.accounts.ownership import protected
 from contests.accounts.team_passwords import note_sheet, other_contests, renew, why_kept
 from contests.admin.shared.csv_table import csv_table
+from contests.admin.shared.page import limit_in
 from contests.models import Activity, Participant
 from contests.site.wording import worded
 from judging.text import many
@@ -34,7 +34,7 @@ class Renewing(Reason):
     def refusal(self) -> str:
         if not isinstance(self.row, Participant):
             return ""
-        only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+        only = limit_in(self.request)
         reason = protected([self.row.user], only=only).get(self.row.user)
         return why_kept(self.row.user, reason) if reason else ""
 
@@ -44,7 +44,7 @@ class Renewing(Reason):
         if is_one:
             yield f"{self.row.called}, login {self.row.user.get_username()}"
         teams = [self.row] if is_one else list(teams_of(self.row))
-        only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+        only = limit_in(self.request)
         reasons = protected([team.user for team in teams], only=only)
         for account, reason in list(reasons.items())[:MOST_NAMED]:
             yield format_html('<span class="az-warn">{}</span>', why_kept(account, reason))
@@ -57,7 +57,7 @@ class Renewing(Reason):
 def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     """Give a contest's teams new passwords, and return their sheet. It names the protected accounts. Raises NotATeamsAccount."""
     teams = list(teams_of(contest))
-    made = renew(teams, only=admin.site.organization(request))  # type: ignore[attr-defined]
+    made = renew(teams, only=limit_in(request))
     got = "has a new password" if len(made) == 1 else "have new passwords"
     words = f"{many(len(made), worded('team', contest))} of {contest.title} {got}."
     kept = [team.user.username for team in teams if team.id not in made]

@@ -98,6 +98,14 @@ def _origin(user: User) -> str:
     return html.badge("waits for approval", "info") if made.awaits_approval else "by OpenID" if made.subject else "registered"
 
 
+def _roles_of(user: Any) -> str:
+    if roles := ", ".join(role.name for role in user.groups.all()):
+        return roles
+    if user.is_superuser:
+        return "all rights"
+    return ", ".join(f"teacher of {colleague.activity.title}" for colleague in user.teaches.all())
+
+
 @admin.register(User)
 class AccountPages(UserAdmin, Page):
     """Everybody who can log in: operators, and participants."""
@@ -123,10 +131,11 @@ class AccountPages(UserAdmin, Page):
     origin = column("Registration", _origin)
     organizer = column("Organizer", lambda user: user.owner.organization.name if hasattr(user, "owner") else "")
     full_name = column("Name", lambda user: user.get_full_name())
-    roles = column("Roles", lambda user: ", ".join(role.name for role in user.groups.all()) or ("all rights" if user.is_superuser else ""))
+    roles = column("Roles", _roles_of)
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[User]:
-        return super().get_queryset(request).select_related("registration", "owner__organization").prefetch_related("groups")
+        found = super().get_queryset(request).select_related("registration", "owner__organization")
+        return found.prefetch_related("groups", "teaches__activity")
 
     def formfield_for_manytomany(self, db_field: Any, request: HttpRequest, **more: Any) -> Any:
         """Show the roles as boxes to tick."""
@@ -141,7 +150,8 @@ class AccountPages(UserAdmin, Page):
         """Let an account with a role into the operators' site."""
         super().save_related(request, form, formsets, change)
         if "groups" in form.changed_data:
-            User.objects.filter(pk=form.instance.pk).update(is_staff=form.instance.is_superuser or form.instance.groups.exists())
+            account = form.instance
+            User.objects.filter(pk=account.pk).update(is_staff=account.is_superuser or account.groups.exists() or account.teaches.exists())
         if form.instance.is_active:
             Registration.objects.filter(user=form.instance).update(awaits_approval=False)
 

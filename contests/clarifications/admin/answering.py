@@ -167,7 +167,7 @@ class Announcement(Dialog):
 class ClarificationPages(WithJuryPage, Watched):
     """Questions, those without an answer first."""
 
-    organization_path = "activity__organization"
+    contest_path = "activity"
     list_display: Any = ["says", "sender", "subject_of", "asked", "answered"]
     list_filter: Any = [("activity", SeenSelectFilter)]
     list_filter_submit = True

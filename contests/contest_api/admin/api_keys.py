@@ -7,8 +7,9 @@ from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.urls import reverse
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
+from config.shared.limit import is_for_single_contests
 from config.shared.pages.not_done import IS_DONE
-from contests.admin.shared.page import contest_page, note, shown
+from contests.admin.shared.page import contest_page, limit_in, note, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.contest_api.keys import create_key
 from contests.models import Activity, KeyRole
@@ -51,7 +52,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 
 def _create(request: HttpRequest, contest: Activity, *, name: str, role: str) -> dict[str, str]:
-    if not request.user.has_perms(NEEDS[role]):
+    # A colleague's key would go on working after she has been removed.
+    if not request.user.has_perms(NEEDS[role]) or is_for_single_contests(limit_in(request)):
         raise PermissionDenied
     secret = create_key(contest, name=name, role=role)
     note(request, contest, f"Made the Contest API key {name} ({role}).")

@@ -38,7 +38,7 @@ class ImportingContests(ActivityPages):
         is_long=True,
     )
     def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
-        taken, generated = participant_import.take_in(row.id, said["lines"], only=self.organization(request))
+        taken, generated = participant_import.take_in(row.id, said["lines"], only=self.limit(request))
         words = f"{many(taken, worded('team', row))} joined {row.title}."
         return after_import(request, row, words, lines=said["lines"], generated=generated)
 
@@ -56,7 +56,7 @@ class ImportingContests(ActivityPages):
     def import_package(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         """Import a contest of another contest system."""
         package, problems = said["reading"].package, said["reading"].problems
-        only = self.organization(request)
+        only = self.limit(request)
         generated = import_contest.take_over(row, package, problems, said["lines"], only=only, past_start=said["past_start"])
         contest_reading.finish(said["drop"])
         row.refresh_from_db()

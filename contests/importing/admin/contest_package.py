@@ -6,13 +6,13 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
-from django.contrib import admin
 from django.core import signing
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldBooleanWidget
 
 from config.shared.admin.actions import Dialog
 from contests.admin.shared.consequences import effects_on_parts
+from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
 from contests.importing import import_contest
 from contests.importing.admin.drop_reports import import_address, progress_of
@@ -99,7 +99,7 @@ class Importing(Dialog):
         self._refuse_ended(drop)
         try:
             reading = reading_of(drop)
-            only = admin.site.organization(self.request)  # type: ignore[attr-defined]
+            only = limit_in(self.request)
             lines, notes = import_contest.teams_in(reading.package, self.row, only=only)
             refuse_faults(faults_of(lines))
             if self._is_unseen(said, reading, was_shown=kept is not None and kept.id == drop.kept_id):

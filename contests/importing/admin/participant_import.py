@@ -5,7 +5,6 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 from django import forms
-from django.contrib import admin
 from django.http import HttpRequest
 from django.template.loader import render_to_string
 from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, UnfoldAdminTextareaWidget
@@ -13,6 +12,7 @@ from unfold.widgets import UnfoldAdminFileFieldWidget, UnfoldAdminSelectWidget, 
 from config.shared.admin.actions import Done, Reason
 from config.shared.database import database_now
 from contests.access import has_started
+from contests.admin.shared.page import limit_in
 from contests.admin.teams.team_sheet import listed_logins, sheet, teams_of
 from contests.errors import PackageRefused
 from contests.importing import participant_import
@@ -105,7 +105,7 @@ class Roster(Reason):
         except PackageRefused as refusal:
             self.data["sure"] = ""
             raise forms.ValidationError(refusal.detail) from refusal
-        participant_import.check(self.row.id, self.lines, only=admin.site.organization(self.request))  # type: ignore[attr-defined]
+        participant_import.check(self.row.id, self.lines, only=limit_in(self.request))
         faulty = sum(bool(line.faults) for line in self.lines)
         if not self.lines:
             self.add_error("table", "There is no line in it.")

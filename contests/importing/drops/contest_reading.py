@@ -17,7 +17,7 @@ from contests.importing.problems import unpacked
 from contests.importing.teams.lines import Line
 from contests.models import Drop, DropState
 from contests.tasks import limited
-from contests.visibility import organization_of
+from contests.visibility import limit_of
 from judging.files import open_file, remove_unattached, store
 from judging.models import StoredFile
 from judging.text import storable
@@ -45,7 +45,7 @@ def read_contest_drop(drop: Drop, upload: Path) -> None:
         path = contest_file(root)
         package = limited(read_contest, root, path)
         # The lists come first, because their faults are found in a moment.
-        lines, _ = import_contest.teams_in(package, drop.contest, only=organization_of(permitted_user(drop)))
+        lines, _ = import_contest.teams_in(package, drop.contest, only=limit_of(permitted_user(drop)))
         refuse_faults(faults_of(lines))
         import_contest.plan_times(package, drop.contest)
         problems = prepare_problems(root, path.parent, report=report)

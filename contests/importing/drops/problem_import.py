@@ -10,6 +10,7 @@ from django.contrib.auth.models import User
 from django.db.models import F
 
 from config.shared.database import database_now
+from config.shared.limit import reaches
 from config.shared.signing import sign
 from contests.access import has_started
 from contests.changes.effects import Topic
@@ -34,7 +35,7 @@ from contests.models import Assignment, CandidateState, Drop, DropCandidate, Dro
 from contests.models.options import is_class
 from contests.problems import packages, trials
 from contests.problems.statements import statement_of
-from contests.visibility import organization_of
+from contests.visibility import limit_of
 from judging.errors import Refusal, StorageBusy, StorageUnavailable
 from judging.models import present_version
 from judging.text import storable
@@ -293,7 +294,7 @@ def _replace(drop: Drop, prepared: PreparedPackage) -> tuple[State, Assignment]:
 def permitted_user(drop: Drop) -> User:
     """Return the drop's user, if that account may still do what the drop does. Raises PackageRefused."""
     user = drop.user
-    if user and user.is_staff and user.has_perm(drop.permission) and organization_of(user) in {None, drop.contest.organization_id}:
+    if user and user.is_staff and user.has_perm(drop.permission) and reaches(limit_of(user), drop.contest):
         return user
     raise PackageRefused("The account that dropped it may no longer change this contest. Drop it again.")
 

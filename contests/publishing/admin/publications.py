@@ -33,7 +33,7 @@ class PublicationPages(Watched):
     """Every set of final results, the newest first."""
 
     change_form_template = "publishing/operators/publication.html"
-    organization_path = "activity__organization"
+    contest_path = "activity"
     list_display: Any = ["name", "published", "sum"]
     list_filter: Any = [("activity", SeenSelectFilter)]
     list_filter_submit = True

@@ -1,0 +1,1 @@
+"""Further teachers for one class, who are invited by a link."""

@@ -1,0 +1,16 @@
+"""What colleagues add to the rest of the site."""
+
+from django.template import Context
+
+from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from contests.colleagues import invitations
+
+
+def _teachers(page: Context) -> dict[str, object]:
+    contest = page["contest"]
+    colleagues = contest.colleagues.select_related("user")
+    return {"colleagues": list(colleagues), "invitations": list(invitations.valid().filter(activity=contest))}
+
+
+PANELS.add(Panel("operators/settings", "colleagues/on_settings.html", _teachers))
+PERIODIC.add(Periodic(Every.DAY, invitations.delete_expired))

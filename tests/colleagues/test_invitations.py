@@ -1,0 +1,120 @@
+"""A link makes one account a teacher of one class, and she gets no account that belongs elsewhere."""
+
+import pytest
+from django.contrib.auth.models import Group, User
+from django.test import Client
+
+from contests.accounts.ownership import set_owner
+from contests.models import Colleague, ContestOptions, Invitation, Participant
+from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
+from tests.support.classes import as_class
+from tests.support.colleagues import PASSWORD, accepting, invite
+from tests.support.open_forms import OpenForm, form_with, values_in
+from tests.support.reading import attributes, links, texts, words
+
+pytestmark = pytest.mark.slow
+SETTINGS = "/admin/contest/cup/settings/"
+
+
+@pytest.fixture
+def lesson(cup):
+    return as_class(cup).activity
+
+
+def other_class(slug="other"):
+    other = ActivityFactory(slug=slug, title="Other class")
+    ContestOptions.objects.create(activity=other, kind="class")
+    return other
+
+
+def press(teacher, label):
+    [address] = links(teacher.get(SETTINGS), label)
+    OpenForm(teacher, address).save()
+
+
+def test_a_link_works_once_and_is_kept_nowhere(lesson, client):
+    link = invite(client, lesson)
+    token = link.rpartition("/")[2]
+    assert token not in str(Invitation.objects.values().get())
+    assert token not in client.get(f"/admin/contests/activity/{lesson.id}/history/").content.decode()
+
+    taken = Client().post(link, {"username": "RAVENS", "password1": PASSWORD, "password2": PASSWORD})
+    colleague = accepting(link)
+
+    assert "already exists" in words(taken)
+    assert "Second teacher logs in as second" in words(colleague.get(SETTINGS))
+    again = Client().post(link, {"username": "third", "password1": PASSWORD, "password2": PASSWORD})
+    assert again.status_code == 404
+    assert not User.objects.filter(username="third").exists()
+
+
+def test_a_link_that_was_withdrawn_or_has_expired_opens_nothing(lesson, client, clock):
+    withdrawn = invite(client, lesson)
+    press(client, "Withdraw the link")
+    old = invite(client, lesson)
+    assert [Client().get(link).status_code for link in (withdrawn, old)] == [404, 200]
+
+    clock.forward(days=7, seconds=1)
+
+    assert "Ask the teacher for a new one" in words(Client().get(old))
+
+
+def test_one_account_teaches_two_classes_and_loses_each_with_her_links(lesson, client):
+    colleague = accepting(invite(client, lesson))
+    assert colleague.post(invite(client, other_class()))["Location"] == "/admin/contest/other/"
+    other_class("third")
+    assert [link.split("/")[3] for link in attributes(colleague.get(SETTINGS), ".az-switch a", "href")] == ["other", "cup"]
+    spare = invite(colleague, lesson, "Spare")
+
+    press(client, "Remove")
+
+    assert [colleague.get(address).status_code for address in (SETTINGS, "/admin/contest/other/", spare)] == [404, 200, 404]
+    last = Colleague.objects.get()
+    OpenForm(client, f"/admin/contests/activity/{last.activity_id}/remove-teacher/?which={last.id}").save()
+    assert not User.objects.get(username="second").is_staff
+
+
+def test_an_account_with_a_role_or_a_place_cannot_accept_and_a_later_role_does_not_widen_the_class(cup, lesson, client):
+    link = invite(client, lesson)
+    for account in (StaffFactory(role="observer"), cup.ravens.user):
+        assert "cannot accept" in words(logged_in(account).post(link))
+    ordinary = UserFactory(password=PASSWORD)
+    colleague = logged_in(ordinary)
+    assert colleague.post(link).status_code == 302
+
+    ordinary.groups.add(Group.objects.get(name="observer"))
+
+    assert colleague.post(f"/admin/contest/{other_class().slug}/settings/", {"title": "Mine"}).status_code == 403
+
+
+def test_she_gives_passwords_only_to_accounts_that_belong_to_her_classes_alone(cup, lesson, client):
+    colleague = accepting(invite(client, lesson))
+    ParticipantFactory(activity=other_class(), user=cup.otters.user)
+    staff = ParticipantFactory(activity=lesson, user=StaffFactory(role="observer"))
+    handed = ParticipantFactory(activity=lesson)
+    set_owner([handed.user], OrganizationFactory().id)
+    before = dict(User.objects.values_list("username", "password"))
+
+    for pupil in (cup.otters, staff, handed):
+        assert colleague.post(f"/admin/contests/participant/{pupil.id}/new-password/").status_code == 422
+    assert colleague.post(f"/admin/contests/activity/{lesson.id}/print-passwords/").status_code == 200
+
+    assert [login for login, password in User.objects.values_list("username", "password") if before[login] != password] == ["ravens"]
+
+
+def test_she_adds_and_erases_her_own_pupils_but_adds_no_strangers_account(cup, lesson, client):
+    colleague = accepting(invite(client, lesson))
+    UserFactory(username="stranger")
+    address = f"/admin/contests/activity/{lesson.id}/take-in/"
+
+    def add(table):
+        preview = colleague.post(address, {"table": table})
+        return colleague.post(address, values_in(form_with(preview.content.decode())) | {"table": table})
+
+    assert "outside your classes has this login" in words(add("name,login\nSomebody,Stranger"))
+    assert texts(add("name,login\nRavens,ravens\nHerons,herons"), ".az-slips h2") != []
+    herons = Participant.objects.get(name="Herons")
+    OpenForm(colleague, f"/admin/contests/participant/{herons.id}/erase/").save(password=PASSWORD)
+
+    assert sorted(Participant.objects.values_list("user__username", flat=True)) == ["otters", "ravens"]
+    assert not User.objects.filter(username="herons").exists()
