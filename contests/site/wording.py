@@ -16,8 +16,10 @@ CLASS_WORDS = {
     "teams": "pupils",
     "jury": "teacher",
     "contest": "class",
+    "clarifications": "questions",
     # Phrases that would be wrong word by word.
     "your team": "you",
+    "all contests": "all classes",
     "team name": "name",
     "team or affiliation": "name",
     # Names that mean the same in a class.

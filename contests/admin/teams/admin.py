@@ -1,5 +1,6 @@
 """The teams of contests."""
 
+from collections.abc import Sequence
 from typing import Any
 
 from django import forms
@@ -20,6 +21,7 @@ from contests.admin.teams.erasing import ERASED, ErasingTeam
 from contests.admin.teams.extra_time import ExtraTimeForm, save_extra_time
 from contests.admin.teams.team_sheet import Renewing, sheet
 from contests.models import Participant, TeamProfile, disqualification_of
+from contests.models.options import is_class
 from contests.schedule.store import require_no_overtime
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant
@@ -80,6 +82,15 @@ class ParticipantPages(WithJuryPage):
     def get_fields(self, request: HttpRequest, obj: Any = None) -> Any:
         """Leave to *Change* what needs a reason once the contest has started."""
         return ["number", "groups"] if obj else self.fields
+
+    def buttons(self, request: HttpRequest, row: Any, names: Sequence[str] = ()) -> list[Any]:
+        """A class disqualifies nobody, and has one way to remove a pupil."""
+        offered = {action.method.__name__: action for action in super().buttons(request, row, names)}
+        if row is not None and is_class(row.activity):
+            offered.pop("disqualify", None)
+            if "erase" in offered:
+                offered.pop("remove", None)
+        return list(offered.values())
 
     def log_change(self, request: HttpRequest, obj: Any, message: Any) -> Any:
         """Note an erasing without the names that it has removed."""

@@ -86,6 +86,10 @@ class Changing(Reason):
         if not is_class(row.activity) and not any(map(self.initial.get, SCHOOL_FIELDS)):
             for name in SCHOOL_FIELDS:
                 del self.fields[name]
+        if is_class(row.activity):
+            for name in ("affiliation", "seat", "label", "icpc_id", "country"):
+                if not self.initial.get(name):
+                    self.fields[name].widget = forms.HiddenInput()
         if row.activity.scoring in POINTS:
             # Added minutes change nothing where only points decide the places.
             del self.fields["penalty_minutes"], self.fields["penalty_reason"]

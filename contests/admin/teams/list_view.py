@@ -27,6 +27,8 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     return {
         "teams": teams,
         "has_times": has_times,
+        "has_affiliations": any(team.affiliation for team in teams),
+        "has_seats": any(team.seat for team in teams),
         "may_add_teams": request.user.has_perm("contests.add_participant"),
         "may_print": request.user.has_perm("contests.reset_team_password"),
     }

@@ -14,6 +14,7 @@ from contests.clarifications.site import topics_in
 from contests.models import Activity, Clarification
 from contests.scoreboard.board import assignments_of
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from judging.admin.actors import actors
 
 MOST_ANSWERED = 200
@@ -52,4 +53,4 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "questions": [(one, matter_of(one), taken.get(matter_of(one))) for one in found.filter(answered_at=None).order_by("asked_at")],
         "told": [(one, names[one.answered_by].name) for one in told],
     }
-    return shown(request, "clarifications/operators/list.html", viewer, "Clarifications", **facts)
+    return shown(request, "clarifications/operators/list.html", viewer, worded("Clarifications", viewer.contest), **facts)
