@@ -17,6 +17,10 @@ from judging.ledger.replay.export_file import Unreadable
 EQUAL, DIFFERENT, FAILED, UNPROVED = range(4)
 
 
+def _many(count: int, thing: str) -> str:
+    return f"{count} {thing}" if count == 1 else f"{count} {thing}s"
+
+
 def main(arguments: list[str] | None = None) -> int:
     """Compare and say what came of it; return the exit code."""
     program = f"python3 {sys.argv[0]}" if sys.argv[0].endswith(".pyz") else "python -m contests.standings"
@@ -48,14 +52,14 @@ def _check(document: Document, ledger_file: Path, reports_file: Path | None) -> 
     if "standings" in document or "rules" in document:
         reports = json.loads(reports_file.read_bytes()) if reports_file else {}
         found = check(document, ledger, ledger.reports | reports)
-        checked = f"{len(document['standings'])} teams,"
+        checked = f"{_many(len(document['standings']), 'team')},"
     else:
         found = check_verdicts(document, ledger)
         checked = "the file has no ranking; checked only the verdicts of"
     for note in (*found.unproved, *found.notes):
         print(f"note: {note}", file=sys.stderr)  # noqa: T201
     answer = "partly equal" if found.unproved else "equal"
-    print(f"{answer}: {checked} {len(document['results'])} submissions")  # noqa: T201
+    print(f"{answer}: {checked} {_many(len(document['results']), 'submission')}")  # noqa: T201
     # Scripts that check older documents, or with an older ledger, have always got 0.
     return UNPROVED if found.has_unproved_points and document["version"] >= WITH_FACTS else EQUAL
 

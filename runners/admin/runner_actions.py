@@ -79,7 +79,6 @@ class Keys(Watched):
         submit="Pause this runner",
         form=Pausing,
         icon="pause",
-        variant=ActionVariant.WARNING,
         fits=lambda row: _approved(row) and row.paused_at is None,
     )
     def pause(self, request: HttpRequest, row: Runner, said: Said) -> str:
@@ -106,7 +105,6 @@ class Keys(Watched):
         text="They are given no new jobs until they are resumed. They finish what they hold.",
         submit="Pause these runners",
         form=Pausing,
-        variant=ActionVariant.WARNING,
     )
     def pause_many(self, request: HttpRequest, row: Runner, said: Said) -> str:
         queue.pause_runner(row.id, reason=said["reason"], by=actor(request))

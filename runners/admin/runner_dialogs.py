@@ -106,7 +106,14 @@ class Approval(AboutRunners):
         waiting = waits.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:
-            yield f"May take {fitting} of the {len(waiting)} kinds of work that wait now."
+            yield f"May take {_share(fitting, len(waiting))} now."
+
+
+def _share(fitting: int, kinds: int) -> str:
+    """Return how many of the kinds of waiting work these are, in words."""
+    if fitting == kinds:
+        return "all the work that waits"
+    return f"{fitting} of the {kinds} kinds of work that wait" if fitting else "none of the work that waits"
 
 
 def _left_without(runners: list[Runner]) -> Iterable[object]:
@@ -201,7 +208,7 @@ class Retagging(PoolChoice, Note, AboutRunners):
         waiting = waits.kinds()
         fitting = sum(any(alone(runner).takes(kind.need) for runner in self.runners) for kind in waiting)
         if waiting:
-            yield f"With their present pools they can take {fitting} of the {len(waiting)} kinds of work that wait."
+            yield f"With their present pools they can take {_share(fitting, len(waiting))}."
 
     def worn(self) -> list[str]:
         shared = set(self.all_worn()).intersection(*(runner.pools for runner in self.runners))

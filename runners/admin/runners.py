@@ -25,6 +25,7 @@ from runners.admin.fleet_actions import Fleets
 from runners.admin.pool_usage import serves
 from runners.admin.runner_dialogs import held_by, record_of
 from runners.admin.setup import setup_for
+from runners.agent.judging.language_table import languages
 from runners.models import IS_FLEET, Pool, Runner, RunnerState
 
 MOST_DELIVERIES = 30
@@ -203,6 +204,7 @@ class RunnerPages(Fleets):
         lately = Delivery.objects.filter(runner=row).select_related("job__lane__problem", "job__submission").order_by("-claimed_at")
         return {
             "connected": answers(row),
+            "languages": [language.title for language in languages() if language.id in (row.languages or ())],
             "held": list(held.order_by("lease_until")[:100]),
             "deliveries": list(lately[:MOST_DELIVERIES]),
             "record": record_of(row),

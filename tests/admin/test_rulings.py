@@ -44,7 +44,7 @@ def test_a_disqualified_team_leaves_the_ranking_and_keeps_its_submissions(cup, c
     assert "Not counted: the team is disqualified" in words(client.get(f"{DESK}submissions/{sent.id}/"))
     document = publish(cup.activity)
     assert {team for award in document["awards"] for team in award["teams"]} == {str(cup.otters.id)}
-    assert checked(document, tmp_path) == "equal: 1 teams, 2 submissions\n"
+    assert checked(document, tmp_path) == "equal: 1 team, 2 submissions\n"
     assert "list of disqualified teams" in checked(
         forged(document, lambda it: [one.pop("disqualified", 0) for one in it["teams"]]), tmp_path
     )

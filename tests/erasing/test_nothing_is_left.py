@@ -167,7 +167,7 @@ def test_nothing_is_left_of_an_erased_pupil(lesson, teacher, data, tmp_path, cap
     assert marks.found(planted, marks.in_database(), marks.in_folder(data), marks.in_folder(tmp_path / "download")) == {}
     assert (Session.objects.count(), User.objects.filter(id=pupil.user_id).count()) == (2, 0)
     equal()
-    assert (check(files), capsys.readouterr().out) == (0, "equal: 2 teams, 1 submissions\n")
+    assert (check(files), capsys.readouterr().out) == (0, "equal: 2 teams, 1 submission\n")
     for shell in Submission.objects.filter(author=pupil.id):
         pages = [f"judging/submission/{shell.id}/change/", f"judging/job/{shell.jobs.get().id}/change/"]
         pages += [f"judging/ledgerrecord/{LedgerRecord.objects.get(job=shell.id, type='erased').id}/change/"]
@@ -193,7 +193,7 @@ def test_earlier_results_are_still_proved_and_the_dialog_says_that_they_name_the
     (tmp_path / "data" / "proofs").rename(tmp_path / "earlier")
     again = teacher.get(f"/admin/contests/publication/{Publication.objects.get().id}/ledger.jsonl").getvalue()
     assert again == (tmp_path / "download" / "ledger.jsonl").read_bytes()
-    assert (check([results, ledger]), capsys.readouterr().out) == (0, "equal: 2 teams, 1 submissions\n")
+    assert (check([results, ledger]), capsys.readouterr().out) == (0, "equal: 2 teams, 1 submission\n")
     assert marks.found([PROGRAM, FILE_NAME], marks.in_database(), marks.in_file("ledger", again)) == {}
     equal()
 

@@ -37,7 +37,7 @@ def test_the_saved_files_have_the_names_that_the_command_uses(cup, clock, *, vis
         saved.value.save_as(tmp_path / saved.value.suggested_filename)
     _, *arguments = shlex.split(page.locator("pre").inner_text())
 
-    assert subprocess.check_output([sys.executable, "-I", "-S", *arguments], cwd=tmp_path, text=True) == "equal: 2 teams, 1 submissions\n"
+    assert subprocess.check_output([sys.executable, "-I", "-S", *arguments], cwd=tmp_path, text=True) == "equal: 2 teams, 1 submission\n"
     for name in ("results", "publication"):
         if name == "publication":
             log_in(page, f"/admin/contests/publication/{Publication.objects.get().id}/change/")

@@ -143,7 +143,7 @@ def test_the_checker_accepts_only_the_judging_that_counted(cup, tmp_path):
     document = publish(cup.activity)
     [result] = document["results"]
 
-    assert checked(document, tmp_path) == "equal: 2 teams, 1 submissions\n"
+    assert checked(document, tmp_path) == "equal: 2 teams, 1 submission\n"
     assert "another job counts since these results were published\nequal" in checked(first, tmp_path)
     others = [result | {"job": str(job.id), "verdict": "Accepted"} for job in sent.jobs.exclude(attempt=2)]
     unjudged = {name: value for name, value in result.items() if name not in {"job", "verdict"}}
@@ -162,7 +162,7 @@ def test_the_checker_proves_subtask_points_with_the_runners_reports(cup, client,
     moved = document | {"subtasks": {job: [0, 40]}}
 
     assert "note: the points of subtasks were taken as published" in checked(document, tmp_path)
-    assert checked(document, tmp_path, "--reports", reports) == "equal: 2 teams, 1 submissions\n"
+    assert checked(document, tmp_path, "--reports", reports) == "equal: 2 teams, 1 submission\n"
     assert "published as [0, 40]; the ledger has [40, 0]" in checked(moved, tmp_path, "--reports", reports)
     reports.write_text(reports.read_text().replace("[40,0]", "[0,40]"))
     assert "the digest of the report" in checked(moved, tmp_path, "--reports", reports)

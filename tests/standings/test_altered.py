@@ -331,7 +331,7 @@ def test_honest_results_still_check_after_everything_has_changed(olympiad, tmp_p
     ]
 
     assert checked(document, tmp_path).splitlines() == [*notes, EQUAL.strip()]
-    assert checked(publish(olympiad.activity), tmp_path) == "equal: 1 teams, 1 submissions\n"
+    assert checked(publish(olympiad.activity), tmp_path) == "equal: 1 team, 1 submission\n"
     queue.restore(lanes=[lane])
     assert Job.objects.exists()
     assert checked(document, tmp_path).splitlines() == [*notes, EQUAL.strip()]

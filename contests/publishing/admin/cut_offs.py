@@ -19,9 +19,12 @@ def cut_offs(contest: Activity, medals: Medals) -> list[str]:
     sentences, last = [], 0
     for kind, count in zip(MEDALS, counts, strict=True):
         first, last = last + 1, last + count
-        if count:
-            name = kind.removesuffix("-medal").capitalize()
-            places = f"place {first}" if count == 1 else f"places {first} to {last}"
+        name = kind.removesuffix("-medal").capitalize()
+        if count and first > board.teams:
+            sentences.append(f"{name}: no team.")
+        elif count:
+            last_taken = min(last, board.teams)
+            places = f"place {first}" if first == last_taken else f"places {first} to {last_taken}"
             sentences.append(f"{name}, {places} of {board.teams}: {_winners(board, winners[kind])}.")
     return sentences
 

@@ -51,14 +51,18 @@ class Enrolment:
 
     def _until_approved(self) -> None:
         backoff = Backoff()
+        has_told = False
         while True:
             try:
                 self._enrol()
             except NotEnrolled:
-                log.info("waiting for approval of key %s. An operator must approve it at /admin/, under Runners.", self._fingerprint)
+                if not has_told:
+                    log.info("waiting for approval of key %s. An operator must approve it at /admin/, under Runners.", self._fingerprint)
+                has_told = True
                 delay = backoff.delay_s()
             except Unreachable as error:
                 log.warning("server not reached: %s", error)
+                has_told = False  # the last line must say what it waits for
                 delay = backoff.delay_s(error.retry_after_s)
             else:
                 return
