@@ -16,6 +16,7 @@ CLASS_WORDS = {
     "teams": "pupils",
     "jury": "teacher",
     "contest": "class",
+    "clarification": "question",
     "clarifications": "questions",
     # Phrases that would be wrong word by word.
     "your team": "you",

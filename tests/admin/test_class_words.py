@@ -16,7 +16,9 @@ from tests.support.reading import links, texts
 
 pytestmark = pytest.mark.slow
 WORD = re.compile(r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify)\b.{0,40}", re.IGNORECASE)
-OTHER_THINGS = re.compile(r"All contests|[Cc]ontest (?:package|system|API)|another contest|contest\.(?:json|yaml)|\S*/contests?/\S*")
+OTHER_THINGS = re.compile(
+    r"All contests|Problems of contests|[Cc]ontest (?:package|system|API)|another contest|contest\.(?:json|yaml)|\S*/contests?/\S*"
+)
 """These mean the same in a class."""
 FOLLOWED = re.compile(r"/admin/contest/cup/|/contests/cup")
 
@@ -59,7 +61,9 @@ def test_a_class_never_says_team(cup, client):
     wrong = wrong_words(client, "/admin/contest/cup/") | wrong_words(pupil, "/contests/cup")
     for phase in ("before", "results shown"):
         cup.at(phase)
-        wrong |= wrong_words(client, "/admin/contest/cup/") | wrong_words(pupil, "/contests/cup")
+        for browser, address in ((client, "/admin/contest/cup/"), (pupil, "/contests/cup")):
+            if found := WORD.findall(shown_text(browser.get(address))):
+                wrong[phase, address] = found
 
     assert not wrong, "\n".join(map(str, wrong.items()))
     buttons = texts(client.get(f"/admin/contest/cup/teams/{cup.ravens.id}/"), ".az-acts a")

@@ -16,6 +16,7 @@ from unfold.widgets import (
 from config.shared.admin.actions import Reason, actor
 from contests.admin.shared.page import limit_in
 from contests.models import ContestSubmission
+from contests.models.options import is_class
 from judging import rejudging
 from judging.models import Rejudging
 from judging.models.submissions import PRIORITIES
@@ -54,6 +55,12 @@ class Rejudge(Reason):
         help_text="Whatever is in an earlier class goes before it. An urgent one goes before all classes.",
     )
     field_order: Sequence[str] = ("mode", "priority", "reason")
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        if is_class(self.own_contest):
+            # The classes of the queue mean nothing to a teacher.
+            self.fields["priority"].widget = forms.HiddenInput()
 
     def effects(self) -> Iterable[object]:
         return manual_verdicts_among([getattr(self.row, "submission_id", self.row.id)])

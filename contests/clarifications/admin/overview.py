@@ -15,6 +15,7 @@ from contests.admin.submissions.verdicts import length
 from contests.matters import DONE, TO_DO, Check, Matter
 from contests.models import Activity, Clarification
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from judging.text import many
 
 MOST_QUESTIONS = 5
@@ -52,6 +53,7 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     if oldest is not None:
         count = open_.count()
         bold = "1 clarification waits for an answer," if count == 1 else f"{count} clarifications wait for an answer,"
+        bold = worded(bold, contest)
         address = reverse("admin:contests_clarification_answer", args=[oldest.id])
         waits = f"the oldest for {length(now - oldest.asked_at)}."
         yield Matter("questions", bold, waits, "Answer", address, oldest.asked_at, red=False, icon="forum", permission=ANSWER)
@@ -60,7 +62,8 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
 def final_checks(viewer: Viewer) -> Iterator[Check]:
     questions = _open_in(viewer.contest)
     if not questions:
-        yield Check(DONE, "No clarification is open", order=30)
+        yield Check(DONE, worded("No clarification is open", viewer.contest), order=30)
         return
     address = reverse("admin:contests_clarification_answer", args=[questions[0].id])
-    yield Check(TO_DO, f"{many(len(questions), 'clarification')} without an answer", "Answer", address, "dialog", ANSWER, order=30)
+    unanswered = many(len(questions), worded("clarification", viewer.contest))
+    yield Check(TO_DO, f"{unanswered} without an answer", "Answer", address, "dialog", ANSWER, order=30)

@@ -66,7 +66,7 @@ class ImportingContests(ActivityPages):
     @act(
         "Copy teams from another contest",
         permission="contests.add_participant",
-        text="Its teams take part in this contest too, with their numbers, seats, logins and passwords.",
+        text="Its teams take part in this contest too, with their numbers, logins, passwords and all other details.",
         submit="Copy its teams",
         form=Source,
         icon="content_copy",
