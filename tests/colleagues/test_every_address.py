@@ -85,7 +85,7 @@ def test_no_address_of_another_class_answers_her(scene):
     for route, address in addresses(scene.theirs).items():
         if address == own[route]:
             continue
-        for answer in (scene.colleague.get(address), scene.colleague.post(address, {"reason": "Mine", "name": "Mine"})):
+        for answer in (scene.colleague.get(address), scene.colleague.post(address, {"reason": "Mine"}, HTTP_ACCEPT="text/html")):
             # Django leads from a row that it does not find to the first page, and from an old address to the row's page.
             is_led_away = answer.status_code == 302 and answer["Location"] in {"/admin/", f"{address}change/"}
             if answer.status_code not in {403, 404, 405} and not is_led_away:
@@ -103,6 +103,6 @@ def test_a_rejudging_of_both_classes_is_not_hers_and_the_apis_keep_her_limit(sce
 
     assert colleague.post(f"/admin/judging/rejudging/{both}/cancel/", {"reason": "Mine"}).status_code == 404
     assert "theirs" not in colleague.get(f"/admin/contest/ours-cup/rejudgings/{both}/").content.decode()
-    for door in ("/contests/{}-cup", "/api/v1/activities/{}-cup", "/api/v1/activities/{}-cup/submissions"):
+    for door in ("/contests/{}-cup/problems", "/api/v1/activities/{}-cup", "/api/v1/activities/{}-cup/submissions"):
         assert [colleague.get(door.format(word)).status_code for word in ("ours", "theirs")] == [200, 404], door
     assert colleague.post("/admin/contest/ours-cup/settings/api/", {"name": "tool", "role": "analyst"}).status_code == 403

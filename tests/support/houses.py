@@ -91,7 +91,7 @@ class House:
             at=self.job.created_at,
             by="user:1",
             reason=f"{word} end",
-            document=f'{{"title":"{word} results","standings":[]}}',
+            document=f'{{"title":"{word} results","standings":[],"problems":[],"results":[]}}',
             anchor=word,
         )
 
