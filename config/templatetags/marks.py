@@ -6,6 +6,7 @@ from django import template
 from django.conf import settings
 from django.contrib import admin
 from django.db.models import Model
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
 
 from config.shared.admin import html
@@ -13,16 +14,33 @@ from config.shared.contests import contests
 from judging.files.file_responses import shown
 from judging.markup import pieces
 from judging.markup.json_preview import document
+from judging.models import Job
 from judging.rules.wording import reworded
 
 register = template.Library()
 
-for piece in (html.badge, pieces.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.link, html.pools):
+for piece in (html.badge, pieces.state_badge, html.moment, html.span, html.countdown, html.code, html.short, html.pools):
     register.simple_tag(piece)
-for tag in (html.minute, html.fingerprint, html.need, pieces.job_link, pieces.runner_link, pieces.lease_outcome, html.copyable):
+for tag in (html.minute, html.fingerprint, html.need, pieces.runner_link, pieces.lease_outcome, html.copyable):
     register.simple_tag(tag)
 for change in (html.spoken, html.page_of, pieces.with_warnings, document, shown, reworded):
     register.filter(change)
+
+
+@register.simple_tag(takes_context=True)
+def link(context: template.Context, row: Model | None, text: object = None) -> SafeString:
+    """Show a row's name. It leads to the row's page, unless that is outside the reader's limit."""
+    request = context.get("request")
+    if row is not None and request is not None and admin.site.is_registered(row._meta.model):
+        pages: Any = admin.site.get_model_admin(row._meta.model)
+        if not pages.is_open_to(request):
+            return format_html("{}", row if text is None else text)
+    return html.link(row, text)
+
+
+@register.simple_tag(takes_context=True)
+def job_link(context: template.Context, job: Job) -> SafeString:
+    return link(context, job, pieces.job_name(job))
 
 
 @register.simple_tag

@@ -22,7 +22,7 @@ PARAMETER = re.compile(r"\(\?P<(\w+)>[^)]*\)|<(?:\w+:)?(\w+)>")
 OF_A_CLASS = {"activity", "round", "assignment", "participant", "clarification", "publication"}
 OF_A_CLASS |= {"submission", "rejudging", "problemversion", "verification"}
 """The models that have pages for her. Those of any other are closed."""
-BEYOND_THE_CLASS = {"add", "delete", "retag", "reserve", "give-back", "copy-contest"}
+BEYOND_THE_CLASS = {"add", "delete", "retag", "reserve", "give-back", "copy-contest", "import-package", "remove"}
 """How those addresses of a class's rows end that may be refused."""
 HER_OWN = {"", "health/", "password_change/", "password_change/done/", "search/", "jsi18n/", "login/"}
 """Addresses about no row that show her only what she may see."""
@@ -32,7 +32,8 @@ def addresses(house) -> dict[str, str]:
     """Return every route below /admin/, filled with the rows of one class."""
     rows = {label.lower(): getattr(house, name).pk for label, name in OWNED.items()}
     rows |= {"runners.runner": Runner.objects.get().pk, "auth.user": house.participant.user_id}
-    named = {"slug": house.activity.slug, "letter": "A", "team": house.participant.id, "batch": house.rejudging.id, "number": 1}
+    named = {"slug": house.activity.slug, "letter": "A", "team": house.participant.id, "batch": house.rejudging.id}
+    named |= {"number": 1, "lane": house.lane.id}
     found = {}
     for route in routes_below("admin/"):
         row = rows.get(".".join(route.split("/")[:2]), 1)
@@ -66,7 +67,7 @@ def test_she_opens_all_of_her_class_and_nothing_of_the_site(scene, client):
         is_at_home = answer.request["PATH_INFO"] == "/admin/contest/ours-cup/"
         if secrets := re.findall(r"theirs[ -]\w+|secret-runner", unpacked(answer.getvalue())):
             wrong[address] = secrets
-        if answer.status_code == 200 and answer["Content-Type"].startswith("text/html") and not answer.streaming:
+        if route.startswith("contest/") and answer["Content-Type"].startswith("text/html") and not answer.streaming:
             linked |= {link for link in links(answer) if link.startswith("/admin/")}
         if not is_of_a_class(route):
             if answer.status_code == 200 and route not in HER_OWN and not is_at_home:

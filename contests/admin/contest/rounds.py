@@ -25,6 +25,7 @@ from contests.schedule import store
 from contests.schedule.part_changes import SavePart
 from contests.schedule.prepare import ONLY_PART
 from contests.schedule.values import KEEP, Change, Keep
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.late import ALL, MOST_DAYS, LatePenalty
 from judging.models import Lane
@@ -72,7 +73,7 @@ class PartForm(TimeChange):
             self._ask_for_first_title()
         window = WindowLength.objects.filter(round=self.part.id).first()
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
-        self.fields["opens_at"].help_text = f"{html.zone_name()}. Empty: with the contest."
+        self.fields["opens_at"].help_text = f"{html.zone_name()}. {worded('Empty: with the contest.', self.own_contest)}"
         self._offer_late_work()
 
     def _offer_late_work(self) -> None:
