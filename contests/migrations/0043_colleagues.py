@@ -9,7 +9,7 @@ from django.db import migrations, models
 class Migration(migrations.Migration):
 
     dependencies = [
-        ('contests', '0040_grades'),
+        ('contests', '0042_model_solutions'),
         migrations.swappable_dependency(settings.AUTH_USER_MODEL),
     ]
 
