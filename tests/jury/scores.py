@@ -121,7 +121,7 @@ def cell_of(contest: Contest, team: str, problem: Problem, frozen_since: datetim
             judged.append(submission)
     points = 0 if contest.scoring == "icpc" else _points(contest, problem, judged)
     grade = contest.grades.get((team, problem.id))
-    if grade and (frozen_since is None or grade.at < frozen_since):
+    if grade and team not in contest.disqualified and (frozen_since is None or grade.at < frozen_since):
         if grade.points is None:
             return Cell(0)
         points = _share_by_hand(problem, grade.points, grade.worth)

@@ -10,6 +10,7 @@ from tests.jury.steps import editing, grades, judging, late_work, newcomers, ope
 from tests.jury.steps.publishing import publish
 
 PUBLISH_EVERY = 6
+MOST_LATE_TRIES = 6
 LAST_STEPS = (newcomers.practise, removing.erase_team, removing.delete_all_submissions)
 
 
@@ -79,7 +80,18 @@ def play(session: Session, kind: str, steps: int) -> None:
         choices = weights(session)
         [step] = [publish] if number % PUBLISH_EVERY == 0 else session.random.choices(list(choices), list(choices.values()))
         take_step(session, step)
+    if kind == "class":
+        _meet_deductions(session)
     for step in LAST_STEPS:
+        take_step(session, step)
+
+
+def _meet_deductions(session: Session) -> None:
+    """Send late work if chance has brought none that loses points. Each new kind of step changes what a seed plays."""
+    for step in (late_work.reach_late_work, *[judging.submit] * MOST_LATE_TRIES):
+        if session.tally["deductions"]:
+            return
+        session.tick()
         take_step(session, step)
 
 

@@ -9,8 +9,22 @@ TERMS = [None, LateTerms(10, 3), LateTerms(25, 1), LateTerms(33, 2), LateTerms(6
 
 def set_late_terms(session: Session) -> None:
     """Give one part or all of them other terms. A part with personal windows must refuse them."""
+    _set_terms(session, session.random.choice(list(session.contest.times.parts)), session.random.choice(TERMS))
+
+
+def reach_late_work(session: Session) -> None:
+    """Go to a moment at which work loses points, in every part that can take late work."""
+    times = session.contest.times
+    keys = [key for key, part in times.parts.items() if not part.window and not times.is_called_off(key)]
+    for key in keys:
+        _set_terms(session, key, LateTerms(2, 30))
+    session.watch()
+    session.wait_until(max([session.now, *(times.end_of(team, key) for key in keys for team in session.contest.teams)]))
+    session.note("The deadlines have passed")
+
+
+def _set_terms(session: Session, key: str, terms: LateTerms | None) -> None:
     random, times, change = session.random, session.contest.times, Change(session)
-    key, terms = random.choice(list(times.parts)), random.choice(TERMS)
     in_all = len(times.parts) > 1 and random.random() < 0.4
     counts_late = random.random() < 0.5
     session.note(f"Late work in {'all parts' if in_all else times.parts[key].title}: {terms}{', and count late submissions' * counts_late}")
