@@ -7,9 +7,11 @@ from datetime import UTC, datetime
 from pathlib import Path
 
 from django.conf import settings
+from django.contrib.auth.models import User
 from django.core.management import CommandError
 
 from config.disk import MIB, NEARLY_FULL_BYTES
+from judging.models import Problem
 
 KEPT = 3
 NAME_FORMAT = "assize-%Y%m%dT%H%M%SZ.zip"
@@ -31,6 +33,11 @@ def kept() -> list[DailyBackup]:
     """Return them, the newest first. A file that somebody put there under another name is none of them."""
     paths = sorted(folder().glob("*.zip"), reverse=True)
     return [_described(path) for path in paths if _NAME.fullmatch(path.name)]
+
+
+def is_worth_making() -> bool:
+    """Return False for a site that was only just set up. A backup of it would end Health's warning, and hold nothing."""
+    return Problem.objects.exists() or User.objects.count() > 1
 
 
 def prepare_folder() -> Path:

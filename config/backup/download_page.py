@@ -62,9 +62,8 @@ class DownloadForm(forms.Form):
 
 
 def may_download(request: HttpRequest) -> bool:
-    """A backup opens every account, so no role is enough, and no account that is limited."""
-    site: Any = admin.site
-    return bool(getattr(request.user, "is_superuser", False)) and site.organization(request) is None
+    """A backup opens every account, so no role is enough."""
+    return bool(getattr(request.user, "is_superuser", False))
 
 
 def page(request: HttpRequest) -> HttpResponseBase:

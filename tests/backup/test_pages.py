@@ -88,6 +88,7 @@ def test_a_download_that_lacks_a_file_says_so(teacher):
 
 
 def test_three_daily_ones_are_kept_and_offered(teacher):
+    factories.submission()
     earlier_backups(1, 2, 3)
     (daily.folder() / "mine.zip").touch()
 
@@ -110,7 +111,8 @@ def test_an_incomplete_daily_one_pushes_no_whole_one_out():
     assert [backup.made_at.day for backup in daily.kept()] == [3, 2, 1]
 
 
-def test_an_empty_site_makes_no_daily_one():
+@pytest.mark.usefixtures("teacher")
+def test_a_new_site_makes_no_daily_one():
     run("backup", "--daily")
 
     assert daily.kept() == []

@@ -9,49 +9,22 @@ from playwright.sync_api import expect
 
 from tests.browser.asking import told
 from tests.tutorials.reader import PATIENCE_MS, Reader
-from tests.tutorials.steps import choose_password, start_now, start_site, wait_for_last_uploads
+from tests.tutorials.steps import (
+    assert_fits,
+    choose_password,
+    create_class,
+    open_page,
+    panel,
+    publish_and_check,
+    start_now,
+    start_site,
+    text_of,
+    watch_consoles,
+)
 
 pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
 QUESTION = "Are these numbers or words?"
 ANSWER = "Words! I need int()."
-
-
-def open_page(reader, teacher, title):
-    """Open a page of the side bar, and wait for it even if the same page was open before."""
-    with teacher.expect_navigation():
-        reader.press(teacher.locator("#nav-sidebar"), title)
-
-
-def text_of(element):
-    return " ".join(element.inner_text().split())
-
-
-def panel(teacher, heading):
-    return teacher.locator("section.az-panel").filter(has=teacher.get_by_role("heading", name=heading))
-
-
-def assert_fits(phone):
-    assert phone.evaluate("document.documentElement.scrollWidth") <= phone.viewport_size["width"]
-
-
-def watch_consoles(*pages):
-    """Return a list that collects the errors in these pages' consoles."""
-    errors = []
-
-    def collect(message):
-        # A form that comes back has the status 422, and the browser logs it.
-        if message.type == "error" and "status of 422" not in message.text:
-            errors.append(f"{message.location['url']}: {message.text}")
-
-    for page in pages:
-        page.on("console", collect)
-    return errors
-
-
-def create_class(reader, teacher):
-    reader.field(teacher, "Name").fill("Python 9B")
-    teacher.get_by_role("radio", name=reader.label("Class")).check()
-    reader.press(teacher, "Continue with problems")
 
 
 def write_problem(reader, teacher):
@@ -98,7 +71,6 @@ def run_and_fail(reader, phone):
     assert re.search(r"3 8 5 Output 1 .*\b8\b", text_of(phone.get_by_role("article")))
     assert phone.locator("article math").count() == 1
 
-    reader.field(phone, "Language", exact=True).select_option(label="Python 3")
     reader.label("Code")
     phone.locator(".cm-content").fill(reader.code("python"))
     reader.press(phone, "Run on the samples")
@@ -143,7 +115,6 @@ def join_and_submit(phone, address, code, *, name, program):
     editor.wait_for()
     # The pupil before left a draft in this browser.
     assert phone.locator("textarea[name=code]").input_value() == ""
-    phone.get_by_label("Language", exact=True).select_option(label="Python 3")
     editor.fill(program)
     phone.get_by_role("button", name="Submit to A").tap()
     told(phone, "of 100 points")
@@ -162,15 +133,16 @@ def see_progress(reader, teacher):
     grid = panel(teacher, "Pupils and problems")
     cells = {"Heron": "50 1 try fails test 3", "Owl": "100 2 tries", "Raven": "100 1 try"}
     for name, cell in cells.items():
-        assert text_of(grid.get_by_role("row", name=name).get_by_role("link").last) == cell
+        assert text_of(grid.get_by_role("row", name=name).get_by_role("link").last).removeprefix("A: ") == cell
     stuck = panel(teacher, "Who is stuck")
     assert text_of(stuck) == "Who is stuck A Test 3 fails: Heron"
     reader.picture("class-progress", grid, stuck)
 
 
 def comment_and_answer(reader, teacher, phone):
+    teacher.get_by_role("link", name="Grade Heron, Warmest day").click()
     with teacher.expect_navigation():
-        teacher.get_by_role("link", name="fails test 3").click()
+        reader.press(teacher.get_by_role("dialog"), "Open the latest program")
     told(teacher, "Pupil's output")
     teacher.locator("#L1").click()
     teacher.keyboard.type(QUESTION)
@@ -228,31 +200,8 @@ def export_grades(reader, teacher, folder):
     open_page(reader, teacher, "Progress")
     exported = reader.download(teacher, "CSV", folder)
     rows = csv.DictReader(exported.read_text(encoding="utf-8-sig").splitlines())
-    grades = [(row["login"], row["points"], row["A"]) for row in rows]
-    assert grades == [("owl", "100", "100"), ("raven", "100", "100"), ("heron", "50", "50")]
-
-
-def publish_and_check(reader, teacher, terminal):
-    open_page(reader, teacher, "Overview")
-    dialog = reader.open_dialog(teacher, "Change times")
-    reader.press(dialog, "End now")
-    dialog.get_by_role("heading", name="End now").wait_for()
-    reader.press(dialog, "End now")
-    told(teacher, "has ended")
-
-    wait_for_last_uploads(teacher)
-    dialog = reader.open_dialog(teacher, "Publish final results")
-    reader.press(dialog, "Publish them")
-    told(teacher, "are published as number 1")
-
-    with teacher.expect_navigation():
-        reader.press(panel(teacher, "To finish"), "Open")
-    told(teacher, "For pupils")
-    for label in ("Download", "The audit log", "the checker"):
-        reader.download(teacher, label, terminal.home)
-    command = reader.code("sh")
-    told(teacher, command.strip())
-    assert terminal.run(command) == reader.code("console")
+    grades = [(row["Login"], row["Total"], row["Warmest day (100)"]) for row in rows]
+    assert grades == [("heron", "50", "50"), ("owl", "100", "100"), ("raven", "100", "100")]
 
 
 def copy_class(reader, teacher, old_code):

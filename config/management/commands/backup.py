@@ -8,7 +8,7 @@ from django.core.management.base import BaseCommand, CommandError
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
 
-from config.backup import daily, handover
+from config.backup import daily
 from config.backup.failures import explained, lost_files
 from config.backup.stored import note_backup
 from config.backup.write import write_backup
@@ -34,8 +34,8 @@ class Command(BaseCommand):
         if is_daily and target != ".":
             raise CommandError("--daily chooses the folder itself. Leave out either it or the target.")
         with explained("No backup was written"):
-            if is_daily and handover.is_site_empty():
-                self.stdout.write("The site is empty, so there is nothing to back up.")
+            if is_daily and not daily.is_worth_making():
+                self.stdout.write("The site has no problem and no second account yet, so there is nothing to back up.")
                 return
             file = _new_file(str(daily.prepare_folder()) if is_daily else target)
             manifest, lost = write_backup(file)
