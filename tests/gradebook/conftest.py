@@ -2,7 +2,8 @@
 
 import pytest
 
-from tests.factories import StaffFactory, logged_in
+from contests.models.colleagues import Colleague
+from tests.factories import UserFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.site import cup, files_apart
 
@@ -16,4 +17,7 @@ def course(cup):
 
 @pytest.fixture
 def teacher(course):
-    return logged_in(StaffFactory(role="contest operator"))
+    """Return the browser of a colleague: of all who may grade, she has the fewest rights."""
+    account = UserFactory(is_staff=True)
+    Colleague.objects.create(activity=course.activity, user=account, name="Colleague")
+    return logged_in(account)

@@ -9,14 +9,21 @@ from django.contrib.auth.models import User
 
 from contests.importing.copying import copy_teams
 from contests.models import TeamProfile
+from contests.models.colleagues import Colleague
 from contests.submissions.erase import erase_participant
-from tests.factories import ActivityFactory, UserFactory
+from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dialogs import filled
 from tests.support.reading import texts, words
 
 pytestmark = pytest.mark.slow
 HEADINGS = "First name,Last name,Student ID,Email\n"
 LIST = f"{HEADINGS}Ada,Zorn,007,ada@example.org\nZoë,Ábel,0070,=cmd@example.org\nAda,Zorn,S3,\n"
+
+
+@pytest.fixture
+def teacher(course):
+    """Return the browser of an operator without a limit, whose pupils get the shortest logins."""
+    return logged_in(StaffFactory(role="contest operator"))
 
 
 def preview(course, teacher, table):
@@ -70,3 +77,12 @@ def test_a_later_list_fills_in_a_pupil_but_never_the_account_and_tells_namesakes
     copy_teams(later.id, source=course.activity)
     erase_participant(course.ravens.id, by="user:1", reason="Asked for it.")
     assert [one.team.activity for one in TeamProfile.objects.filter(school_id="001")] == [later]
+
+
+def test_a_colleagues_pupils_get_logins_that_tell_her_nothing_of_other_accounts(course):
+    account = UserFactory(is_staff=True)
+    Colleague.objects.create(activity=course.activity, user=account, name="Colleague")
+
+    take_in(course, logged_in(account), f"{HEADINGS}Ada,Zorn,007,\n")
+
+    assert TeamProfile.objects.get(school_id="007").team.user.username == "ada.zorn.cup"
