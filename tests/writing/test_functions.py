@@ -6,6 +6,7 @@ from datetime import timedelta
 from uuid import uuid4
 
 import pytest
+from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone, translation
 
 from contests.models import Assignment, ContestOptions, Feedback
@@ -26,7 +27,7 @@ from runners.models import Runner
 from tests import factories
 from tests.support import converted_problems, needs
 from tests.support.dropping import drop
-from tests.support.reading import attributes, words
+from tests.support.reading import attributes, texts, words
 from tests.support.writing import Form
 from tests.support.written_problems import compute, files, our_runner, package_in, version
 
@@ -123,10 +124,10 @@ def test_a_function_gets_its_verdict_and_a_beginners_message(sandbox, warmest, n
     code, verdict, message = FUNCTIONS[name]
 
     # A file of this name must neither replace the driver nor show in a message.
-    judgement, texts = judged(sandbox, warmest, code, "__main__.py")
+    judgement, data = judged(sandbox, warmest, code, "__main__.py")
 
     with translation.override("en"):
-        call = call_result(judgement.verdict, **texts)
+        call = call_result(judgement.verdict, **data)
     read = "\n".join([call.explanation, call.error, call.returned.text if call.returned else "", call.printed.text])
     assert (judgement.verdict, message in read) == (verdict, True), read[-999:]
     assert not any(word in read for word in ("__main__", "<call>", "exec(", "ReadsInput"))
@@ -179,9 +180,9 @@ def part(name, code, verdict, message):
     ],
 )
 def test_hidden_code_surrounds_a_part_and_is_in_no_message(sandbox, twice, *, name, code, verdict, message):
-    judgement, texts = judged(sandbox, twice, code, name)
+    judgement, data = judged(sandbox, twice, code, name)
 
-    read = "\n".join([judgement.compiler_log, *(texts[key].text for key in ("output", "error") if key in texts)])
+    read = "\n".join([judgement.compiler_log, *(data[key].text for key in ("output", "error") if key in data)])
     assert (judgement.verdict, message in read) == (verdict, True), read
     assert "secret" not in read + json.dumps(details(judgement))
     assert "Scanner" not in read
@@ -191,7 +192,9 @@ def test_hidden_code_surrounds_a_part_and_is_in_no_message(sandbox, twice, *, na
 
 @pytest.fixture
 def contest(transactional_db):
-    contest = factories.ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
+    contest = factories.ActivityFactory(
+        slug="cup", opens_at=timezone.now() - timedelta(hours=1), closes_at=timezone.now() + timedelta(hours=9)
+    )
     KINDS["class"].create_options(contest)
     return contest
 
@@ -257,9 +260,7 @@ def test_a_function_exercise_is_computed_judged_shown_and_dropped_elsewhere(cont
     assert "Expected -2, but your function returned 0." in shown
     assert "warmest(days) Expected value -2 Returned value 0 What your code printed thinking" in shown
 
-    other = factories.ActivityFactory(slug="other")
-    drop(teacher, other, warmest=files())
-    copy = Form(teacher, EDIT.replace("cup", "other"))
+    copy = form_in_an_imported_copy(teacher)
     assert (copy.fields["written"], copy.rows("output")) == (["function"], [("8",), ("",)])
 
     changed = files() | {"output_validator/validator.py": files()["output_validator/validator.py"] + b"# mine\n"}
@@ -269,6 +270,18 @@ def test_a_function_exercise_is_computed_judged_shown_and_dropped_elsewhere(cont
     Form(teacher, EDIT).fill(written="program", solution="").row(2, output="1").save()
     assert [name for name in files() if name.endswith(".py")] == []
     assert not version().facts.languages
+
+
+def form_in_an_imported_copy(teacher):
+    """Export the class, import it as another one, and open the problem there."""
+    # A contest that has begun would ask before it takes other times.
+    other = factories.ActivityFactory(slug="other", opens_at=timezone.now() + timedelta(days=1))
+    exported = SimpleUploadedFile("cup.zip", teacher.get("/admin/contest/cup/package.zip").getvalue())
+    address = f"/admin/contests/activity/{other.id}/import-package/"
+    kept = teacher.post(address, {"file": exported}).context["form"]["kept"].value()
+    answer = teacher.post(address, {"kept": kept, "past_start": "on"})
+    assert answer.status_code == 302, texts(answer, "form")
+    return Form(teacher, EDIT.replace("cup", "other"))
 
 
 def report_judged(sandbox, package, code):
@@ -299,8 +312,7 @@ def test_hidden_code_computes_with_the_model_solution_and_is_no_download(contest
     assert b"secret" not in page.content.lower()
     assert attributes(page, ".downloads a", "href") == ["/contests/cup/problems/A/samples.zip"]
 
-    edit = Form(teacher, EDIT)
-    assert edit.fields["after-java"] == [JAVA.after]
-    edit.fill(**{"after-java": JAVA.after.replace("println(", "println(1 + ")}).save()
+    assert form_in_an_imported_copy(teacher).fields["after-java"] == [JAVA.after]
+    Form(teacher, EDIT).fill(**{"after-java": JAVA.after.replace("println(", "println(1 + ")}).save()
     compute(sandbox, tmp_path)
     assert files()["data/secret/002.ans"] == b"11\n"

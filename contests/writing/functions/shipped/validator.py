@@ -67,7 +67,7 @@ def are_close(expected: Any, returned: Any, tolerance: float) -> bool:
     allowed = Fraction(tolerance)
     # A whole number gets no relative error: 10000000.5 is not 10000000.
     if isinstance(expected, float):
-        allowed *= max(1, abs(Fraction(expected)))
+        allowed *= max(Fraction(1), abs(Fraction(expected)))
     return abs(Fraction(expected) - Fraction(returned)) <= allowed
 
 
