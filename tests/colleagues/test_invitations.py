@@ -5,12 +5,13 @@ from django.contrib.auth.models import Group, User
 from django.test import Client
 
 from contests.accounts.ownership import set_owner
-from contests.models import Colleague, ContestOptions, Invitation, Participant
+from contests.models import Assignment, Colleague, ContestOptions, Invitation, Participant
 from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.colleagues import PASSWORD, accepting, invite
 from tests.support.open_forms import OpenForm, form_with, values_in
 from tests.support.reading import attributes, links, texts, words
+from tests.support.writing import Form
 
 pytestmark = pytest.mark.slow
 SETTINGS = "/admin/contest/cup/settings/"
@@ -118,3 +119,14 @@ def test_she_adds_and_erases_her_own_pupils_but_adds_no_strangers_account(cup, l
 
     assert sorted(Participant.objects.values_list("user__username", flat=True)) == ["otters", "ravens"]
     assert not User.objects.filter(username="herons").exists()
+
+
+def test_she_writes_a_function_exercise_grades_it_and_exports_the_grade(cup, lesson, client):
+    colleague = accepting(invite(client, lesson))
+    form = Form(colleague, "/admin/contest/cup/problems/write").fill(title="Warmest day", text="Write `warmest`.", written="function")
+    form.row(1, input="warmest([3, 8, 5])", output="8").row(2, input="warmest([1])", output="1").save()
+    written = Assignment.objects.get(problem__title="Warmest day")
+
+    OpenForm(colleague, f"/admin/contest/cup/grades/{cup.ravens.id}/{written.lane_id}/").save(points="73", note="Read.")
+
+    assert "73" in colleague.get("/admin/contest/cup/grades.csv").content.decode()

@@ -96,7 +96,9 @@ class Session:
     def ask(self, address: str, **typed: object) -> Outcome:
         """Work a dialog that may refuse."""
         operator, path = self.random.choice(self.operators), f"/admin/{address}"
-        if self.colleague and operator is not self.jury and not address.startswith(OF_THE_SITE):
+        # Only the site's operators make a contest a trial run.
+        is_closed = address.startswith(OF_THE_SITE) or "demo" in typed
+        if self.colleague and operator is not self.jury and not is_closed:
             operator = self.colleague
             self.tally["dialogs of the colleague"] += 1
         form = form_with(page(operator, path), field_in(address))

@@ -178,7 +178,7 @@ def test_a_pupil_finds_only_own_secrets_and_the_public_finds_none(planted):
             found = planted.found_in(read(client, addresses, logins.get(who)))
 
             solution = found.pop("model solution", None)
-            is_due = phase == "results shown" and who != "public"
+            is_due = phase == "results shown" and who in {"owner", "classmate"}
             assert solution == (["/contests/cup/problems/B/solution"] if is_due else None), (phase, who)
             assert found.keys() == (own if who == "owner" else set()), (phase, who, found)
             assert found.get("draft key") in (None, ["/contests/cup/draft-key"]), "a browser keeps pages on its disk"
