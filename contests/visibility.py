@@ -92,9 +92,12 @@ def _classes_of(user: Any) -> frozenset[UUID]:
 
 
 def permissions_as_colleague(user: Any) -> set[str]:
-    """Return what a colleague may do in her classes. A new permission of contests or of a feature is among it."""
-    if not _classes_of(user):
-        return set()
+    """Return what a colleague may do in her classes."""
+    return colleague_permissions() if _classes_of(user) else set()
+
+
+def colleague_permissions() -> set[str]:
+    """Return the permissions that an invitation gives. A new permission of contests or of a feature is among them."""
     labels = [app.label for app in apps.get_app_configs() if app.name.partition(".")[0] == "contests"]
     found = Permission.objects.filter(content_type__app_label__in=labels).values_list("content_type__app_label", "codename")
     of_contests = {f"{label}.{name}" for label, name in found if not name.endswith(NOT_FOR_COLLEAGUES)}

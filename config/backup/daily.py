@@ -14,6 +14,7 @@ from config.disk import MIB, NEARLY_FULL_BYTES
 from judging.models import Problem
 
 KEPT = 3
+INCOMPLETE = "INCOMPLETE.zip"
 NAME_FORMAT = "assize-%Y%m%dT%H%M%SZ.zip"
 _NAME = re.compile(r"assize-\d{8}T\d{6}Z\.zip")
 
@@ -30,7 +31,7 @@ def folder() -> Path:
 
 
 def kept() -> list[DailyBackup]:
-    """Return them, the newest first. A file that somebody put there under another name is none of them."""
+    """Return the daily backups, the newest first. Files with other names are left alone."""
     paths = sorted(folder().glob("*.zip"), reverse=True)
     return [_described(path) for path in paths if _NAME.fullmatch(path.name)]
 
@@ -58,6 +59,7 @@ def delete_old(newest: Path) -> None:
     others = [backup for backup in kept() if backup.path != newest]
     for backup in others[KEPT - 1 :]:
         backup.path.unlink()
+    (folder() / INCOMPLETE).unlink(missing_ok=True)
 
 
 def _described(path: Path) -> DailyBackup:

@@ -15,6 +15,7 @@ from django.http import HttpRequest, HttpResponse
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
 from django.views.decorators.cache import never_cache
+from unfold.widgets import UnfoldAdminFileFieldWidget
 
 from config.admin_site import first_administrator
 from config.backup import handover
@@ -28,7 +29,7 @@ class RestoreForm(forms.Form):
     file = forms.FileField(
         label="ZIP file",
         help_text="Choose only a backup that you made yourself: Assize runs what is in it.",
-        widget=forms.FileInput({"accept": ".zip", "class": "az-file"}),
+        widget=UnfoldAdminFileFieldWidget({"accept": ".zip"}),
     )
 
     def clean_file(self) -> UploadedFile:
@@ -45,7 +46,7 @@ class RestoreForm(forms.Form):
 
 
 def sender(request: HttpRequest) -> tuple[str, int] | None:
-    """Let whoever has the link send as much as the disk can take."""
+    """Return the upload limit for a request with the setup link: as much as the disk can take."""
     if not first_administrator.is_valid(request.GET.get("token", "")):
         return None
     return "restore", shutil.disk_usage(settings.DATA_DIR).free // COPIES

@@ -4,6 +4,7 @@ Any operator can add any login to a contest, so taking part proves nothing. An a
 teams, joining code or shadow made it, or to which an administrator has handed it.
 
 A colleague cannot add a stranger's login. For her, an account is her own if it takes part in her classes and nowhere else.
+In an organization's class, that organization must own it too: its operators can add any login, and invite themselves.
 """
 
 from collections.abc import Collection
@@ -65,7 +66,9 @@ def owned(accounts: Collection[User], limit: Limit) -> set[int]:
     of_others = owners.exclude(organization__in=organizations).values_list("user", flat=True)
     places = Participant.objects.filter(user__in=accounts).values_list("user", flat=True)
     inside = limit.on_contest("activity")
-    return set(places.filter(inside)) - set(places.exclude(inside)) - set(of_others)
+    only_inside = set(places.filter(inside)) - set(places.exclude(inside))
+    of_nobody = places.filter(activity__organization__isnull=False).exclude(user__in=owners.values("user"))
+    return only_inside - set(of_others) - set(of_nobody)
 
 
 def _used_elsewhere(accounts: Collection[User], organization: UUID) -> set[int]:

@@ -162,7 +162,12 @@ def _sights_of_grades(after: Setup, opened: Collection[Opening]) -> set[Sight]:
     given: dict[str, list[datetime]] = defaultdict(list)
     for lane, at in ManualGrade.objects.filter(team__activity=after.contest.id).values_list("assignment__lane", "at"):
         given[str(lane)].append(at)
-    return {one.sight for one in of_points if any(one.since <= at < one.until for at in given[one.sight[2]])}
+    sights = set()
+    for one in of_points:
+        lane_id = one.sight[2]
+        if any(one.since <= at < one.until for at in given[lane_id]):
+            sights.add(one.sight)
+    return sights
 
 
 _IMPLIED_BY = {

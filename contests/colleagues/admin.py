@@ -21,7 +21,7 @@ from contests.site.accounts.forms import NameField
 
 
 class Inviting(Dialog):
-    """Ask who is invited."""
+    """Ask for the colleague's name."""
 
     name = NameField()
 
@@ -31,7 +31,12 @@ class Inviting(Dialog):
         self.fields["name"].help_text = "For your list of teachers. Your colleague chooses a login and a password."
 
     def refusal(self) -> str:
-        return "" if is_class(self.row) else "Only a class has teachers."
+        if not is_class(self.row):
+            return "Only a class has teachers."
+        sender: Any = self.request.user
+        if not invitations.may_invite(sender):
+            return "A teacher gets all rights in the class, and your account lacks some. Ask an administrator."
+        return ""
 
     def clean(self) -> dict[str, Any] | None:
         if refusal := self.refusal():

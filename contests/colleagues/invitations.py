@@ -12,7 +12,7 @@ from config.shared.database import Clock, database_now
 from config.shared.errors import Refusal
 from config.shared.limit import reaches
 from contests.models import Activity, Colleague, Invitation, Registration
-from contests.visibility import has_own_rights, limit_of
+from contests.visibility import colleague_permissions, has_own_rights, limit_of
 from judging.transactions import one_transaction
 
 LIFETIME = timedelta(days=7)
@@ -29,6 +29,11 @@ class AccountUnfit(Refusal, code="invitation.accountUnfit"):
 
 def _digest(token: str) -> str:
     return hashlib.sha256(token.encode()).hexdigest()
+
+
+def may_invite(sender: User) -> bool:
+    """Return True if the sender has every permission that a colleague gets. She could otherwise invite herself to get more."""
+    return sender.is_staff and sender.has_perms(colleague_permissions())
 
 
 def valid() -> QuerySet[Invitation]:
@@ -48,9 +53,9 @@ def find(token: str) -> Invitation:
     found = valid().filter(sha256=_digest(token)).select_related("activity", "invited_by").first()
     if found is None:
         raise InvitationGone
-    # Somebody who has lost the class must not come back through a link of their own.
+    # A teacher who was removed must not come back through her own link.
     sender = found.invited_by
-    if not (sender.is_staff and sender.has_perm(INVITE) and reaches(limit_of(sender), found.activity)):
+    if not (may_invite(sender) and reaches(limit_of(sender), found.activity)):
         raise InvitationGone
     return found
 

@@ -103,6 +103,7 @@ def _check_school_data(activity: UUID, lines: list[Line], there: set[str]) -> No
         if owner != line.login:
             line.faults.append(f"{stored[owner].team.name} has this Student ID already")
         if line.login not in there:
+            _check_lost_zeros(line, stored.values())
             continue
         profile = stored.get(line.login, TeamProfile())
         if added := _lacking(profile, line):
@@ -110,6 +111,15 @@ def _check_school_data(activity: UUID, lines: list[Line], there: set[str]) -> No
         for name, text in line.school.items():
             if getattr(profile, name) not in ("", text):
                 line.warnings.append(f"{TITLES[name]} stays {getattr(profile, name)}")
+
+
+def _check_lost_zeros(line: Line, profiles: Iterable[TeamProfile]) -> None:
+    """Refuse a new pupil who differs from a stored one only by an id's leading zeros. A spreadsheet drops those."""
+    school_id = line.school.get("school_id", "")
+    for profile in profiles:
+        is_alike = profile.team.name == line.name and profile.school_id.lstrip("0") == school_id.lstrip("0")
+        if is_alike and school_id and profile.school_id not in ("", school_id):
+            line.faults.append(f"{line.name} has the Student ID {profile.school_id}. Keep the column as text in your spreadsheet")
 
 
 def _lacking(profile: TeamProfile, line: Line) -> dict[str, str]:

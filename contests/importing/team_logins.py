@@ -65,7 +65,8 @@ def find_again(activity: UUID, lines: list[Line]) -> None:
     school_ids = school_ids_in(activity)
     # Those whose id is known choose first, so that a new namesake cannot take their place.
     known_ids = set(school_ids.values())
-    unnamed = sorted((line for line in lines if line.made_up), key=lambda line: line.school.get("school_id") not in known_ids)
+    unnamed = [line for line in lines if line.made_up]
+    unnamed.sort(key=lambda line: line.school.get("school_id") not in known_ids)
     for line in unnamed:
         fitting = [team for team in here.get(line.name, ()) if line.number_of_team in {None, team[0]}]
         if own_id := line.school.get("school_id"):

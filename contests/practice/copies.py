@@ -28,6 +28,7 @@ from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.prepare import free_slug
 from contests.schedule.store import create_contest, lock_contest
 from judging.models import Lane
+from judging.queue.batches import each_safely
 from judging.rules.states import Priority
 from judging.text import cut
 
@@ -56,9 +57,13 @@ def enter(original: Activity, account: User) -> Activity:
 
 def follow_originals() -> None:
     """Give each copy what has changed in its original, and close or open it."""
-    for link in PracticeCopy.objects.select_related("original"):
-        with signed("system"):
-            make_change([link.original_id, link.copy_id], partial(_follow, link.original))
+    each_safely(PracticeCopy.objects.select_related("original"), _follow_link, of="copy for practice")
+
+
+def _follow_link(link: PracticeCopy) -> bool:
+    with signed("system"):
+        make_change([link.original_id, link.copy_id], partial(_follow, link.original))
+    return True
 
 
 def _both(original: Activity) -> list[UUID]:

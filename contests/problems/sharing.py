@@ -5,6 +5,7 @@ from uuid import UUID
 
 from django.utils.text import slugify
 
+from config.shared.limit import Limit, reaches
 from contests.models import Activity, Assignment, VersionOrigin
 from contests.models.external_ids import keep_problem_id, problem_ids
 from judging.models import FactsSupplement, Lane, Problem, ProblemVersion, VersionFacts
@@ -19,8 +20,10 @@ def free_slug(organization: UUID | None, name: str) -> str:
     return slug if slug not in taken else next(free for number in count(2) if (free := f"{slug}-{number}") not in taken)
 
 
-def contests_with(problem: UUID) -> list[Activity]:
-    return list(Activity.objects.filter(rounds__assignments__problem=problem).distinct().order_by("title"))
+def contests_with(problem: UUID, *, only: Limit | None = None) -> list[Activity]:
+    """Return the contests that have this problem. Pass the reader's limit as `only` before you name them."""
+    found = Activity.objects.filter(rounds__assignments__problem=problem).distinct()
+    return [contest for contest in found.order_by("title") if reaches(only, contest)]
 
 
 def unshare(task: Assignment) -> None:

@@ -27,8 +27,10 @@ from judging.models import Lane, StoredFile, Submission, SubmissionFile
 
 
 def with_practice(team: Participant) -> QuerySet[Participant]:
-    """Return a team, and the same team in its contest's practice session."""
-    practice = Q(activity__practice_for=team.activity_id, user=team.user_id)
+    """Return a team, and the same team in its contest's practice session and in the copy for practice after the end."""
+    before = Q(activity__practice_for=team.activity_id)
+    afterwards = Q(activity__copy_for_practice__original=team.activity_id)
+    practice = Q(before | afterwards, user=team.user_id)
     return Participant.objects.filter(Q(id=team.id) | practice).select_related("user")
 
 

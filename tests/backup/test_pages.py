@@ -91,6 +91,7 @@ def test_three_daily_ones_are_kept_and_offered(teacher):
     factories.submission()
     earlier_backups(1, 2, 3)
     (daily.folder() / "mine.zip").touch()
+    (daily.folder() / daily.INCOMPLETE).touch()
 
     run("backup", "--daily")
 
@@ -98,6 +99,7 @@ def test_three_daily_ones_are_kept_and_offered(teacher):
     assert [backup.made_at.day for backup in older] == [3, 2]
     assert zipfile.is_zipfile(newest.path)
     assert (daily.folder() / "mine.zip").exists()
+    assert not (daily.folder() / daily.INCOMPLETE).exists()
     assert download(teacher, backup=older[0].path.name).getvalue() == b"day 3"
 
 

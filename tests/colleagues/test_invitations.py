@@ -1,12 +1,14 @@
 """A link makes one account a teacher of one class, and she gets no account that belongs elsewhere."""
 
 import pytest
-from django.contrib.auth.models import Group, User
+from django.contrib.auth.models import Group, Permission, User
 from django.test import Client
 
-from contests.accounts.ownership import set_owner
+from config.shared.limit import Limit
+from contests.accounts.ownership import owned, set_owner
 from contests.models import Assignment, Colleague, ContestOptions, Invitation, Participant
-from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
+from contests.pools.routing import assign
+from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, RoundFactory, StaffFactory, UserFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.colleagues import PASSWORD, accepting, invite
 from tests.support.open_forms import OpenForm, form_with, values_in
@@ -93,6 +95,7 @@ def test_she_gives_passwords_only_to_accounts_that_belong_to_her_classes_alone(c
     ParticipantFactory(activity=other_class(), user=cup.otters.user)
     staff = ParticipantFactory(activity=lesson, user=StaffFactory(role="observer"))
     handed = ParticipantFactory(activity=lesson)
+    set_owner([cup.otters.user, cup.ravens.user], lesson.organization_id)
     set_owner([handed.user], OrganizationFactory().id)
     before = dict(User.objects.values_list("username", "password"))
 
@@ -130,3 +133,38 @@ def test_she_writes_a_function_exercise_grades_it_and_exports_the_grade(cup, les
     OpenForm(colleague, f"/admin/contest/cup/grades/{cup.ravens.id}/{written.lane_id}/").save(points="73", note="Read.")
 
     assert "73" in colleague.get("/admin/contest/cup/grades.csv").content.decode()
+
+
+def test_in_an_organizers_class_she_owns_only_the_organizers_accounts(cup, lesson):
+    set_owner([cup.otters.user], lesson.organization_id)
+
+    mine = owned([cup.otters.user, cup.ravens.user], Limit(contests=frozenset({lesson.id})))
+
+    assert mine == {cup.otters.user_id}, "the organizer's operator can add any login, and invite herself"
+
+
+def test_an_operator_cannot_give_rights_that_she_lacks(lesson):
+    weak = UserFactory(is_staff=True)
+    weak.user_permissions.set(Permission.objects.filter(codename__in=["change_activity", "view_activity"]))
+
+    answer = logged_in(weak).post(f"/admin/contests/activity/{lesson.id}/add-teacher/", {"name": "Myself"})
+
+    assert not Invitation.objects.exists()
+    assert "lacks some" in words(answer)
+    assert invite(logged_in(StaffFactory(role="administrator")), lesson)
+
+
+def test_a_shared_problem_tells_her_nothing_of_the_other_class(lesson, client):
+    mine = Assignment.objects.get()
+    theirs = assign(RoundFactory(activity=other_class()), mine.problem, slug="A", config='{"timeLimitMs":4321}')
+    colleague = accepting(invite(client, lesson))
+    replace = f"/admin/contests/assignment/{mine.id}/replace/"
+    verify = f"/admin/judging/problemversion/{theirs.problem.versions.get().id}/verify/"
+
+    assert "Other class" in words(client.get(replace))
+    assert "Other class" not in words(colleague.get(replace))
+    assert b"4321" in client.get(verify).content
+    dialog = colleague.get(verify)
+    assert dialog.status_code == 200
+    assert b"4321" not in dialog.content
+    assert "connected runner" not in words(dialog)

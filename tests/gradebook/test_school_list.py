@@ -86,3 +86,9 @@ def test_a_colleagues_pupils_get_logins_that_tell_her_nothing_of_other_accounts(
     take_in(course, logged_in(account), f"{HEADINGS}Ada,Zorn,007,\n")
 
     assert TeamProfile.objects.get(school_id="007").team.user.username == "ada.zorn.cup"
+
+
+def test_a_list_whose_ids_lost_their_zeros_makes_no_second_pupil(course, teacher):
+    take_in(course, teacher, f"{HEADINGS}Ada,Zorn,007,\n")
+
+    assert "has the Student ID 007" in words(preview(course, teacher, f"{HEADINGS}Ada,Zorn,7,\n"))

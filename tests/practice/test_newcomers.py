@@ -6,10 +6,11 @@ import pytest
 from django.test import Client
 
 from contests.access import Feedback, Role
-from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, PersonalTime, options_of
+from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Participant, PersonalTime, options_of
 from contests.pools.routing import assign
 from contests.practice.copies import follow_originals
 from contests.problems import sharing
+from contests.submissions.erase import erase_participant
 from judging.models import Job, LedgerRecord, present_version
 from judging.rules.states import Priority
 from judging.transactions import one_transaction
@@ -145,3 +146,13 @@ def test_the_switch_is_refused_where_it_would_do_nothing(cup):
 
     assert not form.send(practice_for_all=True, public=False)
     assert "Only a contest that everybody sees" in form.errors
+
+
+@pytest.mark.slow
+def test_an_erased_team_leaves_the_copy_too(finished):
+    send(logged_in(finished.ravens.user))
+    finished.judge("Accepted")
+
+    erase_participant(finished.ravens.id, by="user:1", reason="asked for")
+
+    assert not Participant.objects.filter(user=finished.ravens.user).exists()

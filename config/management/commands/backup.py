@@ -41,7 +41,7 @@ class Command(BaseCommand):
             manifest, lost = write_backup(file)
         if lost and is_daily:
             # `start` tries again every few minutes, which must neither fill the disk nor push out the whole ones.
-            file = file.replace(file.with_name("INCOMPLETE.zip"))
+            file = file.replace(file.with_name(daily.INCOMPLETE))
         self.stdout.write(f"Wrote {file}: the database and {many(len(manifest.files), 'file')}, {filesizeformat(file.stat().st_size)}.")
         if lost:
             raise lost_files(lost, "The backup holds everything else. Check ASSIZE_DATA, and keep your earlier backups.")

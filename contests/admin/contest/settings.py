@@ -137,7 +137,11 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
     def groups(self) -> list[tuple[str, list[forms.BoundField]]]:
         """Return each heading with its fields."""
         group_of = _groups_of_fields()
-        return [(group.value, [field for field in self.visible_fields() if group_of.get(field.name) is group]) for group in SettingsGroup]
+        groups = []
+        for group in SettingsGroup:
+            fields = [field for field in self.visible_fields() if group_of.get(field.name) is group]
+            groups.append((group.value, fields))
+        return groups
 
 
 def _groups_of_fields() -> dict[str, SettingsGroup]:

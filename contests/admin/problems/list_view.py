@@ -73,7 +73,11 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
 
 
 def _by_week(rows: list[Row], weeks: Iterable[Round]) -> list[tuple[Round, list[Row]]]:
-    return [(week, [row for row in rows if row.task.round_id == week.id]) for week in weeks]
+    sections = []
+    for week in weeks:
+        own_rows = [row for row in rows if row.task.round_id == week.id]
+        sections.append((week, own_rows))
+    return sections
 
 
 def _poll_seconds(rows: list[Row], *, is_busy: bool) -> int:

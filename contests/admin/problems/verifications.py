@@ -15,7 +15,9 @@ from config.shared.admin import html
 from config.shared.admin.actions import Reason, Said, act, actor
 from config.shared.admin.base import FoundById, column
 from config.shared.admin.filters import SeenSelectFilter
+from config.shared.limit import is_for_single_contests
 from config.shared.signing import REASON_LENGTH
+from contests.admin.shared.page import limit_in
 from contests.problems.limits import limits_of
 from judging import verification
 from judging.admin.actors import actors
@@ -74,6 +76,9 @@ class Verify(PoolChoice):
 
     def _used_last(self) -> Lane | None:
         lanes = Lane.objects.filter(problem=self.row.problem_id, verification=None)
+        limit = limit_in(self.request)
+        if limit and is_for_single_contests(limit):
+            lanes = lanes.filter(limit.on_contest("assignment__round__activity"))
         # The lanes of runs and of generated tests have other types.
         return lanes.filter(problem_type=self.row.problem.problem_type).order_by("-id").first()
 
@@ -96,6 +101,8 @@ class Verify(PoolChoice):
             yield refusal.detail
             return
         yield in_words(found)
+        if is_for_single_contests(limit_in(self.request)):
+            return
         pools = frozenset(self.initial["pools"])
         able = strength(Need(self.row.problem.problem_type, self.row.problem.external, pools), queries.squads())
         yield f"In {', '.join(sorted(pools))}: {many(able.connected, 'connected runner')}, {able.idle} free."

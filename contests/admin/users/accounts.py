@@ -99,8 +99,9 @@ def _origin(user: User) -> str:
 
 
 def _roles_of(user: Any) -> str:
-    if roles := ", ".join(role.name for role in user.groups.all()):
-        return roles
+    roles = [role.name for role in user.groups.all()]
+    if roles:
+        return ", ".join(roles)
     if user.is_superuser:
         return "all rights"
     return ", ".join(f"teacher of {colleague.activity.title}" for colleague in user.teaches.all())

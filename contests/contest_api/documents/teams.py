@@ -24,7 +24,11 @@ def groups(view: View) -> list[Document]:
 
 def organizations(view: View) -> list[Document]:
     short, pictures = short_names(view.contest), logos(view)
-    countries = {team.affiliation: code for team in view.setup.teams if re.fullmatch("[A-Z]{3}", code := profile_of(team).country)}
+    countries = {}
+    for team in view.setup.teams:
+        code = profile_of(team).country
+        if re.fullmatch("[A-Z]{3}", code):
+            countries[team.affiliation] = code
     return [
         without_nulls(
             id=code, name=short.get(name, name), formal_name=name, country=countries.get(name), logo=_logo(view, code, pictures.get(code))
@@ -36,7 +40,12 @@ def organizations(view: View) -> list[Document]:
 def logos(view: View) -> dict[str, StoredFile]:
     """Return the logos by the ids of their organizations."""
     ids = view.organization_ids
-    return {ids[team.affiliation]: logo for team in view.setup.teams if team.affiliation in ids and (logo := profile_of(team).logo)}
+    found = {}
+    for team in view.setup.teams:
+        logo = profile_of(team).logo
+        if logo and team.affiliation in ids:
+            found[ids[team.affiliation]] = logo
+    return found
 
 
 def _logo(view: View, organization: str, file: StoredFile | None) -> list[Document] | None:

@@ -4,6 +4,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from config.shared.admin.actions import Dialog
+from contests.admin.shared.page import limit_in
 from contests.importing.problems.converting_again import wrong_conversion
 from contests.problems.sharing import contests_with
 
@@ -21,7 +22,7 @@ class ConvertAgainForm(Dialog):
             yield f"Wrong until now: {mistake.value}"
         if self.wrong and self.wrong.was_edited:
             yield "What was changed with Edit is not in the original. Only the title and the time limit stay. Make the other changes again."
-        for other in contests_with(self.row.problem_id):
+        for other in contests_with(self.row.problem_id, only=limit_in(self.request)):
             if other.id != self.row.round.activity_id:
                 yield f"{other.title} keeps the old package until you convert it there too."
 

@@ -11,6 +11,7 @@ from unfold.widgets import (
 )
 
 from config.shared.admin.actions import Reason
+from contests.admin.shared.page import limit_in
 from contests.errors import PackageRefused
 from contests.importing.admin.drop_reports import replacement_result
 from contests.importing.drops import receiving
@@ -28,7 +29,7 @@ class Replacing(Reason):
 
     def effects(self) -> Iterable[object]:
         """Yield the other contests that have this problem."""
-        for other in contests_with(self.row.problem_id):
+        for other in contests_with(self.row.problem_id, only=limit_in(self.request)):
             if other.id != self.row.round.activity_id:
                 yield f"{other.title} keeps the old package. To change both, publish a new version in the library."
 

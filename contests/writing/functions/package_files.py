@@ -50,7 +50,9 @@ def written_in(package: Package) -> Written:
 
 def has_only_shipped_programs(root: Path) -> bool:
     """Return True if the driver and the validator are as some release wrote them, so that replacing them loses nobody's work."""
-    found = {path for folder in PROGRAM_FOLDERS for path in (root / folder).rglob("*") if path.is_file()}
+    found: set[Path] = set()
+    for folder in PROGRAM_FOLDERS:
+        found.update(path for path in (root / folder).rglob("*") if path.is_file())
     if found != {root / place for place in PROGRAMS}:
         return False
     contents = [path.read_bytes() for path in found]
