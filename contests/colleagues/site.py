@@ -62,7 +62,7 @@ class Accept(AccountPage):
     def _accept(self, form: Any) -> User:
         is_new = not self.request.user.is_authenticated
         # Hashing the password takes long, so it comes before the transaction.
-        account: Any = form.save(commit=False) if is_new else User.objects.get(id=self.request.user.pk)
+        account: Any = form.save(commit=False) if is_new else User.objects.get(username=self.request.user.get_username())
         with one_transaction():
             if is_new:
                 account.first_name = self.invitation.name
