@@ -70,6 +70,11 @@ DOORS = {
     "contests/<slug:slug>/problems/<slug:letter>/samples.zip": ["GET /contests/{slug}/problems/A/samples.zip"],
     "contests/<slug:slug>/problems/<slug:letter>/pictures/<str:name>": ["GET /contests/{slug}/problems/A/pictures/a.png"],
     "contests/<slug:slug>/problems/<slug:letter>/attachments/<path:name>": ["GET /contests/{slug}/problems/A/attachments/a.py"],
+    "contests/<slug:slug>/problems/<slug:letter>/solution": ["GET /contests/{slug}/problems/A/solution"],
+    "contests/<slug:slug>/problems/<slug:letter>/practise": [
+        "GET /contests/{slug}/problems/A/practise",
+        "POST /contests/{slug}/problems/A/practise",
+    ],
     "contests/<slug:slug>/statements": ["GET /contests/{slug}/statements"],
     "contests/<slug:slug>/clarifications": ["GET /contests/{slug}/clarifications", "POST /contests/{slug}/clarifications"],
     "contests/<slug:slug>/clarifications/new": ["GET /contests/{slug}/clarifications/new"],
@@ -139,8 +144,8 @@ def addresses(resolver: URLResolver, before: str = "") -> Iterator[str]:
 
 def test_every_address_with_an_id_in_it_is_tested_here():
     # No session opens the Contest API: tests/contest_api/test_reading.py asks it with the logins of another contest.
-    # The link of a password's reset is itself a secret, and belongs to no organization. Nor does the manual.
-    elsewhere = ("admin/", "api/ccs/", "api/^contests/", "account/reset/", "manual/")
+    # The links of a password's reset and of an invitation are themselves secrets. The manual belongs to no organization.
+    elsewhere = ("admin/", "api/ccs/", "api/^contests/", "account/reset/", "invitation/", "manual/")
     with_id = {place for place in addresses(get_resolver()) if "<" in place and not place.startswith(elsewhere)}
 
     assert with_id == DOORS.keys() | OF_MACHINES

@@ -6,6 +6,7 @@ import json
 import pytest
 from django.core.management import call_command
 
+from config.shared.limit import Limit
 from contests.accounts import ownership
 from contests.models import Activity
 from judging.models import Submission
@@ -37,5 +38,5 @@ def test_a_shadow_s_organizer_gets_the_new_accounts_and_no_hold_on_others(second
     owls = second.participants.get(name="Owls").user
     assert owls.username == "second-1-2"
     assert Submission.objects.filter(author=voles.id).exists()
-    assert list(ownership.protected([owls, voles.user], only=host.id)) == [voles.user]
-    assert list(ownership.protected([owls, voles.user], only=other.id)) == [owls]
+    assert list(ownership.protected([owls, voles.user], only=Limit(organization=host.id))) == [voles.user]
+    assert list(ownership.protected([owls, voles.user], only=Limit(organization=other.id))) == [owls]

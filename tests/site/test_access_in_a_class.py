@@ -136,7 +136,7 @@ def planted(cup, rf) -> Planted:
     cup.activity.scoring = Scoring.BEST
     cup.at("running")
     ContestOptions.objects.create(activity=cup.activity, kind="class", runs=True, model_solutions=True, feedback=Feedback.FAILED_TEST)
-    teacher, pupil = logged_in(StaffFactory(role="contest operator")), cup.browser(Role.TEAM)
+    teacher, pupil = logged_in(StaffFactory(role="administrator")), cup.browser(Role.TEAM)
     note_login(rf.get("/", REMOTE_ADDR=PLANTED["login address"]), cup.ravens.user)
 
     sent = fail_two_secret_tests(cup)

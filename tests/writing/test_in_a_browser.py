@@ -59,7 +59,7 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     page.get_by_role("button", name="Add a test", exact=True).click()
     page.get_by_label("Points", exact=True).last.select_option("Points for each passed test")
     page.get_by_text("Starter code").click()
-    page.locator("summary", has_text="Python 3").click()
+    page.locator("summary:visible", has_text="Python 3").click()
     page.locator("details details[open] .cm-content").evaluate(DROP)
     page.get_by_text("a = int(input())").wait_for()
     shoot(page, "writing-filled")
