@@ -17,11 +17,14 @@
 --
 -- The rules are those of `leased` in the Python rules and of `canonical` in the ledger's records; a test and every audit
 -- compare them with this text.
+--
+-- A connection keeps its plans. One that was made for a new site's tiny tables would read them whole during a burst, until
+-- the next ANALYZE. So scans are off. JIT is off too: a scan that cannot be avoided now looks costly enough to be compiled.
 CREATE OR REPLACE FUNCTION judge_claim(p_runner uuid, p_granted integer, p_channel boolean, p_seen interval DEFAULT '2 minutes',
     p_last_class integer DEFAULT NULL, p_passed_over uuid[] DEFAULT '{}')
 RETURNS TABLE (answer text, thread uuid, leased text, problem_type varchar, package uuid, package_sha256 varchar, files text, props text,
     version_props text, config text)
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     held record;
     who record;
@@ -189,12 +192,12 @@ BEGIN
         RAISE EXCEPTION 'thread % is not what it was under the lock', held.id USING ERRCODE = 'AZ001';
     END IF;
 
-    -- The rows that go to the runner with the job.
+    -- The rows that go to the runner with the job. OFFSET 0 makes the planner begin with the submission's own files.
     SELECT p.id, coalesce(p.sha256, ''), v.props, s.props,
             (SELECT coalesce(json_agg(json_build_object('name', f.name, 'fileName', f.file_name, 'fileId', f.file_id,
                     'sha256', d.sha256, 'sizeBytes', d.size_bytes) ORDER BY f.position), '[]')::text
-                FROM judging_submissionfile f JOIN judging_storedfile d ON d.id = f.file_id
-                WHERE f.submission_id = s.id)
+                FROM (SELECT * FROM judging_submissionfile o WHERE o.submission_id = s.id OFFSET 0) f,
+                    LATERAL (SELECT o.sha256, o.size_bytes FROM judging_storedfile o WHERE o.id = f.file_id OFFSET 0) d)
             INTO package, package_sha256, version_props, props, files
         FROM judging_submission s JOIN judging_problemversion v ON v.id = r.version_id
         LEFT JOIN judging_storedfile p ON p.id = v.package_id

@@ -6,6 +6,8 @@
 --
 -- A thread without open jobs returns one row whose job columns are NULL. The columns are plain, not two composite values,
 -- because PostgreSQL unpacks a composite value again for each field that is read.
+--
+-- claim.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_lock(p_thread uuid, p_job uuid, p_skip boolean)
 RETURNS TABLE (
     at timestamptz, thread_id uuid, thread_organization uuid, thread_lane_id uuid, thread_n bigint, thread_tail bytea,
@@ -16,7 +18,7 @@ RETURNS TABLE (
     job_lease_until timestamptz, job_granted integer, job_heard boolean, job_admitted boolean, job_outside_id varchar,
     job_finished_at timestamptz, job_reason text, job_replaced_by uuid, job_voided_at timestamptz, job_marked boolean,
     job_closed_at_seq bigint, job_timeout integer, job_channel boolean, job_started_at timestamptz, job_outcome uuid, job_lost uuid)
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     held record;
     moment timestamptz;

@@ -6,11 +6,13 @@
 --
 -- `p_data` is the record's data in canonical form. The thread is locked first, then the clock is read, then the job:
 -- nothing that is read here is older than the lock. A job never leaves its thread, so the thread can be found before.
+--
+-- claim.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_report(
     p_job uuid, p_token uuid, p_runner uuid, p_result uuid, p_verdict text, p_score double precision, p_max_score double precision,
     p_failure_reason text, p_runner_version text, p_extra text, p_props text, p_salt text, p_data text)
 RETURNS TABLE (answer text, submission uuid, fresh boolean, problem_type varchar, external boolean, pools varchar[])
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     held record;
     r record;

@@ -6,12 +6,14 @@
 --
 -- `fresh` is true when this made work claimable; the other columns then say which runners to notify, and which have failed at
 -- this work and need not hear of it first.
+--
+-- claim.sql explains the planner's settings.
 CREATE OR REPLACE FUNCTION judge_write(
     p_thread uuid, p_was bigint, p_n bigint, p_tail bytea, p_at timestamptz,
     p_head uuid, p_priority integer, p_created timestamptz, p_place bigint, p_running uuid,
     p_records jsonb, p_opened jsonb, p_moved jsonb, p_handed jsonb, p_ended jsonb)
 RETURNS TABLE (fresh boolean, problem_type varchar, external boolean, pools varchar[], failed uuid[])
-LANGUAGE plpgsql VOLATILE AS $$
+LANGUAGE plpgsql VOLATILE SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     item jsonb;
     r judging_job;

@@ -1,5 +1,7 @@
 """The pages that a claim reads, counted by the database itself, so that a busy machine does not matter."""
 
+from concurrent.futures import ThreadPoolExecutor
+
 import pytest
 from django.db import connection, transaction
 
@@ -103,11 +105,7 @@ def scans_nothing(runner):
         return run(SCANS, LARGE) == before
 
 
-def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
-    runner = queued(3_000, foreign=FOREIGN)
-    run("SELECT pg_stat_force_next_flush()")
-    before = dict(run("SELECT relname, seq_scan FROM pg_stat_user_tables WHERE relname = ANY(%s)", LARGE))
-
+def judge_some(runner):
     for _ in range(PLANNED):
         job = queue.claim(runner)
         assert isinstance(job, queue.ClaimedJob)
@@ -115,8 +113,46 @@ def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
         queue.renew(row.id, token=row.token, runner=runner, lease_seconds=900)
         queue.report(row.id, queue.Report(verdict="Accepted"), token=row.token, runner=runner)
 
+
+def counted(column):
     run("SELECT pg_stat_force_next_flush()")
-    assert dict(run("SELECT relname, seq_scan FROM pg_stat_user_tables WHERE relname = ANY(%s)", LARGE)) == before
+    return dict(run(f"SELECT relname, {column} FROM pg_stat_user_tables WHERE relname = ANY(%s)", LARGE))
+
+
+def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
+    runner = queued(3_000, foreign=FOREIGN)
+    before = counted("seq_scan")
+
+    judge_some(runner)
+
+    assert counted("seq_scan") == before
+
+
+@pytest.mark.slow
+def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst():
+    truncate_tables()
+    into, runner = library(lanes=1), machines(1)[0].id
+    fill(connection.connection, into, PLANNED, lanes=into.lanes, start="2020-01-01")
+    run(f"VACUUM ANALYZE {', '.join(LARGE)}")
+    judge_some(runner)
+    burst = 2_000
+
+    def grow():
+        connection.ensure_connection()
+        fill(connection.connection, into, burst, lanes=into.lanes, start="2021-01-01")
+        grow_old()
+        run("SELECT pg_stat_force_next_flush()")
+        connection.close()
+
+    # On another connection: switching the triggers off would make this one forget its plans.
+    with ThreadPoolExecutor() as other:
+        other.submit(grow).result()
+    before = counted("seq_tup_read + idx_tup_fetch")
+
+    judge_some(runner)
+
+    read = {table: rows - before[table] for table, rows in counted("seq_tup_read + idx_tup_fetch").items()}
+    assert max(read.values()) < burst, read
 
 
 @pytest.mark.slow
