@@ -3,14 +3,17 @@
 import csv
 import io
 import json
+from datetime import timedelta
 
 import pytest
 
+from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, Assignment, ManualGrade
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.models import LedgerRecord
+from tests.factories import logged_in
 from tests.support.checker import checked, publish, publish_altered
 from tests.support.dialogs import filled
 from tests.support.reading import texts, words
@@ -116,3 +119,20 @@ def test_the_ledger_has_a_note_only_as_a_salted_digest_and_erasing_takes_the_sal
     assert [one.team for one in ManualGrade.objects.all()] == [course.otters]
     assert not any("hospital" in json.dumps(data) for data in LedgerRecord.objects.values_list("data", flat=True))
     assert checked(publish(course.activity), tmp_path).startswith("equal")
+
+
+def test_the_dialogs_warn_before_a_grade_leaves_a_frozen_scoreboard(course, teacher):
+    warning = "The frozen scoreboard shows this grade"
+    dialogs = [address(course.ravens), f"{address(course.ravens)}take-back/"]
+    pupil = logged_in(course.otters.user)
+    grade(teacher, course.ravens, points="80.5")
+    assert warning not in words(teacher.get(dialogs[0]))
+    now = database_now()
+    Activity.objects.update(scoreboard_hidden=False, freeze_at=now, closes_at=now + timedelta(hours=1))
+    assert "80.5" in words(pupil.get("/contests/cup/scoreboard"))
+    assert all(warning in words(teacher.get(dialog)) for dialog in dialogs)
+
+    grade(teacher, course.ravens, points="70.5")
+
+    assert "70.5" not in words(pupil.get("/contests/cup/scoreboard"))
+    assert warning not in words(teacher.get(dialogs[0]))

@@ -12,11 +12,17 @@ from unfold.widgets import UnfoldAdminTextareaWidget, UnfoldAdminTextInputWidget
 
 from config.shared.admin import html
 from config.shared.admin.actions import Dialog
+from config.shared.database import database_now
+from contests.access import is_frozen
 from contests.models import Activity, Assignment, ManualGrade, Participant
 from contests.standings.points import DIGITS, Problem, format_points
 from judging.text import many
 
 MOST_CHARACTERS = 1000
+LEAVES_FROZEN_SCOREBOARD = (
+    "The frozen scoreboard shows this grade. If you change it or take it back, "
+    "that cell shows the submissions from before the freeze instead."
+)
 _POINTS = re.compile(r"[0-9]{1,12}([.,][0-9]{1,2})?")
 
 
@@ -45,6 +51,14 @@ class CellDialog(Dialog):
         # Read with each form: that of a change must see what another teacher has just saved.
         self.grade = ManualGrade.objects.filter(team=self.row.team, assignment=self.row.assignment).first()
         self.named = f"{self.row.team.name}, {self.row.assignment.problem.title}"
+
+    def effects(self) -> Iterator[object]:
+        """Warn if this would move a frozen scoreboard: only a grade's latest points are kept."""
+        contest = self.row.contest
+        if self.grade is None or contest.freeze_at is None:
+            return
+        if self.grade.at < contest.freeze_at and is_frozen(contest, at=database_now()):
+            yield LEAVES_FROZEN_SCOREBOARD
 
 
 class GradeForm(CellDialog):
@@ -81,6 +95,7 @@ class GradeForm(CellDialog):
 
     def effects(self) -> Iterator[object]:
         """Yield the ways to the latest program, and to taking the grade back."""
+        yield from super().effects()
         cell = self.row
         sent = cell.contest.submissions.existing().filter(team=cell.team, lane=cell.assignment.lane_id)
         programs = list(sent.order_by("created_at", "id").values_list("id", flat=True))
