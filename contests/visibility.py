@@ -6,6 +6,7 @@ something about the others.
 """
 
 from dataclasses import dataclass
+from itertools import chain
 from typing import Any
 from uuid import UUID
 
@@ -77,7 +78,7 @@ def _without_own_rights() -> Q:
 
 
 def _classes_of(user: Any) -> frozenset[UUID]:
-    """Return the classes in which an account is a colleague.
+    """Return the classes in which an account is a colleague, with their practice sessions.
 
     Permissions hold wherever the limit reaches. So an account with rights of its own is no colleague: each would widen the other.
     Its permissions and its limit come from this one reading, or a removal between two would leave the first without the second.
@@ -86,7 +87,8 @@ def _classes_of(user: Any) -> frozenset[UUID]:
         return frozenset()
     if not hasattr(user, "_classes"):
         teaching = User.objects.filter(_without_own_rights(), id=user.pk, teaches__isnull=False)
-        user._classes = frozenset(teaching.values_list("teaches__activity", flat=True))
+        pairs = teaching.values_list("teaches__activity", "teaches__activity__practice")
+        user._classes = frozenset(chain.from_iterable(pairs)) - {None}
     classes: frozenset[UUID] = user._classes
     return classes
 

@@ -17,6 +17,7 @@ from django.db.models.functions import Cast, Concat
 
 from config.shared.limit import Limit
 from contests.models import AccountOwner, Activity, Clarification, Participant, Printout, Registration
+from contests.models.practice import is_practice_for
 from judging.models import LedgerRecord, Submission
 
 OF_AN_OPERATOR = "It is an operator's account: an administrator can change its password."
@@ -64,7 +65,9 @@ def owned(accounts: Collection[User], limit: Limit) -> set[int]:
         return set(owners.filter(organization=limit.organization).values_list("user", flat=True))
     organizations = Activity.objects.filter(limit.on_contest(), organization__isnull=False).values("organization")
     of_others = owners.exclude(organization__in=organizations).values_list("user", flat=True)
-    places = Participant.objects.filter(user__in=accounts).values_list("user", flat=True)
+    # Practice on her own classes is no place outside. Nor does it make an account hers: any stranger can practise.
+    practice = Activity.objects.filter(is_practice_for(limit.contests))
+    places = Participant.objects.filter(user__in=accounts).exclude(activity__in=practice).values_list("user", flat=True)
     inside = limit.on_contest("activity")
     only_inside = set(places.filter(inside)) - set(places.exclude(inside))
     of_nobody = places.filter(activity__organization__isnull=False).exclude(user__in=owners.values("user"))

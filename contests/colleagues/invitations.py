@@ -90,13 +90,19 @@ def accept(invitation: Invitation, account: User) -> None:
 
 
 def remove(colleague: Colleague) -> None:
-    """Take the class from a colleague, with the links that she made for it. Without another class, her account is an ordinary one."""
+    """Take the class from a colleague, with the links that she made for it."""
     with one_transaction():
         account = User.objects.select_for_update(no_key=True).get(id=colleague.user_id)
         Colleague.objects.filter(id=colleague.id).delete()
         Invitation.objects.filter(activity=colleague.activity_id, invited_by=account).delete()
-        if not (account.teaches.exists() or has_own_rights(account)):
-            User.objects.filter(id=account.pk).update(is_staff=False)
+
+
+def after_removal(instance: Colleague, **_: object) -> None:
+    """Make a colleague's account an ordinary one when her last class is taken from her, or is deleted."""
+    account = User.objects.select_for_update(no_key=True).filter(id=instance.user_id).first()
+    if account is None or account.teaches.exists() or has_own_rights(account):
+        return
+    User.objects.filter(id=account.pk).update(is_staff=False)
 
 
 def delete_expired() -> None:

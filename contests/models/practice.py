@@ -1,5 +1,8 @@
 """Which contest and which problems are the copies in which any account practises (contests/practice/)."""
 
+from collections.abc import Collection
+from uuid import UUID
+
 from django.db import models
 
 from contests.models.contests import Activity, Assignment
@@ -29,3 +32,10 @@ class PracticeProblem(models.Model):
 
     def __str__(self) -> str:
         return f"practice on {self.original}"
+
+
+def is_practice_for(contests: Collection[UUID]) -> models.Q:
+    """Return the condition for these contests' practice sessions, and for their copies for practice after the end."""
+    before = models.Q(practice_for__in=contests)
+    afterwards = models.Q(copy_for_practice__original__in=contests)
+    return before | afterwards

@@ -16,6 +16,7 @@ from config.shared.limit import Limit
 from contests.accounts.erasing import end_logins, why_account_stays
 from contests.errors import NotATrialRun
 from contests.models import Activity, Participant, TeamProfile
+from contests.models.practice import is_practice_for
 from contests.registry import ERASING
 from contests.submissions import traces
 from contests.submissions.export_files import remove_exports
@@ -28,9 +29,8 @@ from judging.models import Lane, StoredFile, Submission, SubmissionFile
 
 def with_practice(team: Participant) -> QuerySet[Participant]:
     """Return a team, and the same team in its contest's practice session and in the copy for practice after the end."""
-    before = Q(activity__practice_for=team.activity_id)
-    afterwards = Q(activity__copy_for_practice__original=team.activity_id)
-    practice = Q(before | afterwards, user=team.user_id)
+    contests = Activity.objects.filter(is_practice_for([team.activity_id]))
+    practice = Q(activity__in=contests, user=team.user_id)
     return Participant.objects.filter(Q(id=team.id) | practice).select_related("user")
 
 

@@ -6,8 +6,10 @@ from django.test import Client
 
 from config.shared.limit import Limit
 from contests.accounts.ownership import owned, set_owner
-from contests.models import Assignment, Colleague, ContestOptions, Invitation, Participant
+from contests.models import Assignment, Colleague, ContestOptions, Invitation, Participant, PracticeCopy
 from contests.pools.routing import assign
+from contests.schedule import practice, prepare
+from contests.visibility import limit_of
 from tests.factories import ActivityFactory, OrganizationFactory, ParticipantFactory, RoundFactory, StaffFactory, UserFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.colleagues import PASSWORD, accepting, invite
@@ -168,3 +170,26 @@ def test_a_shared_problem_tells_her_nothing_of_the_other_class(lesson, client):
     assert dialog.status_code == 200
     assert b"4321" not in dialog.content
     assert "connected runner" not in words(dialog)
+
+
+def test_practice_neither_takes_a_pupil_from_her_nor_gives_her_a_stranger(cup, lesson, client):
+    colleague = accepting(invite(client, lesson))
+    session = practice.enter(cup.ravens)
+    copy = PracticeCopy.objects.create(original=lesson, copy=other_class()).copy
+    ParticipantFactory(activity=copy, user=cup.ravens.user)
+    accounts = [cup.ravens.user, ParticipantFactory(activity=copy).user]
+    set_owner(accounts, lesson.organization_id)
+
+    assert owned(accounts, limit_of(User.objects.get(username="second"))) == {cup.ravens.user_id}
+    assert colleague.post(f"/admin/contests/participant/{cup.ravens.id}/new-password/").status_code == 200
+    assert [colleague.get(f"/admin/contest/{one.slug}/").status_code for one in (session, copy)] == [200, 404]
+
+
+def test_her_account_is_an_ordinary_one_when_her_last_class_is_deleted(client):
+    first, last = other_class("first"), other_class("last")
+    accepting(invite(client, first)).post(invite(client, last))
+
+    prepare.remove(first.id)
+    assert User.objects.get(username="second").is_staff
+    prepare.remove(last.id)
+    assert not User.objects.get(username="second").is_staff
