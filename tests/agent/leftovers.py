@@ -5,6 +5,7 @@ Run as a program of its own, with a control group and a folder, it prints what w
 """
 
 import json
+import os
 import sys
 from pathlib import Path
 
@@ -94,5 +95,5 @@ def ran(box, code, given):
 
 
 if __name__ == "__main__":
-    box = open_box(BoxSettings(Path(sys.argv[2]), "u", cgroup=sys.argv[1]))
+    box = open_box(BoxSettings(Path(sys.argv[2]), f"u{os.getpid()}", cgroup=sys.argv[1]))
     sys.stdout.write(json.dumps({name: found(box, name) for name in LEFTOVERS}))

@@ -118,7 +118,7 @@ def test_an_honest_program_can_use_what_others_abuse(package, judge, name):
 
 
 AS_ANYBODY = """
-import json, sys
+import json, os, sys
 from dataclasses import replace
 from pathlib import Path
 from runners.agent.judging import compilation
@@ -133,13 +133,13 @@ from runners.agent.packages.standard_io.judge import Judge
 from runners.agent.packages.standard_io.package import read_package
 state, cgroup, by_ending = Path(sys.argv[1]), sys.argv[2], json.loads(sys.argv[3])
 compilation.COMPILE = replace(compilation.COMPILE, cpu_ms=5000, memory_bytes=256 << 20)
-box, toolchains = open_box(BoxSettings(state / "scratch", "u", cgroup=cgroup)), find_toolchains(languages())
+box, toolchains = open_box(BoxSettings(state / "scratch", f"u{os.getpid()}", cgroup=cgroup)), find_toolchains(languages())
 judge = Judge(box, toolchains, Bench(box, toolchains, Cache(state / "cache").open()), lambda: False)
 for path in sorted(Path("adversaries").iterdir()):
     source = Blob.of_file(path)
     with holding(source):
         judgement = judge.judge(read_package(Path("package")), {}, Submission(source, path.name, by_ending[path.suffix]))
-    left = len(box.hierarchy.leftovers("u."))
+    left = len(box.hierarchy.leftovers(f"{box.key}."))
     print(json.dumps([path.name, str(judgement.verdict), left]), flush=True)
 """
 

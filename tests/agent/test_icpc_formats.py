@@ -1,6 +1,7 @@
 """What the versions of the ICPC format have beside tests and validators, by real programs in the real box."""
 
 import io
+import os
 import zipfile
 
 import pytest
@@ -190,5 +191,5 @@ def test_answers_that_a_package_brings_along_are_verified(tmp_path):
     unpacked(packed(files), folder)
     out = io.StringIO()
 
-    assert verify(folder, BoxSettings(tmp_path / "work" / "scratch", f"v{tmp_path.name[-8:]}"), out) == 0, out.getvalue()
+    assert verify(folder, BoxSettings(tmp_path / "work" / "scratch", f"v{os.getpid()}"), out) == 0, out.getvalue()
     assert "2 as expected, 0 not" in out.getvalue()

@@ -230,7 +230,7 @@ def verified(tmp_path):
 
     def run(files, **how):
         out = io.StringIO()
-        settings = BoxSettings(tmp_path / "work" / "scratch", f"v{tmp_path.name[-8:]}", **how)
+        settings = BoxSettings(tmp_path / "work" / "scratch", f"v{os.getpid()}", **how)
         return verify(written(tmp_path / "package", files), settings, out), out.getvalue()
 
     return run

@@ -1,6 +1,7 @@
 """`standard-io@1` packages that are made for other runners of the protocol are judged the same here."""
 
 import io
+import os
 
 import pytest
 
@@ -105,7 +106,7 @@ def test_a_participant_cannot_put_a_file_in_the_place_of_the_packages(package, j
 def test_the_model_solutions_are_verified(published, tmp_path):
     out = io.StringIO()
 
-    assert verify(published, BoxSettings(tmp_path / "work" / "scratch", f"v{tmp_path.name[-8:]}"), out) == 0, out.getvalue()
+    assert verify(published, BoxSettings(tmp_path / "work" / "scratch", f"v{os.getpid()}"), out) == 0, out.getvalue()
     assert "ok   solutions/model.cpp: Accepted" in out.getvalue()
     assert "ok   solutions/model.py: Accepted" in out.getvalue()
 

@@ -1,6 +1,7 @@
 """A runner gives a converted problem's submissions the verdicts and points of the original system."""
 
 import io
+import os
 import re
 
 import pytest
@@ -26,7 +27,7 @@ def judge(tmp_path, monkeypatch):
     def results(files, *sources, name="{}.py"):
         package, out = converted(tmp_path, files)[0], io.StringIO()
         write_files(package.root / "submissions" / "tried", {name.format(at): source for at, source in enumerate(sources)})
-        verify(package.root, BoxSettings(tmp_path / "work" / "scratch", f"v{tmp_path.name[-8:]}"), out)
+        verify(package.root, BoxSettings(tmp_path / "work" / "scratch", f"v{os.getpid()}"), out)
         return re.findall(r"tried/\S+: (.*?)(?:, \d+ ms.*)?$", out.getvalue(), re.MULTILINE)
 
     return results
