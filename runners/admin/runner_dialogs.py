@@ -12,11 +12,12 @@ from unfold.widgets import UnfoldAdminTextInputWidget, UnfoldBooleanSwitchWidget
 from config.shared.admin import html
 from config.shared.admin.actions import Dialog, Note
 from config.shared.admin.confirmation import Sworn
+from config.shared.contests import contests
 from judging.files.images import IMAGE_TYPE
 from judging.health import queries, waits
 from judging.health.why_waiting import Need, Squad, stranded, strength, without
 from judging.markup import pieces
-from judging.models import Job
+from judging.models import Job, Lane
 from judging.rules.states import JobState
 from judging.text import many
 from runners.admin.pool_choice import PoolChoice
@@ -121,8 +122,15 @@ def _left_without(runners: list[Runner]) -> Iterable[object]:
     for lost in newly_stranded([alone(runner) for runner in runners], []):
         yield format_html(
             '<span class="az-bad">No runner is left for waiting work:</span> {}',
-            html.need(lost.problem_type, external=lost.external, names=lost.pools),
+            _contests_with(lost) or html.need(lost.problem_type, external=lost.external, names=lost.pools),
         )
+
+
+def _contests_with(need: Need) -> str:
+    """Return the names of the contests in which such work waits; empty if it belongs to none."""
+    lanes = [heap.lane for heap in waits.heaps() if heap.wait.need == need]
+    found = {contests().contest_of(lane) for lane in Lane.objects.filter(id__in=lanes)}
+    return ", ".join(sorted(contest.title for contest in found - {None}))
 
 
 class Pausing(Note, AboutRunners):

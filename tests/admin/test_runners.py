@@ -353,3 +353,13 @@ def test_the_list_says_by_which_transport_since_when(client, clock):
     authentication.seen(authentication.Bearer(box.runner, 60.0, None), address=None)
 
     assert "by REST since" in words(client.get(RUNNERS))
+
+
+@pytest.mark.slow
+def test_revoking_names_the_contest_that_is_left_without_a_runner(client, cup):
+    cup.at("running")
+    cup.sent(cup.otters)
+    Runner.objects.all().delete()
+    box = factories.box(problem_types=(Job.objects.get().lane.problem_type,))
+
+    assert f"No runner is left for waiting work: {cup.activity.title}" in words(client.get(f"{RUNNERS}{box.id}/revoke/"))
