@@ -146,3 +146,15 @@ def _follow_problem(assignment: Assignment, copy: Assignment) -> None:
         configure(copy, config=assignment.lane.config)
     if hidden_output.is_marked(assignment.id):
         hidden_output.mark(copy)
+    if copy.points != assignment.points:
+        Assignment.objects.filter(id=copy.id).update(points=assignment.points)
+    _follow_pdfs(assignment, copy)
+
+
+def _follow_pdfs(assignment: Assignment, copy: Assignment) -> None:
+    wanted = set(assignment.statement_pdfs.values_list("language", "file"))
+    if wanted == set(copy.statement_pdfs.values_list("language", "file")):
+        return
+    copy.statement_pdfs.all().delete()
+    for language, file in wanted:
+        copy.statement_pdfs.create(language=language, file_id=file)

@@ -156,3 +156,19 @@ def test_an_erased_team_leaves_the_copy_too(finished):
     erase_participant(finished.ravens.id, by="user:1", reason="asked for")
 
     assert not Participant.objects.filter(user=finished.ravens.user).exists()
+
+
+@pytest.mark.slow
+def test_the_copy_follows_new_points_and_a_corrected_pdf(finished, newcomer):
+    original = Assignment.objects.get()
+    original.statement_pdfs.create(language="en", file=factories.package(b"%PDF-1.4 wrong"))
+    send(newcomer)
+    corrected = factories.package(b"%PDF-1.4 corrected")
+    original.statement_pdfs.update(file=corrected)
+    Assignment.objects.filter(id=original.id).update(points=40)
+
+    follow_originals()
+
+    copy = Assignment.objects.get(copy_for_practice__original=original)
+    assert (copy.points, copy.statement_pdfs.get().file) == (40, corrected)
+    equal()
