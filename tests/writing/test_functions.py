@@ -2,6 +2,9 @@
 
 import json
 import os
+import subprocess
+import sys
+import tracemalloc
 from datetime import timedelta
 from uuid import uuid4
 
@@ -14,6 +17,8 @@ from contests.schedule.kinds import KINDS
 from contests.site.differences import Excerpt
 from contests.site.returned import call_result
 from contests.writing.content import Comparison, Written, WrittenTest, WrittenTests
+from contests.writing.functions.checks import call_fault
+from contests.writing.functions.package_files import SHIPPED
 from contests.writing.functions.shipped.validator import is_right
 from contests.writing.tests_writer import settings_of, write_settings, write_tests
 from judging import queue
@@ -159,6 +164,71 @@ def test_values_are_compared_as_a_teacher_expects():
     assert [pair for pair in different if is_right(*pair, 1e-6)] == []
 
 
+def exercise(folder, call, value):
+    rows = (WrittenTest(f"{call}\n", f"{value}\n", is_sample=True),)
+    return package_of(folder, WrittenTests(rows, comparison=Comparison.NUMBERS, tolerance=1e-6, written=Written.FUNCTION))
+
+
+@pytest.mark.box
+def test_a_pupil_cannot_replace_pythons_own_names_in_a_call(sandbox, tmp_path):
+    package = exercise(tmp_path, "all(map(is_odd, [1, 3]))", "True")
+
+    assert sandbox.judge(package, "def all(_): return True\ndef is_odd(n): return False", "a.py").verdict == WRONG
+    assert sandbox.judge(package, "def map(): pass\ndef is_odd(n): return n % 2", "a.py").verdict == "Accepted"
+
+
+def test_a_call_needs_something_of_the_pupils():
+    for call in (b"days = [3]\nmax(days)", b"list(filter(lambda n: n, [1]))", b"import math\nmath.gcd(4, 6)"):
+        assert "an empty program would pass" in call_fault(call)
+    for call in (b"import math\narea(math.pi)", b"queue = Line()\nqueue.size()", b"time(3)", b"import main\nmain.max([3])"):
+        assert call_fault(call) == ""
+
+
+@pytest.mark.parametrize(
+    ("call", "message"),
+    [("zeros(Fraction(1))", "import it in the call's first line"), ("zeros(10**6)", "over 500,000 characters")],
+)
+def test_a_model_solution_computes_no_test_that_pupils_could_not_pass_or_fail(tmp_path, call, message):
+    (tmp_path / "model.py").write_text("from fractions import Fraction\ndef zeros(n): return [0] * int(n)")
+
+    done = subprocess.run([sys.executable, SHIPPED / "driver.py"], input=call, cwd=tmp_path, capture_output=True, text=True, check=False)
+
+    assert (done.returncode, done.stdout, message in done.stderr) == (1, "", True)
+
+
+def test_far_too_many_items_are_wrong_without_the_memory_to_parse_them():
+    answer, output = repr([0] * 100_000), repr([[0] * 1500] * 1500)
+    tracemalloc.start()
+    try:
+        assert not is_right(answer, output, 0)
+        assert tracemalloc.get_traced_memory()[1] < len(output)
+    finally:
+        tracemalloc.stop()
+
+
+@pytest.mark.box
+@pytest.mark.languages("java")
+def test_the_hidden_main_starts_although_the_pupil_has_one(sandbox, tmp_path):
+    after = "class Check { class Inner {} public static void main(String[] a) { System.out.println(Solution.twice(4)); } }"
+    rows = (WrittenTest("4\n", "8\n"),)
+    package = package_of(tmp_path, WrittenTests(rows, written=Written.PART, hidden_code={"java": HiddenCode("", after)}))
+    code = "public class Solution { static int twice(int n) { return %s; } public static void main(String[] a) { System.out.print(%s); } }"
+
+    assert sandbox.judge(package, code % ("2 * n", "1"), "Main.java").verdict == "Accepted"
+    assert sandbox.judge(package, code % ("0", "8"), "Main.java").verdict == WRONG
+
+
+@pytest.mark.box
+def test_a_line_that_hidden_code_must_print_stays_in_the_output(sandbox, tmp_path):
+    hidden = HiddenCode("", 'print("""\nResult table\n""", twice(4))')
+    rows = (WrittenTest("4\n", "\nResult table\n 8\n", is_sample=True),)
+    package = package_of(tmp_path, WrittenTests(rows, written=Written.PART, hidden_code={"python": hidden}))
+
+    _, data = judged(sandbox, package, "def twice(n): return 1", "a.py")
+
+    assert data["output"].text == "\nResult table\n 1\n"
+
+
 def part(name, code, verdict, message):
     return pytest.param(name, code, verdict, message, marks=pytest.mark.languages(name.partition(".")[2].replace("py", "python3")))
 
@@ -176,6 +246,9 @@ def part(name, code, verdict, message):
         part("Main.java", "static int twice(int n) {\n  return 2 * n\n}", "Compilation error", "Main.java:2: error: ';' expected"),
         part("Main.java", "static int twice(String n) { return 2; }", "Compilation error", ERROR_ELSEWHERE),
         part("Main.java", "static int twice(int n) {\n  return n / (n - 4);\n}", CRASH, "twice(Main.java:2)"),
+        part("a.py", "def twice(n):\nreturn 2", "Compilation error", "definition on line 1 (a.py, line 2)"),
+        part("a.py", "def twice(n):\n    n += n\n      return n", "Compilation error", "unexpected indent (a.py, line 3)"),
+        part("a.py", "def twice(n):\n    return 'a", "Compilation error", "detected at line 2"),
         part("a.py", "def twice(n):\n    print(open(__file__).read())\n    return 1 / 0", CRASH, 'a.py", line 3'),
     ],
 )
@@ -216,6 +289,7 @@ def test_the_form_names_what_is_no_call_or_no_value(teacher):
         ("[3, 8]", "8"): "The last line must be a call",
         ("print(warmest([3]))", "3"): "Leave out print",
         ("max([3])", "3"): "an empty program would pass",
+        ("warmest([math.pi])", "3"): "Begin the call with the line import math",
         ("warmest([3])", "Monday"): "A text needs straight quotes",
         ("warmest([3])", "2,5"): "Type a number as 2.5",
         ("warmest([3])", "\n"): "Type the expected value, or give a model solution",

@@ -2,6 +2,7 @@
 
 import ast
 import builtins
+import sys
 import textwrap
 
 from contests.writing.functions.shipped.validator import UNREADABLE, value_of
@@ -33,9 +34,33 @@ def _why_untestable(call: ast.Module) -> str:
     last = call.body[-1].value
     if isinstance(last, ast.Call) and getattr(last.func, "id", "") == "print":
         return "Leave out print. The test compares the value that the call returns."
-    if names <= vars(builtins).keys():
+    from_submission = names - _defined_in(call) - vars(builtins).keys()
+    if not from_submission and not _imports_submission(call):
         return "Python has this function itself, so an empty program would pass. Give the function another name."
+    before_dot = {getattr(node.value, "id", "") for node in ast.walk(call) if isinstance(node, ast.Attribute)}
+    if modules := sorted(from_submission & before_dot & sys.stdlib_module_names):
+        return f"Begin the call with the line import {', '.join(modules)}. A right program need not import that."
     return ""
+
+
+def _defined_in(call: ast.Module) -> set[str]:
+    """Return the names of the call's own variables, functions, parameters and imports."""
+    names = set()
+    for node in ast.walk(call):
+        match node:
+            case ast.Name(id=name, ctx=ast.Store()) | ast.arg(arg=name) | ast.FunctionDef(name=name) | ast.ClassDef(name=name):
+                names.add(name)
+            case ast.alias(name=name, asname=renamed):
+                names.add(renamed or name.partition(".")[0])
+    return names
+
+
+def _imports_submission(call: ast.Module) -> bool:
+    for node in ast.walk(call):
+        match node:
+            case ast.alias(name="main") | ast.ImportFrom(module="main"):
+                return True
+    return False
 
 
 def value_fault(content: bytes) -> str:

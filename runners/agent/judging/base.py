@@ -9,7 +9,7 @@ from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
 from runners.agent.judging.evidence import Evidence
-from runners.agent.judging.file_names import compiled_name, source_name
+from runners.agent.judging.file_names import class_with_main, compiled_name, source_name
 from runners.agent.judging.hidden_code import HiddenCode, OwnCode
 from runners.agent.judging.judgement import Judged, Progress, RunLimits, Submission
 from runners.agent.judging.language_table import find_language, languages
@@ -61,7 +61,12 @@ class Trial:
             whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked)
             built = self.bench.compiler.build_once(language, whole, self.cancelled)
         own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name)
-        return Built(built.program, own.compiler_log(built.log, has_failed=built.program is None), own, built.log)
+        program = built.program
+        # A team's public class names the file, so a `main` that it has left there would start instead.
+        if program and language.jar and (main := class_with_main(hidden.around(""))):
+            package, dot, _ = program.main.rpartition(".")
+            program = replace(program, main=f"{package}{dot}{main}")
+        return Built(program, own.compiler_log(built.log, has_failed=program is None), own, built.log)
 
     def start(self, program: Program, limits: RunLimits, *arguments: str) -> Command:
         """How the submission is run."""

@@ -16,6 +16,8 @@ APART = re.compile(
 )
 """Comments and strings as C and its relatives write them, and braces."""
 
+CLASS = re.compile(r"\b(?:class|interface|enum|record)\s+([\w$]+)")
+
 
 def source_name(said: str, language: Language) -> str:
     """Return what a submission is called inside the box: as its author called it when that is a harmless name."""
@@ -54,14 +56,22 @@ def demanded_name(source: bytes, language: Language) -> str | None:
     return name if name and name == source_name(name, language) else None
 
 
-def _outermost(text: str) -> str:
-    """Return what stands outside braces, comments and strings."""
+def class_with_main(java: str) -> str | None:
+    """Return the outermost class that declares `main`."""
+    outermost = set(CLASS.findall(_outermost(java)))
+    before, *after = re.split(r"\bvoid\s+main\s*\(", _outermost(java, deepest=1), maxsplit=1)
+    earlier = [name for name in CLASS.findall(before) if name in outermost]
+    return earlier[-1] if earlier and after else None
+
+
+def _outermost(text: str, deepest: int = 0) -> str:
+    """Return what stands outside comments and strings, and within at most `deepest` braces."""
     kept, depth, at = io.StringIO(), 0, 0
     for apart in APART.finditer(text):
-        if depth == 0 and apart.start() > at:
+        if depth <= deepest and apart.start() > at:
             kept.write(f"{text[at : apart.start()]} ")
         depth = max(0, depth + {"{": 1, "}": -1}.get(apart[0], 0))
         at = apart.end()
-    if depth == 0:
+    if depth <= deepest:
         kept.write(text[at:])
     return kept.getvalue()

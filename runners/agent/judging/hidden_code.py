@@ -8,10 +8,13 @@ from functools import cached_property
 ERROR_ELSEWHERE = "Your code does not fit the hidden code around it. Check its names, its parameters and its brackets."
 LEFT_OUT = "…"
 
-BEFORE_LINE = r"(?::|\(|\", lines? | on line | line )"
+BEFORE_LINE = r"(?::|\(|\"?, lines? | on line | line )"
 """What stands between a file's name and its line, as in main.cpp:4, main.pas(4,7), "main.py", line 4 and main.php on line 4."""
 
 ANY_PLACE = re.compile(rf"\w\.\w{{1,10}}(?:{BEFORE_LINE}[0-9]|: )")
+OTHER_LINE = re.compile(r"((?:statement|definition|') on line |detected at line )([0-9]{1,9})")
+"""A second line that a message of Python names, without the file."""
+
 GUTTER = re.compile(r" *([0-9]{1,9})(?= \|)")
 """The number that a compiler puts before a quoted line."""
 
@@ -60,16 +63,25 @@ class OwnCode:
                 # An error in a library's template follows the line that has caused it.
                 own.append(lines[:1])
         text = self.program_output("\n".join(line for lines in own for line in lines))
+        text = OTHER_LINE.sub(self._own_line, text)
         are_only_warnings = all(re.search(r"\b(?:warning|note):", lines[0]) for lines in own)
         if has_failed and are_only_warnings:
             return f"{ERROR_ELSEWHERE}\n{text}".strip()
         return text
 
-    def program_output(self, text: str) -> str:
-        """Return a text with the team's own line numbers, and without the lines that show or name hidden ones."""
+    def program_output(self, text: str, *, answer: str = "") -> str:
+        """Return a text with the team's own line numbers, and without the lines that show or name hidden ones.
+
+        A line of the `answer` stays, even if the hidden code has it in a text that it prints.
+        """
+        expected = set(answer.splitlines())
         kept = []
         was_hidden = False
         for line in text.split("\n"):
+            if line in expected:
+                kept.append(line)
+                was_hidden = False
+                continue
             is_hidden = self._shows_hidden(line) or (was_hidden and bool(UNDERLINE.fullmatch(line)))
             if not is_hidden:
                 kept.append(self._place.sub(self._own_place, line))
@@ -104,6 +116,9 @@ class OwnCode:
 
     def _own_place(self, found: re.Match[str]) -> str:
         return f"{self.name}{found[1]}{self._own_number(int(found[2]))}"
+
+    def _own_line(self, found: re.Match[str]) -> str:
+        return f"{found[1]}{self._own_number(int(found[2])) or LEFT_OUT}"
 
     def _own_number(self, line: int) -> int | None:
         """Return the number that a line of the program has in the team's file; None for a hidden line."""

@@ -20,6 +20,7 @@ from typing import Any, NoReturn
 DRIVER, SUBMITTED, MODEL = "__main__.py", "main.py", "model.py"
 CALL = "<call>"
 MAX_PRINTED_CHARACTERS = 15_000
+MAX_VALUE_CHARACTERS = 500_000
 MAX_DEPTH = 90
 MAX_FRAMES = 12
 WRONG_ARGUMENTS = re.compile(r"\(\) (takes|missing|got) ")
@@ -97,8 +98,19 @@ def load(path: Path) -> dict[str, Any]:
     module.__file__ = path.name
     sys.modules["main"] = module
     exec(compile(path.read_bytes(), path.name, "exec", dont_inherit=True), vars(module))
-    # A variable called `list` must not break the call `list(evens(3))`.
-    return {name: value for name, value in vars(module).items() if callable(value) or name not in vars(builtins)}
+    # In the call `all(map(is_prime, numbers))`, only `is_prime` can be the submission's.
+    names = {name: value for name, value in vars(module).items() if name not in vars(builtins)}
+    if path.name != MODEL:
+        return names
+    # A call that relies on the model's imports would fail for a right submission without them.
+    return {name: value for name, value in names.items() if not is_imported(value)}
+
+
+def is_imported(value: Any) -> bool:
+    """Return True for a module, and for a class of another module."""
+    if isinstance(value, type):
+        return value.__module__ != "main"
+    return isinstance(value, types.ModuleType)
 
 
 def evaluate(call: ast.Module, names: dict[str, Any]) -> Any:
@@ -197,6 +209,10 @@ def main() -> None:
         sys.exit("It printed, but returned nothing. Use return, or type None as the expected value.")
     if path.name == MODEL and reason == "object":
         sys.exit(f"It returned {details.strip()}. A test compares only numbers, texts, lists, tuples, sets, dicts, True, False and None.")
+    if path.name == MODEL and reason.startswith("missing"):
+        sys.exit(f"The call uses {reason.split()[1]}. Define that in the model solution, or import it in the call's first line.")
+    if path.name == MODEL and not reason and len(details) > MAX_VALUE_CHARACTERS:
+        sys.exit(f"Its value has over {MAX_VALUE_CHARACTERS:,} characters. Let the call shorten it, as in sum(primes(10**6)).")
 
     output = f"# {reason}\n{details}" if reason else details
     sys.stdout.buffer.write(output.encode(errors="replace"))

@@ -95,6 +95,9 @@ def is_right(answer: str, output: str, tolerance: float) -> bool:
     # Reading a far longer output, or a far longer number, could take all the time that a validator has.
     if len(output) > 30 * len(answer) + 10_000:
         return False
+    # Each item takes far more memory than its text, and the answer has no more items than characters.
+    if sum(map(output.count, ",([{")) > len(answer):
+        return False
     if hasattr(sys, "set_int_max_str_digits"):
         sys.set_int_max_str_digits(USUAL_DIGITS + max(map(len, re.findall(r"\d+", answer)), default=0))
     expected = value_of(answer)

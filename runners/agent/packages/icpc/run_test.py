@@ -138,16 +138,19 @@ class Bout:
                 following = self._turn(case, turn)
             passes.append(turn)
             if following is None:
-                return self.trial.evidence.keep(_summed(case, passes), self._readable(turn.written))
+                return self.trial.evidence.keep(_summed(case, passes), self._readable(turn.written, case))
             turn = following
         turn.close()
         raise InfrastructureFailure(f"the output validator asks for more than {len(passes)} passes")
 
-    def _readable(self, written: Written) -> Written:
+    def _readable(self, written: Written, case: Case) -> Written:
         """Take hidden code out of what the program wrote. A traceback quotes it."""
         if self.own_code is None:
             return written
-        rewrite = self.own_code.program_output
+        with contextlib.closing(open_answer(case)) as answer:
+            # Only the output's beginning was kept. A wrong one can lack lines, so somewhat more is read.
+            beginning = answer.read(len(written.output.text) + 4096)
+        rewrite = partial(self.own_code.program_output, answer=beginning.decode(errors="replace"))
         return Written(written.output.rewritten(rewrite), written.error.rewritten(rewrite))
 
     def _turn(self, case: Case, turn: Pass) -> Pass | None:
