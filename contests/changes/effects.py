@@ -100,7 +100,9 @@ class Trial:
     def basis(self) -> object:
         """Return what must be equal in a second trial for the effects of the first to hold."""
         work = {team: stored and points.work_of(stored) for team, stored in self.work.teams.items()}
-        return self.before, work, [one.sight for one in self.openings]
+        # By letter, because a new problem gets another id in each trial.
+        sights = [(reader, secret, self.after.problems[lane].slug) for (reader, secret, lane), _, _ in self.openings]
+        return self.before, work, sights
 
     def effects(self) -> Effects:
         """Work out the effects. Call it after the rollback: this takes long in a large contest, and must hold no lock."""

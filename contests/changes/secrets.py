@@ -66,12 +66,18 @@ class Disclosure(NamedTuple):
 
 
 def openings(before: Setup, after: Setup, *, now: datetime) -> list[Opening]:
-    """Return what readers see only after the change. Needs no database. A problem that the change adds was no secret."""
+    """Return what readers see only after the change. Needs no database."""
     started = sorted(before.started_parts | after.started_parts)
     readers = [PUBLIC, TEAMS, *(Reader(Role.TEAM, part) for part in started)]
     old, new = (_sights(setup, readers, now) for setup in (before, after))
     found = [Opening(sight, old.get(sight, NOTHING), until) for sight, until in new.items()]
-    return [one for one in found if one.since < one.until and one.sight[2] in before.problems]
+    return [one for one in found if one.since < one.until and _was_secret(one.sight, before)]
+
+
+def _was_secret(sight: Sight, before: Setup) -> bool:
+    """An operator who adds a problem means to show it, but not its solution."""
+    _, secret, lane = sight
+    return lane in before.problems or secret is Secret.MODEL_SOLUTION
 
 
 def disclosures(after: Setup, opened: Collection[Opening]) -> list[Disclosure]:

@@ -45,17 +45,22 @@ class SavedEdit:
     """True if another operator had changed other parts meanwhile."""
 
 
-def save_new(draft: Draft, content: WrittenProblem, *, part: Round | None) -> Assignment:
-    """Add a problem to the draft's contest, and end the draft. Raises a Refusal."""
+def save_new(draft: Draft, content: WrittenProblem, *, part: Round | None, confirmed: str | None = None) -> Assignment:
+    """Add a problem to the draft's contest, and end the draft. `confirmed` is for `make_change`. Raises a Refusal."""
     package, file = _build(draft, OpenedProblem(), content, name=_free_name(draft.contest, content.title), versions=[])
-    with adding_transaction():
-        contest = Activity.objects.select_for_update(no_key=True).get(id=draft.contest.id)
-        # A second press of the button, or a form that the browser sends again, must not add the problem twice.
-        twins = Assignment.objects.filter(round__activity=contest, problem__versions__origin__digest=package.digest)
-        assignment = next((twin for twin in twins if packages.is_unchanged(twin, package, file) and part in {None, twin.round}), None)
-        if assignment is None:
-            assignment = packages.add_new(contest, package, file, part)
-        draft.discard()
+
+    def write() -> Assignment:
+        with adding_transaction():
+            contest = Activity.objects.select_for_update(no_key=True).get(id=draft.contest.id)
+            # A second press of the button, or a form that the browser sends again, must not add the problem twice.
+            twins = Assignment.objects.filter(round__activity=contest, problem__versions__origin__digest=package.digest)
+            for twin in twins:
+                if packages.is_unchanged(twin, package, file) and part in {None, twin.round}:
+                    return twin
+            return packages.add_new(contest, package, file, part)
+
+    assignment = make_change([draft.contest.id], write, confirmed=confirmed)
+    draft.discard()
     return assignment
 
 

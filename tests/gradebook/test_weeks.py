@@ -1,6 +1,6 @@
 """A teacher adds one week after the other."""
 
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 
 import pytest
 
@@ -33,3 +33,14 @@ def test_each_week_comes_with_its_name_and_dates_and_is_a_heading_with_its_probl
     assert texts(page, ".az-week h3, #problems td > a[href$='/A/']") == ["Week 1", "Zebra crossing", "Week 2", "Week 3"]
     writing = teacher.get(attributes(page, ".az-week a[href*=write]", "href")[-1])
     assert texts(writing, "[name=part] option[selected]") == ["Week 3"]
+
+
+def test_after_holidays_the_next_week_is_not_over_already(course, teacher):
+    now, day = datetime.now(UTC).replace(second=0, microsecond=0), timedelta(days=1)
+    Round.objects.update(title="Week 1", opens_at=now - 22 * day, closes_at=now - 15 * day)
+    teacher.cookies["time_zone"] = "UTC"
+
+    proposed = filled(teacher.get(f"/admin/contests/activity/{course.activity.id}/add-week/"))
+
+    assert proposed["opens_at"] == f"{now - day:%Y-%m-%dT%H:%M}"
+    assert proposed["closes_at"] == f"{now + 6 * day:%Y-%m-%dT%H:%M}"

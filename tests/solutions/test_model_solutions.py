@@ -92,3 +92,13 @@ def test_an_edit_that_adds_a_solution_to_a_past_week_asks_first(teacher, pupil):
     assert not reads_solution(pupil)
     form.save()
     assert reads_solution(pupil)
+
+
+def test_a_new_problem_in_a_past_week_asks_before_it_shows_its_solution(contest, teacher):
+    ContestOptions.objects.update(model_solutions=True)
+    form = Form(teacher, f"{PROBLEMS}write").fill(title="New", solution=SOLUTION).row(1, input="2", output="2")
+
+    assert "Pupils can then see the model solution of problem B." in words(form.post())
+    assert Assignment.objects.count() == 1
+    form.save()
+    assert Assignment.objects.count() == 2

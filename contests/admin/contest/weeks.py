@@ -57,7 +57,11 @@ def _times_after(last: Round | None, contest: Activity) -> dict[str, datetime | 
         start = _week_later(last.opens_at) if last and last.opens_at else None
         return {"opens_at": start, "closes_at": _first_deadline(start, contest)}
     start = _week_later(last.opens_at) if last.opens_at else last.closes_at
-    return {"opens_at": start, "closes_at": _within(contest, _week_later(last.closes_at))}
+    deadline, now = _week_later(last.closes_at), database_now()
+    # After holidays, that week is over already.
+    while deadline <= now and _within(contest, deadline) != contest.closes_at:
+        start, deadline = _week_later(start), _week_later(deadline)
+    return {"opens_at": start, "closes_at": _within(contest, deadline)}
 
 
 def _first_deadline(start: datetime | None, contest: Activity) -> datetime:

@@ -128,7 +128,8 @@ def _list_address(request: HttpRequest, viewer: Viewer) -> str:
 
 
 def _add(request: HttpRequest, subject: Subject, content: WrittenProblem, form: ProblemForm) -> None:
-    assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"))
+    with asking_in(request) as confirmed:
+        assignment = save_new(subject.draft, content, part=form.cleaned_data.get("part"), confirmed=confirmed)
     trials.try_model_solution(assignment, by=actor(request))
     note(request, subject.draft.contest, f"Problem {assignment.slug} was written")
     messages.success(request, f"Problem {assignment.slug}, {content.title}, was saved.")
