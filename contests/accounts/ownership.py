@@ -65,7 +65,7 @@ def owned(accounts: Collection[User], limit: Limit) -> set[int]:
         return set(owners.filter(organization=limit.organization).values_list("user", flat=True))
     organizations = Activity.objects.filter(limit.on_contest(), organization__isnull=False).values("organization")
     of_others = owners.exclude(organization__in=organizations).values_list("user", flat=True)
-    # Practice on her own classes is no place outside. Nor does it make an account hers: any stranger can practise.
+    # Practice on her own classes counts neither way: her pupils go there, and so can any stranger.
     practice = Activity.objects.filter(is_practice_for(limit.contests))
     places = Participant.objects.filter(user__in=accounts).exclude(activity__in=practice).values_list("user", flat=True)
     inside = limit.on_contest("activity")

@@ -9,7 +9,7 @@ from contests.access import Phase, has_ended, has_started
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
-from contests.schedule.part_changes import ends_too_late, new_long_windows, starts_too_early
+from contests.schedule.part_changes import GiveExtraTime, ends_too_late, new_long_windows, starts_too_early
 from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
 from judging.text import many
 
@@ -109,6 +109,7 @@ class Plan:
             "long windows": [part.position for part in new_long_windows(before, after, now)],
             "restarted": bool(self.restarted),
             "windows shorter": any(_is_shorter(one, now) for one in moved_windows),
+            "date changes window": self._is_deadline_given() and any(one.part.length for one in moved_windows),
             "parts end": [part.after.position for part in self.parts if _ends_now(part, now)],
             "parts move": has_started(before, at=now) and before.opens_at != after.opens_at and self._has_parts_that_move(),
             "ends": has_ended(after, at=now) and not has_ended(before, at=now),
@@ -123,6 +124,10 @@ class Plan:
             "freeze meets windows": self.freeze_meets_windows and not consequences.freeze_meets_windows(before, now),
         }
         return {name: value for name, value in found.items() if value}
+
+    def _is_deadline_given(self) -> bool:
+        """Return True for an extension by date. It lengthens a personal window by as much, which a date does not suggest."""
+        return isinstance(self.change, GiveExtraTime) and self.change.until is not None
 
     def _has_parts_that_move(self) -> bool:
         return any((part.opens_at or part.closes_at) and part not in self.before.parts for part in self.after.parts)

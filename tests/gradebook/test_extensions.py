@@ -34,3 +34,17 @@ def test_a_new_deadline_is_a_date_and_the_parts_own_takes_it_back(course, teache
 
     teacher.post(address, {"minutes": 1500})
     assert "(extended by 1 day, 1 hour)" in texts(course.browser(Role.TEAM).get("/contests/cup"), ".part p")
+
+
+def test_a_new_deadline_asks_before_it_lengthens_a_personal_window(course, teacher):
+    deadline = database_now().replace(second=0, microsecond=0) + timedelta(days=1)
+    save_part(course.activity.rounds.get(), title="Week 1", period=Window(None, deadline), minutes=45)
+    address = f"/admin/contests/participant/{course.ravens.id}/extra-time/"
+    teacher.cookies["time_zone"] = "UTC"
+    typed = {"until": f"{deadline + timedelta(hours=2):%Y-%m-%dT%H:%M}"}
+
+    question = teacher.post(address, filled(teacher.get(address)) | typed)
+
+    assert "lasts 165 minutes" in words(question)
+    assert not PersonalTime.objects.exists()
+    assert teacher.post(address, filled(question) | typed).status_code == 302

@@ -136,3 +136,14 @@ def test_the_dialogs_warn_before_a_grade_leaves_a_frozen_scoreboard(course, teac
 
     assert "70.5" not in words(pupil.get("/contests/cup/scoreboard"))
     assert warning not in words(teacher.get(dialogs[0]))
+
+
+@pytest.mark.parametrize("typed", [{"points": "80"}, {"excused": "on"}])
+def test_a_new_note_keeps_the_grade_after_the_problems_points_have_changed(course, teacher, typed):
+    grade(teacher, course.ravens, **typed)
+    before = ManualGrade.objects.values("points", "max_score", "at").get()
+    Assignment.objects.update(points=50)
+
+    teacher.post(address(course.ravens), filled(teacher.get(address(course.ravens))) | {"note": "Well done."})
+
+    assert ManualGrade.objects.get(**before).note == "Well done."

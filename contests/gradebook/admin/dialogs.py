@@ -113,7 +113,7 @@ def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
 
 def _give(request: HttpRequest, cell: GradedCell, said: Said) -> str:
     points, title = said["points"], cell.assignment.problem.title
-    grades.give_grade(cell.team.id, cell.assignment.id, points=points, max_score=cell.problem.worth, note=said["note"], by=actor(request))
+    grades.give_grade(cell.team.id, cell.assignment.id, **said["grade"], note=said["note"], by=actor(request))
     if points is None:
         return f"{cell.team.name} is excused from {title}."
     return f"{cell.team.name} has {format_points(points)} point{'s' * (points != 1)} for {title}."

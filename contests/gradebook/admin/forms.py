@@ -130,7 +130,14 @@ class GradeForm(CellDialog):
             self.add_error("points", "Empty this field, or switch off Excused.")
         elif not said["excused"] and said["points"] is None:
             self.add_error("points", "Give points, or switch on Excused.")
-        return said
+        return said | {"grade": self._to_store(said.get("points"))}
+
+    def _to_store(self, points: float | None) -> dict[str, float | None]:
+        """Return points and highest score. Untouched points stay as stored, also if the problem's worth has changed since."""
+        typed = None if points is None else format_points(points)
+        if self.grade and typed == self.initial.get("points"):
+            return {"points": self.grade.points, "max_score": self.grade.max_score}
+        return {"points": points, "max_score": self.row.problem.worth}
 
 
 class TakeBackForm(CellDialog):
