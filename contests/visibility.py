@@ -73,6 +73,13 @@ def has_own_rights(user: User) -> bool:
     return not User.objects.filter(_without_own_rights(), id=user.pk).exists()
 
 
+def retire_colleagues(accounts: list[int]) -> None:
+    """Make ordinary accounts of those that have lost their last class, in the caller's transaction."""
+    # Accepting another invitation takes the same lock.
+    locked = list(User.objects.select_for_update(no_key=True).filter(id__in=accounts).order_by("id").values_list("id", flat=True))
+    User.objects.filter(_without_own_rights(), id__in=locked, teaches=None).update(is_staff=False)
+
+
 def _without_own_rights() -> Q:
     return Q(is_superuser=False, groups=None, user_permissions=None, operates=None)
 

@@ -12,7 +12,7 @@ from config.shared.database import Clock, database_now
 from config.shared.errors import Refusal
 from config.shared.limit import reaches
 from contests.models import Activity, Colleague, Invitation, Registration
-from contests.visibility import colleague_permissions, has_own_rights, limit_of
+from contests.visibility import colleague_permissions, has_own_rights, limit_of, retire_colleagues
 from judging.transactions import one_transaction
 
 LIFETIME = timedelta(days=7)
@@ -90,19 +90,12 @@ def accept(invitation: Invitation, account: User) -> None:
 
 
 def remove(colleague: Colleague) -> None:
-    """Take the class from a colleague, with the links that she made for it."""
+    """Take the class from a colleague, with the links that she made for it. Without another class, her account is an ordinary one."""
     with one_transaction():
         account = User.objects.select_for_update(no_key=True).get(id=colleague.user_id)
         Colleague.objects.filter(id=colleague.id).delete()
         Invitation.objects.filter(activity=colleague.activity_id, invited_by=account).delete()
-
-
-def after_removal(instance: Colleague, **_: object) -> None:
-    """Make a colleague's account an ordinary one when her last class is taken from her, or is deleted."""
-    account = User.objects.select_for_update(no_key=True).filter(id=instance.user_id).first()
-    if account is None or account.teaches.exists() or has_own_rights(account):
-        return
-    User.objects.filter(id=account.pk).update(is_staff=False)
+        retire_colleagues([account.pk])
 
 
 def delete_expired() -> None:

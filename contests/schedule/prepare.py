@@ -8,9 +8,10 @@ from contests.models import Activity, Assignment, Round
 from contests.schedule.contest_changes import Reveal, SetTimes
 from contests.schedule.kinds import Kind
 from contests.schedule.store import change_times, create_contest
+from contests.visibility import retire_colleagues
 from judging.errors import StillUsed
 from judging.models import Lane, Submission
-from judging.transactions import one_transaction, remove_unused
+from judging.transactions import joint_transaction, one_transaction, remove_unused
 
 ONLY_PART = "Contest"
 """The title of a contest's first part. Nobody sees it until there is a second."""
@@ -49,4 +50,7 @@ def remove(contest: UUID) -> None:
     if Submission.objects.filter(lane__in=lanes).exists():
         raise StillUsed(f"{row} stays: teams sent submissions to it, and the audit log keeps those. To hide it, switch off who sees it.")
     tasks = Assignment.objects.filter(round__activity=row)
-    remove_unused(row, parts=[tasks, Lane.objects.filter(id__in=lanes), row.rounds.all(), row.participants.all()])
+    with joint_transaction():
+        colleagues = list(row.colleagues.values_list("user", flat=True))
+        remove_unused(row, parts=[tasks, Lane.objects.filter(id__in=lanes), row.rounds.all(), row.participants.all()])
+        retire_colleagues(colleagues)
