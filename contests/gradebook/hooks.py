@@ -2,12 +2,13 @@
 
 from config.shared.registry import PANELS, Panel
 from contests.gradebook import site
-from contests.gradebook.admin import export
+from contests.gradebook.admin import export, submission
 from contests.models import ManualGrade
 from contests.registry import ERASING, EXPORTED, GRADEBOOK, PERSONAL, STALE, Erasing, Gradebook
 
 GRADEBOOK.add(Gradebook(dialog="jury_grade", excel="jury_grades_xlsx", csv="jury_grades_csv"))
 EXPORTED.add(export.files_of)
+PANELS.add(Panel("operators/submission", "gradebook/on_submission.html", submission.grade_facts))
 PANELS.add(Panel("site/own problems", "gradebook/grades.html", site.own_grades))
 PANELS.add(Panel("site/below limits", "gradebook/grades.html", site.own_grade))
 

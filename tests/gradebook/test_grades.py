@@ -10,28 +10,30 @@ import pytest
 from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Activity, Assignment, ManualGrade
+from contests.pools.routing import assign
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.models import LedgerRecord
+from tests import factories
 from tests.factories import logged_in
 from tests.support.checker import checked, publish, publish_altered
 from tests.support.dialogs import filled
-from tests.support.reading import texts, words
+from tests.support.reading import links, texts, words
 
 pytestmark = pytest.mark.slow
 JURY = "/admin/contest/cup"
 
 
 def address(pupil) -> str:
-    return f"{JURY}/grades/{pupil.id}/{Assignment.objects.get().lane_id}/"
+    return f"{JURY}/grades/{pupil.id}/{Assignment.objects.get(slug='A').lane_id}/"
 
 
 def grade(teacher, pupil, **typed):
     return teacher.post(address(pupil), typed)
 
 
-def exported(teacher) -> dict[str, dict[str, str]]:
-    table = teacher.get(f"{JURY}/grades.csv").content.decode("utf-8-sig")
+def exported(teacher, query="") -> dict[str, dict[str, str]]:
+    table = teacher.get(f"{JURY}/grades.csv{query}").content.decode("utf-8-sig")
     return {row["Last name"]: row for row in csv.DictReader(io.StringIO(table))}
 
 
@@ -147,3 +149,51 @@ def test_a_new_note_keeps_the_grade_after_the_problems_points_have_changed(cours
     teacher.post(address(course.ravens), filled(teacher.get(address(course.ravens))) | {"note": "Well done."})
 
     assert ManualGrade.objects.get(**before).note == "Well done."
+
+
+def test_a_submissions_page_and_its_verdict_by_hand_lead_to_the_grade(course, teacher):
+    sent = course.sent(course.ravens)
+    course.judge("Accepted", score=1, most=1)
+    page = f"{JURY}/submissions/{sent.id}/"
+    [set_verdict] = links(teacher.get(page), "Set verdict")
+
+    assert links(teacher.get(page), "Grade") == [address(course.ravens)]
+    assert links(teacher.get(set_verdict), "Give a grade that stands instead") == [address(course.ravens)]
+    grade(teacher, course.ravens, points="80")
+    assert "Graded by hand: 80 points. That counts in place of this submission." in words(teacher.get(page))
+
+
+def add_problem(week, letter):
+    problem = factories.work().problem
+    problem.title = letter
+    problem.save()
+    return assign(week, problem, slug=letter, position=ord(letter))
+
+
+def test_the_export_has_the_chosen_week_and_counts_none_that_has_not_opened(course, teacher):
+    later = factories.RoundFactory(activity=course.activity, position=2, opens_at=database_now() + timedelta(hours=1))
+    coming = add_problem(later, "B")
+    grade(teacher, course.ravens, points="80")
+    teacher.post(f"{JURY}/grades/{course.otters.id}/{coming.lane_id}/", {"points": "30"})
+
+    def points(query=""):
+        return {name: list(row.values())[6:-1] for name, row in exported(teacher, query).items()}
+
+    assert points() == {"Ravens": ["80", "", "80", "100"], "Otters": ["0", "30", "30", "200"]}
+    assert links(teacher.get(f"{JURY}/progress/?part=1"), "CSV") == [f"{JURY}/grades.csv?part=1"]
+    assert points("?part=1") == {"Ravens": ["80", "80", "100"], "Otters": ["0", "0", "100"]}
+    assert teacher.get(f"{JURY}/grades.csv?part=9").status_code == 404
+
+
+def test_a_whole_week_is_excused_except_for_what_has_a_grade(course, teacher, tmp_path):
+    course.activity.rounds.update(title="Week 1")
+    week = course.activity.rounds.get()
+    graded = add_problem(week, "B")
+    add_problem(week, "C")
+    add_problem(factories.RoundFactory(activity=course.activity, position=2), "D")
+    teacher.post(f"{JURY}/grades/{course.ravens.id}/{graded.lane_id}/", {"points": "30"})
+
+    grade(teacher, course.ravens, whole_part="on")
+
+    assert list(exported(teacher)["Ravens"].values())[6:-1] == ["excused", "30", "excused", "0", "30", "200"]
+    assert checked(publish(course.activity), tmp_path).startswith("equal")

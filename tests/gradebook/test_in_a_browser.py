@@ -5,6 +5,7 @@ from playwright.sync_api import expect
 
 from contests.models import Round
 from contests.schedule.prepare import ONLY_PART
+from tests.factories import ParticipantFactory
 from tests.support import browser
 from tests.support.browser import PASSWORD, PHONE
 from tests.support.chromium import chromium
@@ -22,6 +23,8 @@ def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(vis
     course.ravens.user.save()
     course.judged(course.ravens, "Wrong answer")
     course.judged(course.otters, "Wrong answer")
+    for number in range(25):
+        ParticipantFactory(activity=course.activity, name=f"Ants {number}")
     teacher, pupil = visit(LAPTOP), visit(LAPTOP)
     dialog = teacher.get_by_role("dialog")
 
@@ -50,8 +53,10 @@ def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(vis
     dialog.get_by_role("button", name="Save").click()
     dialog.get_by_text("Ravens: A from 0 points to 80 points.").wait_for()
     look(teacher, "dialog")
+    cell.scroll_into_view_if_needed()
     save("Save")
     assert teacher.url.endswith("?part=1")
+    expect(cell).to_be_in_viewport()
     look(teacher, "progress")
 
     browser.log_in(pupil)
@@ -62,13 +67,18 @@ def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(vis
     look(pupil, "problem")
 
     cell.click()
+    dialog.get_by_role("link", name="Open the latest program").click()
+    teacher.get_by_text("Graded by hand: 80 points.").wait_for()
+    look(teacher, "submission")
+    teacher.get_by_role("button", name="Set verdict").click()
+    dialog.get_by_role("button", name="Give a grade that stands instead").click()
     dialog.get_by_role("button", name="Take the grade back").click()
     dialog.get_by_text("Ravens: A from 80 points to 0 points.").wait_for()
     save("Take the grade back")
     browser.come_back_to(pupil)
     expect(pupil.get_by_text("Right, but for the last line.")).to_have_count(0)
 
-    teacher.get_by_role("row").get_by_role("link", name="Ravens", exact=True).click()
+    teacher.get_by_role("link", name="Ravens", exact=True).click()
     teacher.get_by_role("button", name="Extra time").click()
     dialog.get_by_label("New deadline").wait_for()
     look(teacher, "extension")

@@ -53,7 +53,7 @@ def test_ids_addresses_and_both_names_reach_both_exports_by_last_name(course, te
         ["S3", "", "Zorn", "Ada", "ada.zorn2"],
     ]
     assert [(cell.value, cell.data_type) for cell in sheet[2][:2]] == [("0070", "s"), ("=cmd@example.org", "s")]
-    assert texts(teacher.get("/admin/contest/cup/progress/"), ".az-progress tbody th")[0] == "Zoë Ábel"
+    assert texts(teacher.get("/admin/contest/cup/progress/"), ".az-progress tbody th")[0] == "Zoë Ábel 0070"
     assert not User.objects.filter(email__endswith="@example.org", username__contains=".").exclude(username="Ada.Zorn").exists()
 
 

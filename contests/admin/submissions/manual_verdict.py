@@ -7,12 +7,15 @@ from typing import Any
 from uuid import UUID
 
 from django import forms
+from django.urls import reverse
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
+from config.shared.admin import html
 from config.shared.admin.actions import Reason
 from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.models import ContestSubmission
+from contests.registry import GRADEBOOK
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import present_points, version_points
 from contests.scoreboard.submissions import points_of
@@ -55,6 +58,17 @@ class SetVerdict(Reason):
         if not board.has_points:
             del self.fields["points"]
 
+    def _way_to_grade(self) -> Iterator[object]:
+        """Point to the grade by hand, which a teacher who sets points most often means."""
+        if "points" not in self.fields:
+            return
+        yield "This is for one submission only. Another one, even of the same program, can change the points again."
+        gradebook = next(iter(GRADEBOOK), None)
+        if gradebook and self.row.author and self.request.user.has_perm("contests.change_participant"):
+            contest = self.row.lane.assignment.round.activity
+            address = reverse(gradebook.dialog, args=[contest.slug, self.row.author, self.row.lane_id])
+            yield html.ask("Give a grade that stands instead", address, "link")
+
     def _subtask_points(self) -> list[float | None]:
         """Return the most that each subtask gives, None where that is unknown. Without facts, a report tells their number.
 
@@ -93,6 +107,7 @@ class SetVerdict(Reason):
 
     def effects(self) -> Iterator[object]:
         """Yield what is replaced, and whether it counts."""
+        yield from self._way_to_grade()
         sent = ContestSubmission.objects.only("by_hand", "verdict", "version").get(id=self.row.id)
         if sent.by_hand:
             yield f"This replaces {sent.verdict}, which was also set by hand."

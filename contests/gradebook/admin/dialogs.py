@@ -2,18 +2,16 @@
 
 from collections.abc import Callable
 from contextlib import suppress
-from urllib.parse import urlsplit
 from uuid import UUID
 
 from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
-from django.shortcuts import get_object_or_404
+from django.shortcuts import get_object_or_404, redirect
 from django.template.response import TemplateResponse
-from django.urls import reverse
 from unfold.enums import ActionVariant
 
-from config.shared.admin.actions import Asking, Dialog, Said, actor, go, path_of_page
+from config.shared.admin.actions import Asking, Dialog, Said, actor
 from contests.access import EVERYTHING
 from contests.admin.shared.one_path import post_as_one_change, show_effects
 from contests.admin.shared.page import contest_page, note
@@ -93,18 +91,16 @@ def _post(request: HttpRequest, cell: GradedCell, asking: Asking, save: Save) ->
             return _dialog(request, asking, form)
         messages.success(request, words)
         note(request, cell.team, words)
-        return go(request, _way_back(request, cell))
+        return _way_back(request, cell)
 
     return post_as_one_change(request, [cell.contest.id], ask_or_save)
 
 
-def _way_back(request: HttpRequest, cell: GradedCell) -> str:
-    """Return the page that opened the dialog. Its query keeps the week and the group that the teacher is grading."""
-    path = path_of_page(request)
-    if not path.startswith(reverse("admin:index")):
-        return reverse("jury_progress", args=[cell.contest.slug])
-    query = urlsplit(request.headers["HX-Current-URL"]).query
-    return f"{path}?{query}" if query else path
+def _way_back(request: HttpRequest, cell: GradedCell) -> HttpResponse:
+    """Load the page behind the dialog again. That keeps the teacher's week, group and place in the table."""
+    if request.headers.get("HX-Request"):
+        return HttpResponse(headers={"HX-Refresh": "true"})
+    return redirect("jury_progress", cell.contest.slug)
 
 
 def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
@@ -114,6 +110,10 @@ def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
 def _give(request: HttpRequest, cell: GradedCell, said: Said) -> str:
     points, title = said["points"], cell.assignment.problem.title
     grades.give_grade(cell.team.id, cell.assignment.id, **said["grade"], note=said["note"], by=actor(request))
+    if said.get("whole_part"):
+        for other in cell.others_without_grade():
+            grades.give_grade(cell.team.id, other.id, points=None, max_score=None, note=said["note"], by=actor(request))
+            title += f", {other.problem.title}"
     if points is None:
         return f"{cell.team.name} is excused from {title}."
     return f"{cell.team.name} has {format_points(points)} point{'s' * (points != 1)} for {title}."

@@ -6,22 +6,22 @@ from datetime import datetime
 from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
-from django.http import HttpRequest, HttpResponse
+from django.http import Http404, HttpRequest, HttpResponse
 
 from config.shared.database import database_now
-from contests.access import EVERYTHING
+from contests.access import EVERYTHING, Role, access_to
 from contests.admin.results.tables import as_number, table_file
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import contest_page
 from contests.admin.teams.progress import pupils_of
-from contests.models import Activity, Assignment, ManualGrade, Participant
+from contests.models import Activity, Assignment, ManualGrade, Participant, Round
 from contests.models.options import is_class
 from contests.models.teams import profile_of
 from contests.problems.same_judging import outdated_cells
 from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
-from contests.standings.compute import Cell, Row, Scoring, possible_points
+from contests.standings.compute import EMPTY, Cell, Row, Scoring, possible_points
 from contests.standings.points import format_points
 from contests.visibility import JURY
 
@@ -35,20 +35,39 @@ def download(request: HttpRequest, viewer: Viewer, ending: str) -> HttpResponse:
     if not request.user.has_perm("contests.view_participant"):
         raise PermissionDenied
     group = group_of(request, viewer.contest)
-    heading, rows = _table(viewer.contest, group, now=viewer.now)
-    return table_file(viewer.contest, heading, rows, title="Grades", group=group, ending=ending)
+    part = _part_of(request, viewer.contest)
+    heading, rows = _table(viewer.contest, group, part, now=viewer.now)
+    selection = f"{group or ''} {part.title}" if part else group
+    return table_file(viewer.contest, heading, rows, title="Grades", group=selection, ending=ending)
+
+
+def _part_of(request: HttpRequest, contest: Activity) -> Round | None:
+    """Return the week that Progress shows, or None for all."""
+    wanted = request.GET.get("part")
+    if not wanted:
+        return None
+    for part in contest.rounds.all():
+        if str(part.position) == wanted:
+            return part
+    raise Http404
 
 
 def files_of(contest: Activity) -> dict[str, bytes]:
     """Return a class's table for Download everything. It alone has the data of the school's list."""
     if not is_class(contest):
         return {}
-    return {"grades.csv": csv_table(*_table(contest, None, now=database_now())).encode("utf-8-sig")}
+    return {"grades.csv": csv_table(*_table(contest, None, None, now=database_now())).encode("utf-8-sig")}
 
 
-def _table(contest: Activity, group: str | None, *, now: datetime) -> tuple[list[str], list[list[object]]]:
+def _table(contest: Activity, group: str | None, part: Round | None, *, now: datetime) -> tuple[list[str], list[list[object]]]:
     board = board_of(contest, EVERYTHING, now=now)
-    titles = _titles(list(assignments_of(contest).filter(lane__in=list(board.problems))))
+    problems = assignments_of(contest).filter(lane__in=list(board.problems))
+    if part:
+        problems = problems.filter(round=part)
+    titles = _titles(list(problems))
+    # A helper sees each week from its start, whoever has begun a personal window.
+    access = access_to(contest, Role.HELPER, at=now)
+    opened = {str(one.lane_id) for one in problems if access.shows(one.round, at=now)}
     outdated = outdated_cells(contest.submissions.all())
     notes: dict[UUID, dict[str, str]] = defaultdict(dict)
     for team, lane, note in ManualGrade.objects.filter(team__activity=contest).values_list("team", "assignment__lane", "note"):
@@ -61,9 +80,10 @@ def _table(contest: Activity, group: str | None, *, now: datetime) -> tuple[list
         if row is None:
             rows.append([*_who(pupil), *[None] * len(columns), None, None, "disqualified"])
             continue
-        points = [_points(board, row.cells[lane]) for lane in titles]
+        counted = [lane for lane in titles if lane in opened or row.cells[lane] != EMPTY]
+        points = dict.fromkeys(titles) | {lane: _points(board, row.cells[lane]) for lane in counted}
         remarks = _remarks(row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set()))
-        rows.append([*_who(pupil), *points, *_totals(board, row), "; ".join(remarks)])
+        rows.append([*_who(pupil), *points.values(), *_totals(board, row, counted), "; ".join(remarks)])
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
 
 
@@ -104,13 +124,14 @@ def _points(board: Board, cell: Cell) -> object:
     return int(cell.solved) if board.scoring is Scoring.ICPC else as_number(cell.score)
 
 
-def _totals(board: Board, row: Row) -> list[float | None]:
-    """Return the pupil's points, and the most that the pupil can have."""
-    total = row.solved if board.scoring is Scoring.ICPC else row.score
+def _totals(board: Board, row: Row, lanes: Sequence[str]) -> list[float | None]:
+    """Return the pupil's points for these problems, and the most that the pupil can have."""
+    cells = [row.cells[lane] for lane in lanes]
+    total = sum(cell.solved if board.scoring is Scoring.ICPC else cell.score for cell in cells)
     if board.has_points:
-        possible = possible_points(board.problems.values(), row)
+        possible = possible_points([board.problems[lane] for lane in lanes], row)
     else:
-        possible = sum(_worth(board, lane) or 0 for lane in board.problems)
+        possible = sum(_worth(board, lane) or 0 for lane in lanes)
     return [as_number(total), None if possible is None else as_number(possible)]
 
 

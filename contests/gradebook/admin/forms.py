@@ -15,6 +15,9 @@ from config.shared.admin.actions import Dialog
 from config.shared.database import database_now
 from contests.access import is_frozen
 from contests.models import Activity, Assignment, ManualGrade, Participant
+from contests.models.options import is_class
+from contests.schedule.prepare import ONLY_PART
+from contests.scoreboard.board import assignments_of
 from contests.standings.points import DIGITS, Problem, format_points
 from judging.text import many
 
@@ -38,6 +41,11 @@ class GradedCell:
 
     def address(self, route: str) -> str:
         return reverse(route, args=[self.contest.slug, self.team.id, self.assignment.lane_id])
+
+    def others_without_grade(self) -> list[Assignment]:
+        """Return the other problems of its part for which the team has no grade by hand."""
+        others = assignments_of(self.contest).filter(round=self.assignment.round_id).exclude(id=self.assignment.id)
+        return list(others.exclude(grades__team=self.team))
 
 
 class CellDialog(Dialog):
@@ -68,6 +76,12 @@ class GradeForm(CellDialog):
     excused = forms.BooleanField(
         required=False, widget=UnfoldBooleanSwitchWidget, help_text="The problem is left out of this team's points and possible points."
     )
+    whole_part = forms.BooleanField(
+        label="Excuse the whole week",
+        required=False,
+        widget=UnfoldBooleanSwitchWidget,
+        help_text="Other grades by hand stay.",
+    )
     note = forms.CharField(
         label="Note (optional)",
         required=False,
@@ -79,6 +93,9 @@ class GradeForm(CellDialog):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
+        has_weeks = is_class(self.row.contest) and self.row.assignment.round.title != ONLY_PART
+        if not (has_weeks and self.row.others_without_grade()):
+            del self.fields["whole_part"]
         problem, grade = self.row.problem, self.grade
         if problem.worth is not None:
             self.fields["points"].help_text = f"0 to {format_points(problem.worth)}. Nothing is deducted from them for late work."
@@ -126,6 +143,7 @@ class GradeForm(CellDialog):
             raise forms.ValidationError(self.refusal())
         if "points" not in said:
             return said
+        said["excused"] |= said.get("whole_part", False)
         if said["excused"] and said["points"] is not None:
             self.add_error("points", "Empty this field, or switch off Excused.")
         elif not said["excused"] and said["points"] is None:

@@ -10,6 +10,13 @@ def _address(session: Session, team: str, problem: Problem) -> str:
     return f"contest/{session.slug}/grades/{session.contest.teams[team]}/{lane}/"
 
 
+def _shown(grade: Grade, problem: Problem) -> float | None:
+    """Return the points that the dialog opens with."""
+    if grade.points and grade.worth and problem.worth:
+        return round(grade.points / grade.worth * problem.worth, 2)
+    return grade.points
+
+
 def give_grade(session: Session) -> None:
     """Most grades replace submissions. Some are for a cell without any."""
     random, contest = session.random, session.contest
@@ -19,7 +26,7 @@ def give_grade(session: Session) -> None:
     before = contest.grades.get((team, problem.id))
     session.note(f"Grade {team} in {problem.letter}: {'excused' if points is None else points}")
     session.do(_address(session, team, problem), points="" if points is None else points, excused=points is None, note="Well read.")
-    if not before or (before.points, before.worth) != (points, problem.worth):
+    if not before or _shown(before, problem) != points:
         contest.grades[team, problem.id] = Grade(points, problem.worth, session.now)
 
 
