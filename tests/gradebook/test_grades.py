@@ -161,6 +161,7 @@ def test_a_submissions_page_and_its_verdict_by_hand_lead_to_the_grade(course, te
     assert links(teacher.get(set_verdict), "Give a grade that stands instead") == [address(course.ravens)]
     grade(teacher, course.ravens, points="80")
     assert "Graded by hand: 80 points. That counts in place of this submission." in words(teacher.get(page))
+    assert texts(teacher.get(page), ".az-verdict .az-more") == ["Replaced by a grade"]
 
 
 def add_problem(week, letter):

@@ -56,7 +56,7 @@ def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(vis
     cell.scroll_into_view_if_needed()
     save("Save")
     assert teacher.url.endswith("?part=1")
-    expect(cell).to_be_in_viewport()
+    expect(teacher.get_by_role("link", name="Ants 0", exact=True)).not_to_be_in_viewport()
     look(teacher, "progress")
 
     browser.log_in(pupil)

@@ -24,14 +24,14 @@ from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import Why, history, why
-from contests.models import ContestSubmission, SubmissionKind
+from contests.models import ContestSubmission, ManualGrade, SubmissionKind
 from contests.problems.same_judging import versions_alike
 from contests.registry import JURY_LINE_NOTES
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import version_points
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
-from contests.standings.compute import ACCEPTED, FREE, Scoring
+from contests.standings.compute import ACCEPTED, FREE, POINTS, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, tests_of
@@ -227,6 +227,13 @@ def _worth(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
         return worded("Not counted: the team is disqualified", contest)
     if sent.kind != SubmissionKind.COUNTING or sent.verdict is None:
         return ""
+    if contest.scoring in POINTS and ManualGrade.objects.filter(team=sent.team_id, assignment__lane=sent.lane_id).exists():
+        return "Replaced by a grade"
+    return _how_it_counts(viewer, row, lateness)
+
+
+def _how_it_counts(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
+    sent, contest = row.submission, viewer.contest
     if lateness:
         days = "1 day" if lateness.days == 1 else f"{lateness.days} days"
         return f"Counts: {days} late, {lateness.percent}% of these points are deducted"
