@@ -121,3 +121,12 @@ def test_a_class_still_takes_login_name_and_password(course, teacher):
 
     assert all(User.objects.get(username=login).check_password("8 grey otters") for login in ("tom", "Tim"))
     assert "characters. · This" in words(preview(course, teacher, "bo,Bo Lind,032"))
+
+
+def test_the_id_tells_namesakes_apart_on_their_slips_and_in_the_list(course, teacher):
+    slips = words(take_in(course, teacher, LIST))
+    listed = words(teacher.get("/admin/contest/cup/teams/"))
+
+    for school_id in ("007", "S3"):
+        assert f"Student ID {school_id} " in slips
+        assert f"Ada Zorn {school_id}" in listed
