@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from bs4 import BeautifulSoup
 from django.test import Client
 
 from contests.access import Feedback, Role
@@ -204,3 +205,15 @@ def test_a_code_that_no_longer_works_is_not_advertised(finished, client):
     assert "no longer valid" in words(register(client))
     assert "Join with a code" not in words(client.get("/login"))
     assert CODE not in words(finished.browser(Role.JURY).get("/admin/contest/cup/teams/"))
+
+
+@pytest.mark.slow
+def test_the_list_leads_to_her_tries_and_the_front_page_has_no_second_contest(finished, newcomer):
+    def link_for(client):
+        return BeautifulSoup(client.get("/practice").content, "html.parser").select_one(".rows a")["href"]
+
+    send(newcomer)
+
+    assert link_for(newcomer) == f"{COPY}/problems/A"
+    assert link_for(Client()) == link_for(logged_in(finished.ravens.user)) == "/contests/cup/problems/A"
+    assert "Practice: Spring" not in words(newcomer.get("/"))
