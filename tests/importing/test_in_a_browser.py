@@ -70,3 +70,16 @@ def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
     page.get_by_role("button", name="Go on").click()
 
     assert page.get_by_role("region", name="Pupils to add").evaluate("list => list.scrollWidth <= list.clientWidth")
+
+
+def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(PHONE, refused="ERR_FAILED")
+    log_in(page, "/admin/contest/cup/")
+    # The browser ends the upload of a folder in this way.
+    page.route(f"**{page.get_attribute('[data-drop]', 'action')}", lambda route: route.abort())
+
+    page.locator("[name=package]").set_input_files(zipped("add", TESTS))
+
+    page.locator(".az-refused", has_text="make a ZIP of it").wait_for()
+    shoot(page, "drop-failed")
