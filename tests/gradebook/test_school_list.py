@@ -11,7 +11,7 @@ from contests.importing.copying import copy_teams
 from contests.models import TeamProfile
 from contests.models.colleagues import Colleague
 from contests.submissions.erase import erase_participant
-from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
+from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dialogs import filled
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
@@ -130,3 +130,16 @@ def test_the_id_tells_namesakes_apart_on_their_slips_and_in_the_list(course, tea
     for school_id in ("007", "S3"):
         assert f"Student ID {school_id} " in slips
         assert f"Ada Zorn {school_id}" in listed
+
+
+def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, teacher):
+    ada = ParticipantFactory(name="Ada Zorn", user=UserFactory(username="ada7"), activity=ActivityFactory(title="Maths"))
+    TeamProfile.objects.create(team=ada, school_id="007")
+    colleague = UserFactory(is_staff=True)
+    Colleague.objects.create(activity=course.activity, user=colleague, name="Colleague")
+
+    assert "1 pupil will get a second account" in words(preview(course, teacher, LIST))
+    assert "second account" not in words(preview(course, teacher, f"Login,{HEADINGS}ada7,Ada,Zorn,007,\n"))
+    assert "second account" not in words(preview(course, logged_in(colleague), LIST))
+    Colleague.objects.create(activity=ada.activity, user=colleague, name="Colleague")
+    assert "has the login ada7 in Maths" in words(preview(course, logged_in(colleague), LIST))

@@ -96,7 +96,9 @@ class Roster(Reason):
         yield from self.notes
         if joining := sum(line.joins for line in self.lines):
             yield f"{many(joining, worded('team', self.row))} will use an account that exists already. Look at the lines marked below."
-        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins)):
+        if doubled := sum(line.gets_second_account for line in self.lines):
+            yield f"{many(doubled, worded('team', self.row))} will get a second account. To use the first, name it in a column Login."
+        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins, not line.gets_second_account)):
             has_affiliations = not is_class(self.row) or any(line.affiliation for line in ordered)
             facts = {"lines": ordered[:MOST_SHOWN], "contest": self.row, "has_affiliations": has_affiliations}
             yield render_to_string("importing/teams_preview.html", facts)
