@@ -65,7 +65,7 @@ def _table(contest: Activity, group: str | None, part: Round | None, *, now: dat
     if part:
         problems = problems.filter(round=part)
     titles = _titles(list(problems))
-    # A helper sees each week from its start, whoever has begun a personal window.
+    # This role sees each week from its start, also one with personal windows.
     access = access_to(contest, Role.HELPER, at=now)
     opened = {str(one.lane_id) for one in problems if access.shows(one.round, at=now)}
     outdated = outdated_cells(contest.submissions.all())
