@@ -12,6 +12,7 @@ from enum import Enum
 from typing import TYPE_CHECKING, Any, NamedTuple
 from uuid import UUID
 
+from django.contrib.auth.models import User
 from django.db.models import OuterRef, QuerySet
 from django.forms import Form
 from django.http import HttpRequest
@@ -121,6 +122,20 @@ class FinalResults:
 
 
 FINAL_RESULTS = Hook[FinalResults]()
+
+
+@dataclass(frozen=True, slots=True)
+class LateJoining:
+    """`contests` returns those that have ended and whose joining codes still work.
+
+    `enter` takes one of them, an account and its name. It returns another contest, in which it gave the account a place.
+    """
+
+    contests: Callable[[], QuerySet[Activity]]
+    enter: Callable[[Activity, User, str], Activity]
+
+
+LATE_JOINING = Hook[LateJoining]()
 
 
 # What makes a team's page personal or stale

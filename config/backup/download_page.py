@@ -69,6 +69,9 @@ def may_download(request: HttpRequest) -> bool:
 def page(request: HttpRequest) -> HttpResponseBase:
     if not may_download(request):
         raise PermissionDenied
+    if request.headers.get("HX-Target") == "last-backup":
+        # The whole page would use up the message about an incomplete backup.
+        return TemplateResponse(request, "backup/last.html", {"last": stored.last_backup_at()})
 
     form = DownloadForm(request)
     if form.is_valid():

@@ -1,14 +1,16 @@
 """Let an account join a contest: one that anyone may join, or one whose joining code it has."""
 
 from django.contrib.auth.models import User
-from django.db.models import Max, QuerySet
+from django.db.models import Max, Q, QuerySet
 from django.utils.translation import gettext as _
 
+from config.shared.database import database_now
 from config.shared.signing import sign
-from contests.access import ended_now
+from contests.access import ended_now, has_ended
 from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, Participant
+from contests.registry import LATE_JOINING
 
 
 def open_to_all() -> QuerySet[Activity]:
@@ -17,13 +19,32 @@ def open_to_all() -> QuerySet[Activity]:
 
 
 def open_by_code() -> QuerySet[Activity]:
-    """Return the contests that can be joined now with their code."""
-    return Activity.objects.filter(options__joining_code__gt="").exclude(ended_now())
+    """Return the contests whose code works now."""
+    is_open = ~ended_now()
+    for late in LATE_JOINING:
+        is_open |= Q(id__in=late.contests())
+    return Activity.objects.filter(is_open, options__joining_code__gt="")
 
 
 def contest_with_code(typed: str) -> Activity | None:
     """Return the contest that this code opens now."""
     return open_by_code().filter(options__joining_code=normalized(typed)).first()
+
+
+def admit(contest: Activity, account: User, *, name: str) -> Activity:
+    """Give the account a place, in the caller's joint transaction, and return its contest. Raises EnrolmentClosed.
+
+    A contest that has ended gets no new team.
+    """
+    if not has_ended(contest, at=database_now()):
+        join(contest, account, name=name)
+        return contest
+    if contest.participants.filter(user=account).exists():
+        return contest
+    for late in LATE_JOINING:
+        if late.contests().filter(id=contest.id).exists():
+            return late.enter(contest, account, name)
+    raise EnrolmentClosed
 
 
 def join(contest: Activity, account: User, *, name: str) -> None:

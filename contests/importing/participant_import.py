@@ -86,6 +86,7 @@ def check(activity: UUID, lines: list[Line], *, only: Limit | None = None, allow
             known_as = elsewhere.get(line.login, "this known account")
             line.note = f"uses {known_as} and its password" if line.joins else "takes part already, and stays as it is"
     _check_school_data(activity, lines, there)
+    _mark_second_accounts([line for line in lines if line.login not in known], only)
     _mark_registered([line for line in lines if line.login not in there], namesakes)
     if sum(bool(line.password) for line in lines) > MOST_PASSWORDS:
         lines[-1].faults.append(f"more than {MOST_PASSWORDS} passwords in one table: divide it")
@@ -120,6 +121,19 @@ def _check_lost_zeros(line: Line, profiles: Iterable[TeamProfile]) -> None:
         is_alike = profile.team.name == line.name and profile.school_id.lstrip("0") == school_id.lstrip("0")
         if is_alike and school_id and profile.school_id not in ("", school_id):
             line.faults.append(f"{line.name} has the Student ID {profile.school_id}. Keep the column as text in your spreadsheet")
+
+
+def _mark_second_accounts(new: list[Line], only: Limit | None) -> None:
+    """Tell of a pupil with the same id and name in another class. Schools can share ids, so the account is not taken unasked."""
+    pupils = {(line.school["school_id"], line.name): line for line in new if "school_id" in line.school}
+    teams = Participant.objects.filter(profile__school_id__in=[school_id for school_id, _ in pupils])
+    if only is not None:
+        teams = teams.filter(only.on_contest("activity"))
+    rows = teams.order_by("joined_at", "id").values_list("profile__school_id", "name", "user__username", "activity__title")
+    for school_id, name, login, contest in rows:
+        if line := pupils.get((school_id, name)):
+            line.gets_second_account = True
+            line.note = f"gets a second account: has the login {login} in {contest}"
 
 
 def _lacking(profile: TeamProfile, line: Line) -> dict[str, str]:

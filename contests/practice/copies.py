@@ -39,14 +39,14 @@ SUBMISSIONS_PER_MINUTE = 6
 """Unless the original has a limit. Anybody may come, so there must be one."""
 
 
-def enter(original: Activity, account: User) -> Activity:
+def enter(original: Activity, account: User, name: str = "") -> Activity:
     """Return the copy, with a place for the account. Raises EnrolmentClosed."""
+    name = name or account.get_full_name() or account.get_username()
 
     def change() -> Activity:
         copy = _follow(original)
         if copy is None:
             raise EnrolmentClosed
-        name = account.get_full_name() or account.get_username()
         number = copy.participants.aggregate(last=Max("number", default=0))["last"] + 1
         Participant.objects.get_or_create(activity=copy, user=account, defaults={"name": name, "number": number})
         return copy

@@ -2,13 +2,15 @@
 
 from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
 from contests.practice import views
-from contests.practice.copies import follow_originals
+from contests.practice.copies import enter, follow_originals
+from contests.practice.offer import open_contests
 from contests.practice.settings import PracticeOptions
-from contests.registry import SETTINGS
+from contests.registry import LATE_JOINING, SETTINGS, LateJoining
 
 PANELS.add(Panel("site/below limits", "practice/button.html", views.button_facts))
 PANELS.add(Panel("site/news", "practice/note.html", views.copy_facts))
 PANELS.add(Panel("site/contests", "practice/link.html", views.front_page_facts))
 PANELS.add(Panel("operators/above settings", "practice/on_settings.html", views.copy_facts))
+LATE_JOINING.add(LateJoining(open_contests, enter))
 SETTINGS.add(PracticeOptions)
 PERIODIC.add(Periodic(Every.MINUTE, follow_originals))

@@ -10,7 +10,8 @@ class PracticeOptions(OptionsForm):
     group = SettingsGroup.JOINING
     practice_for_all = switch(
         "Any account can practise after the end",
-        "Also those that took no part. They enter no result, and read no secret test.",
+        "Also those that took no part. They enter no result, and read no secret test. "
+        "Newcomers get an account with the joining code: switch that on too, and give it to them.",
     )
 
     def clean_practice_for_all(self) -> bool:

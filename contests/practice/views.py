@@ -2,11 +2,13 @@
 
 from collections.abc import Mapping
 from typing import Any
+from uuid import UUID
 
 from django.contrib.auth.models import User
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import redirect, render
 from django.template import Context
+from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from config.shared.database import database_now
@@ -26,8 +28,19 @@ def listed(request: HttpRequest) -> HttpResponse:
     sections = [(contest, open_problems(contest, at=now)) for contest in open_contests().order_by("-closes_at")]
     problems = [problem for _, of_contest in sections for problem in of_contest]
     account = request.user.pk
-    facts = {"sections": sections, "total": len(problems), "solved": solved_by(account, problems) if account else set()}
+    pages = _pages_in_copies(account) if account else {}
+    linked = []
+    for contest, of_contest in sections:
+        linked.append((contest, [(problem, pages.get(problem.id)) for problem in of_contest]))
+    facts = {"sections": linked, "total": len(problems), "solved": solved_by(account, problems) if account else set()}
     return render(request, "practice/list.html", facts)
+
+
+def _pages_in_copies(account: int) -> dict[UUID, str]:
+    """Return the problems' addresses in the copies that the account has entered, by the ids of their originals."""
+    links = PracticeProblem.objects.filter(copy__round__activity__participants__user=account)
+    places = links.values_list("original", "copy__round__activity__slug", "copy__slug")
+    return {original: reverse("problem", args=[slug, letter]) for original, slug, letter in places}
 
 
 def begin(request: HttpRequest, slug: str, letter: str) -> HttpResponse:

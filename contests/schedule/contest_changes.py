@@ -107,12 +107,18 @@ class FollowTimes(Change):
         return replace(moved, freeze_at=self.freeze_at, thaw_at=self.thaw_at)
 
 
+@dataclass(frozen=True)
 class StartNow(StartChange):
-    """Start a contest before its time. It keeps its length."""
+    """Start a contest before its time. It keeps its length or, with `dates_stay`, its end and the dates of its parts."""
+
+    dates_stay: bool = False
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         if has_started(schedule, at=now):
             raise ContestHasBegun("The contest has started already.")
+        # A pause has moved the dates far away, so they must come back.
+        if self.dates_stay and schedule.pause is None:
+            return _between(schedule, now, schedule.closes_at, parts_stay=True, ends_follow=False)
         return _started_at(schedule, now)
 
 

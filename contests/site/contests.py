@@ -27,7 +27,7 @@ ALWAYS = datetime.min.replace(tzinfo=UTC)
 @require_safe
 def index(request: HttpRequest) -> HttpResponse:
     """Show every contest that this reader may know of."""
-    found = Activity.objects.filter(known_to(request.user), practice_for=None).annotate(teams=Count("participants"))
+    found = Activity.objects.filter(known_to(request.user), practice_for=None, copy_for_practice=None).annotate(teams=Count("participants"))
     found = found.select_related("options")  # a class counts pupils
     now = database_now()
     running, coming, past = by_phase(found.annotate(is_postponed=postponed()), at=now)

@@ -22,10 +22,10 @@ class TeamLogin(AuthenticationForm):
     """A team's name and the password on its sheet."""
 
     username = forms.CharField(
-        label=_("Team or user name"),
+        label=_("Login name"),
         widget=forms.TextInput({"autocomplete": "username", "autofocus": True, **AS_TYPED}),
     )
-    error_messages = {**AuthenticationForm.error_messages, "invalid_login": _("Team name or password is wrong.")}
+    error_messages = {**AuthenticationForm.error_messages, "invalid_login": _("Login name or password is wrong.")}
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -23,16 +23,19 @@ CLASS_WORDS = {
     "all contests": "all classes",
     "team name": "name",
     "team or affiliation": "name",
+    "import contest package": "import class package",
     # Names that mean the same in a class.
     "contest api": "contest API",
     "contest package": "contest package",
     "contest system": "contest system",
     "contest systems": "contest systems",
-    "another contest": "another contest",
 }
 _LONGEST_FIRST = "|".join(sorted(CLASS_WORDS, key=len, reverse=True))
 # Not the name of a placeholder, as in %(team)s or {team}, nor that of a file, as in contest.yaml.
 _WORD = re.compile(rf"(?<!%\()(?<!\{{)\b(?:{_LONGEST_FIRST})\b(?!\.\w)", re.IGNORECASE)
+# Neither "takes part" nor "a part of a program", nor a placeholder.
+_PART = re.compile(r"(?<!take )(?<!takes )(?<!taking )(?<!took )(?<!took no )(?<![({])\b[Pp]art(?=s?\b(?! of\b))")
+_WEEK = {"part": "week", "Part": "Week"}
 
 
 @lru_cache(maxsize=2000)
@@ -49,8 +52,15 @@ def _class_word(found: re.Match[str]) -> str:
 
 
 def worded(text: str, contest: Activity | None) -> str:
-    """Return an English text in the words of this contest. The text must hold nothing that a user typed."""
-    in_a_class = class_text(text)
+    """Return an operators' text in this contest's words. A class's parts are weeks. The text must hold nothing that a user typed."""
+    return _by_kind(text, _with_weeks(class_text(text)), contest)
+
+
+def _with_weeks(text: str) -> str:
+    return _PART.sub(lambda found: _WEEK[found[0]], text)
+
+
+def _by_kind(text: str, in_a_class: str, contest: Activity | None) -> str:
     # The comparison comes first, because the kind can cost a query.
     if in_a_class != text and is_class(contest):
         return in_a_class
@@ -59,4 +69,4 @@ def worded(text: str, contest: Activity | None) -> str:
 
 def translated(text: str, contest: Activity | None) -> str:
     """Return a text that is marked with `gettext_noop`, in the words of this contest and in the reader's language."""
-    return gettext(worded(text, contest))
+    return gettext(_by_kind(text, class_text(text), contest))

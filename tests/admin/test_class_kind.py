@@ -6,7 +6,7 @@ from config.shared.admin.actions import NO_REASON
 from contests.access import Role
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
 from contests.publishing.medals import proposed_medals
-from contests.site.wording import class_text
+from contests.site.wording import class_text, translated, worded
 from contests.standings.awards import Medals
 from tests.support.classes import as_class
 from tests.support.open_forms import OpenForm
@@ -36,6 +36,16 @@ def test_a_new_contest_stores_its_kind(client, kind, runs):
     assert (options.kind, options.runs) == (kind, runs)
     assert (options.feedback == Feedback.FAILED_TEST) == (kind == "class")
     assert len(options.languages) == (5 if kind == "class" else 0)
+
+
+@pytest.mark.slow
+def test_operators_read_a_classs_parts_as_weeks(cup):
+    lesson = as_class(cup).activity
+    other_meanings = "Who takes part, or took no part, writes a part of a program, partly in {part}."
+
+    assert worded("Parts end at the part's deadline.", lesson) == "Weeks end at the week's deadline."
+    assert worded(other_meanings, lesson) == other_meanings
+    assert translated("The team's part", lesson) == "The pupil's part"
 
 
 def settings_of(page):

@@ -17,7 +17,7 @@ from tests.support.reading import links, texts
 pytestmark = pytest.mark.slow
 WORD = re.compile(r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify)\b.{0,40}", re.IGNORECASE)
 OTHER_THINGS = re.compile(
-    r"All contests|Problems of contests|names the columns: [^.]*|another contest"
+    r"All contests|Problems of contests|names the columns: [^.]*"
     r"|[Cc]ontest (?:package|system|API)|contest\.(?:json|yaml)|\S*/contests?/\S*"
 )
 """These mean the same in a class."""

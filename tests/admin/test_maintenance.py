@@ -87,7 +87,7 @@ def test_pausing_a_lane_holds_its_work_back_and_resuming_lets_it_go(client, conn
 def test_a_quiet_installation_needs_nobody(client, connected):
     queue.sweep()
 
-    assert "Nothing needs you." in dashboard(client)
+    assert "Judging is in order." in dashboard(client)
 
 
 @pytest.mark.parametrize(

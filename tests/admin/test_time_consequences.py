@@ -248,7 +248,7 @@ def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, cloc
     cup.at("running")
     clock.forward(hours=4, minutes=30)
     address = dialog("extra-time", cup.otters)
-    assert "Its time ended at" in words(client.get(address))
+    assert "The time ended at" in words(client.get(address))
 
     asked = send(client, address, minutes=20)
     assert "That has passed already. To let the team work again, count the minutes from now." in said(asked)

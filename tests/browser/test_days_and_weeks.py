@@ -129,7 +129,7 @@ def without_news(page):
 def logged_in(page, contest, name):
     factories.ParticipantFactory(activity=contest, name=name, user__username=name.lower(), user__password=PASSWORD)
     without_news(page).goto(f"/login?next=/contests/{contest.slug}")
-    page.get_by_label("Team or user name").fill(name.lower())
+    page.get_by_label("Login name").fill(name.lower())
     page.get_by_label("Password").fill(PASSWORD)
     click(page, "Log in")
     return page

@@ -78,7 +78,7 @@ def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):
     assert OpenForm(teacher, dialog(lesson.otters, "extra-time")).values["part"] == str(week(1).id)
     give(teacher, lesson.otters, 120, part=week(2).id)
 
-    assert give(teacher, lesson.otters, 15, part="").startswith("Otters has 15 extra minutes in each part.")
+    assert give(teacher, lesson.otters, 15, part="").startswith("Otters has 15 extra minutes in each week.")
     assert extra_minutes(lesson.otters) == [15, 15]
     assert give(teacher, lesson.otters, 0, part=week(1).id).startswith("Otters has 0 extra minutes in Week 1.")
     assert extra_minutes(lesson.otters) == [0, 15]

@@ -11,8 +11,9 @@ from contests.importing.copying import copy_teams
 from contests.models import TeamProfile
 from contests.models.colleagues import Colleague
 from contests.submissions.erase import erase_participant
-from tests.factories import ActivityFactory, StaffFactory, UserFactory, logged_in
+from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dialogs import filled
+from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
 
 pytestmark = pytest.mark.slow
@@ -92,3 +93,53 @@ def test_a_list_whose_ids_lost_their_zeros_makes_no_second_pupil(course, teacher
     take_in(course, teacher, f"{HEADINGS}Ada,Zorn,007,\n")
 
     assert "has the Student ID 007" in words(preview(course, teacher, f"{HEADINGS}Ada,Zorn,7,\n"))
+
+
+@pytest.mark.parametrize(
+    ("table", "expected"),
+    [
+        ("Tom,Late,032,p32@example.org", ("tom.late", "Late", "032", "p32@example.org")),
+        ("Tim,Later,tim@example.org", ("tim.later", "Later", "", "tim@example.org")),
+        ("Tom,Late,032\nTim,Later,033", ("tom.late", "Late", "032", "")),
+        ("S32;Tom Late", ("tom.late", "", "S32", "")),
+        ("Tom,Late", ("tom.late", "Late", "", "")),
+    ],
+)
+def test_a_late_pupil_needs_no_headings(course, teacher, table, expected):
+    assert "Add pupils" in words(teacher.get("/admin/contest/cup/teams/"))
+    form = OpenForm(teacher, f"/admin/contests/activity/{course.activity.id}/take-in/")
+    assert "affiliation" not in form.form.get_text()
+
+    take_in(course, teacher, table)
+
+    assert expected in TeamProfile.objects.values_list("team__user__username", "last_name", "school_id", "email")
+
+
+def test_a_class_still_takes_login_name_and_password(course, teacher):
+    take_in(course, teacher, "tom,Tom Late,8 grey otters")
+    teacher.post(f"/admin/contests/activity/{course.activity.id}/take-in/", {"table": "Tim,Later,8 grey otters", "sure": "on"})
+
+    assert all(User.objects.get(username=login).check_password("8 grey otters") for login in ("tom", "Tim"))
+    assert "characters. · This" in words(preview(course, teacher, "bo,Bo Lind,032"))
+
+
+def test_the_id_tells_namesakes_apart_on_their_slips_and_in_the_list(course, teacher):
+    slips = words(take_in(course, teacher, LIST))
+    listed = words(teacher.get("/admin/contest/cup/teams/"))
+
+    for school_id in ("007", "S3"):
+        assert f"Student ID {school_id} " in slips
+        assert f"Ada Zorn {school_id}" in listed
+
+
+def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, teacher):
+    ada = ParticipantFactory(name="Ada Zorn", user=UserFactory(username="ada7"), activity=ActivityFactory(title="Maths"))
+    TeamProfile.objects.create(team=ada, school_id="007")
+    colleague = UserFactory(is_staff=True)
+    Colleague.objects.create(activity=course.activity, user=colleague, name="Colleague")
+
+    assert "1 pupil will get a second account" in words(preview(course, teacher, LIST))
+    assert "second account" not in words(preview(course, teacher, f"Login,{HEADINGS}ada7,Ada,Zorn,007,\n"))
+    assert "second account" not in words(preview(course, logged_in(colleague), LIST))
+    Colleague.objects.create(activity=ada.activity, user=colleague, name="Colleague")
+    assert "has the login ada7 in Maths" in words(preview(course, logged_in(colleague), LIST))

@@ -6,6 +6,7 @@ import pytest
 from django.utils import timezone
 
 from contests.models import Assignment
+from contests.schedule.kinds import KINDS
 from tests.browser.asking import told
 from tests.factories import ActivityFactory
 from tests.support.browser import PHONE
@@ -57,3 +58,28 @@ def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, s
     told(page, "Forest Cup has the times, problems and teams of the package.")
 
     assert set(Assignment.objects.values_list("problem__title", flat=True)) == {"Oak", "Gate", "tree", "Elm"}
+
+
+def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
+    KINDS["class"].create_options(ActivityFactory(slug="cup"))
+    page = visit(PHONE)
+    log_in(page, "/admin/contest/cup/teams/")
+
+    page.get_by_role("button", name="Paste a table or choose a file").click()
+    page.locator("[name=table]").fill("Dana,van der Berg,007,dana.van.der.berg@pupils.school.example.org")
+    page.get_by_role("button", name="Go on").click()
+
+    assert page.get_by_role("region", name="Pupils to add").evaluate("list => list.scrollWidth <= list.clientWidth")
+
+
+def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(PHONE, refused="ERR_FAILED")
+    log_in(page, "/admin/contest/cup/")
+    # The browser ends the upload of a folder in this way.
+    page.route(f"**{page.get_attribute('[data-drop]', 'action')}", lambda route: route.abort())
+
+    page.locator("[name=package]").set_input_files(zipped("add", TESTS))
+
+    page.locator(".az-refused", has_text="make a ZIP of it").wait_for()
+    shoot(page, "drop-failed")

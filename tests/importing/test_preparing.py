@@ -117,3 +117,12 @@ def test_two_shared_files_of_one_name_get_a_warning():
     [(package, _)] = prepared(under("a", OAK | {TEX: statement}) | {"left/fig.svg": "one", "right/fig.svg": "other"})
 
     assert "warning: The statement shows another file of the same name in place of right/fig.svg" in package.notes[-1]
+
+
+@pytest.mark.slow
+def test_the_notes_on_a_plain_folder_name_its_guesses_but_no_conversion():
+    [(package, _)] = prepared(under("sum", pairs("{}.in", "{}.out")))
+
+    notes = " ".join(package.notes)
+    assert "compared word by word" in notes
+    assert "ICPC" not in notes

@@ -175,7 +175,7 @@ class Session:
         parts = {part.title: key for key, part in times.parts.items()}
         shown = page(self.jury, f"/admin/contests/participant/{self.contest.teams[team]}/extra-time/")
         times.extra = {key: extra for key, extra in times.extra.items() if key[0] != team}
-        for minutes, title in re.findall(r"It has (\d+) extra minutes?(?: in ([\w ]+))? now", shown):
+        for minutes, title in re.findall(r" has (\d+) extra minutes?(?: in ([\w ]+))? now", shown):
             times.extra[team, parts.get(title)] = int(minutes) * MINUTE
 
     def read_times(self) -> None:

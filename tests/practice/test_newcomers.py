@@ -3,6 +3,7 @@
 from datetime import timedelta
 
 import pytest
+from bs4 import BeautifulSoup
 from django.test import Client
 
 from contests.access import Feedback, Role
@@ -25,6 +26,7 @@ from tests.support.site import PHASES, cup, files_apart
 
 __all__ = ["cup", "files_apart"]
 BEGIN = "/contests/cup/problems/A/practise"
+CODE = "ABCDE-FGHJK"
 COPY = "/contests/practice-spring-cup"
 
 
@@ -172,3 +174,46 @@ def test_the_copy_follows_new_points_and_a_corrected_pdf(finished, newcomer):
     copy = Assignment.objects.get(copy_for_practice__original=original)
     assert (copy.points, copy.statement_pdfs.get().file) == (40, corrected)
     equal()
+
+
+def register(client):
+    password = "eight grey otters"
+    return client.post("/join", {"code": CODE, "name": "Heron", "username": "heron", "password1": password, "password2": password})
+
+
+@pytest.mark.slow
+def test_the_joining_code_gives_a_place_for_practice_and_none_in_the_contest(finished, newcomer, client):
+    ContestOptions.objects.update(joining_code=CODE)
+    assert "Join with a code" in words(client.get("/login"))
+    assert texts(finished.browser(Role.JURY).get("/admin/contest/cup/teams/"), "#joining-code") == [CODE]
+
+    assert register(client).url == COPY
+    assert register(Client()).url == COPY  # as if the first answer was lost
+    assert newcomer.post("/join", {"code": CODE, "name": "Newt"}).url == COPY
+    assert logged_in(finished.ravens.user).post("/join", {"code": CODE, "name": "Ravens"}).url == "/contests/cup"
+
+    send(client)
+    assert {team.name for team in Participant.objects.exclude(activity=finished.activity)} == {"Heron", "Newt"}
+    assert set(finished.activity.participants.all()) == {finished.otters, finished.ravens}
+    equal()
+
+
+@pytest.mark.slow
+def test_a_code_that_no_longer_works_is_not_advertised(finished, client):
+    ContestOptions.objects.update(joining_code=CODE, practice_for_all=False)
+
+    assert "no longer valid" in words(register(client))
+    assert "Join with a code" not in words(client.get("/login"))
+    assert CODE not in words(finished.browser(Role.JURY).get("/admin/contest/cup/teams/"))
+
+
+@pytest.mark.slow
+def test_the_list_leads_to_her_tries_and_the_front_page_has_no_second_contest(finished, newcomer):
+    def link_for(client):
+        return BeautifulSoup(client.get("/practice").content, "html.parser").select_one(".rows a")["href"]
+
+    send(newcomer)
+
+    assert link_for(newcomer) == f"{COPY}/problems/A"
+    assert link_for(Client()) == link_for(logged_in(finished.ravens.user)) == "/contests/cup/problems/A"
+    assert "Practice: Spring" not in words(newcomer.get("/"))

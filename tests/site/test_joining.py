@@ -235,3 +235,12 @@ def test_registering_the_login_of_a_future_team_does_not_give_its_place(course, 
     participant_import.check(ActivityFactory().id, lines)
 
     assert "somebody registered this login" in lines[0].faults[0]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("language", "team"), [("en", "team"), ("de", "team"), ("es", "equipo"), ("pt", "equipe")])
+def test_pages_outside_any_contest_do_not_call_a_pupil_a_team(course, language, team):
+    client = Client(headers={"Accept-Language": language})
+
+    for page in (client.post("/login", {"username": "nobody", "password": "wrong"}), client.get("/join"), client.get("/nothing")):
+        assert team not in words(page).lower()

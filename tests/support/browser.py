@@ -11,7 +11,7 @@ PASSWORD = "seven otters swim"
 
 def log_in(page, name="ravens"):
     page.goto("/login")
-    page.get_by_label("Team or user name").fill(name)
+    page.get_by_label("Login name").fill(name)
     page.get_by_label("Password").fill(PASSWORD)
     page.get_by_role("main").get_by_role("button", name="Log in").click()
 

@@ -47,7 +47,7 @@ def check_and_start(reader, jury):
 
 def submit_as_team(reader, team, password):
     team.goto("/login")
-    team.get_by_label("Team or user name").fill("owls")
+    team.get_by_label("Login name").fill("owls")
     team.get_by_label("Password").fill(password)
     reader.press(team.get_by_role("main"), "Log in")
     reader.press(team, "Ferry")

@@ -369,6 +369,15 @@ def report_judged(sandbox, package, code):
     return f"/contests/cup/submissions/{job.submission}"
 
 
+def test_the_model_solution_takes_the_only_language_with_hidden_code(teacher):
+    hidden = {"before-cpp": CPP.before, "after-cpp": CPP.after}
+    form = Form(teacher, WRITE).fill(title="Twice", written="part", **hidden).row(1, input="4")
+
+    form.fill(solution="int twice(int n) { return 2 * n; }").save()
+
+    assert Form(teacher, EDIT).fields["solution_language"] == ["cpp"]
+
+
 @pytest.mark.box
 @pytest.mark.languages("java")
 def test_hidden_code_computes_with_the_model_solution_and_is_no_download(contest, teacher, sandbox, tmp_path):

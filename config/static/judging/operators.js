@@ -74,6 +74,7 @@
     said.setAttribute("role", "alert");
     said.textContent = words;
     dialog.querySelector("#dialog-form")?.prepend(said);
+    said.scrollIntoView({ block: "center" });
   }
   // Numbers that stopped coming are old; the page must say so rather than look healthy.
   for (const name of ["htmx:sendError", "htmx:responseError", "htmx:timeout"]) {
@@ -143,8 +144,16 @@
   // Not while somebody types in it already: half a password would end in the reason, for all to read.
   function focusDialog() {
     const dialog = document.getElementById("dialog");
-    if (dialog?.contains(document.activeElement)) return;
-    (dialog?.querySelector("[autofocus]") ?? dialog?.querySelector("textarea, input:not([type=hidden]), select"))?.focus();
+    if (!dialog || dialog.contains(document.activeElement)) return;
+    const fields = ":is(textarea, input:not([type=hidden]), select)";
+    (dialog.querySelector(`.errors ${fields}`) ?? dialog.querySelector("[autofocus]") ?? dialog.querySelector(fields))?.focus();
+  }
+
+  // A form that comes back unsaved shows why, however long it is. A question comes with an .errornote too.
+  function showRefusal(place) {
+    // A dialog that stays open has plainly not saved, so there the faulty field matters more than the note.
+    const reason = place?.querySelector("#dialog .errors") ?? place?.querySelector(".errornote, form .errors");
+    reason?.scrollIntoView({ block: "center" });
   }
 
   // The other pages of the teams' site may not be framed, so the preview opens them in a new tab.
@@ -187,7 +196,10 @@
     countDown();
     if (event.detail.target?.id === "modal-content" || event.detail.target?.id === "dialog") {
       // Alpine shows the dialog a moment later; what is hidden cannot have the focus.
-      setTimeout(focusDialog, 60);
+      setTimeout(() => {
+        focusDialog();
+        showRefusal(document.getElementById("dialog"));
+      }, 60);
     }
   });
   document.addEventListener("keydown", (event) => {
@@ -213,6 +225,7 @@
     nameForScreenReaders();
     countDown();
     setInterval(countDown, 1000);
+    showRefusal(document);
   });
 })();
 

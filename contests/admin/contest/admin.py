@@ -241,7 +241,7 @@ class ActivityPages(Settled):
     @act(
         "Start now",
         permission="contests.change_activity",
-        text="The contest keeps its length, and its parts keep their places in it.",
+        text="The contest starts at once.",
         submit="Start now",
         form=Starting,
         icon="play_arrow",

@@ -59,7 +59,7 @@ class PartForm(TimeChange):
     length = LengthField(
         label="Personal window",
         required=False,
-        help_text="Such as 5:00: each team starts its five hours when it likes, and sees the problems only then. Empty: no windows.",
+        help_text="Such as 5:00: teams start their five hours when they like, and see the problems only then. Empty: no windows.",
     )
     offers_counting = True
 

@@ -17,6 +17,7 @@ from config.shared.database import database_now
 from contests.access import clock_start, has_ended, has_started, is_frozen, who_sees_the_scoreboard
 from contests.admin.shared.time_change import TimeChange, switch
 from contests.models import Activity, WindowLength, countdown_pause_of
+from contests.models.options import is_class
 from contests.schedule.contest_changes import KEEP, AddMinutes, EndNow, Keep, Reveal, SetTimes, StartNow
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.values import Change
@@ -40,7 +41,7 @@ class ContestTimes(Dialog):
         min_value=1,
         max_value=MOST_MINUTES,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="From then on teams and public see no new results. Empty: it never freezes.",
+        help_text="From then on it shows no new results. Empty: it never freezes.",
     )
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -75,8 +76,9 @@ class Times(TimeChange, ContestTimes, Reason):
     )
     accepted_loss = forms.IntegerField(required=False, widget=forms.HiddenInput)
     """The number of submissions that will stop counting, once the dialog has said it."""
-    field_order = ("title", "opens_at", "length", "freeze", "reveal")
-    while_running = ("length", "freeze", "reveal", "title", "opens_at")
+    parts_stay = switch("Parts keep their dates", "Otherwise they move by as much as the start.")
+    field_order = ("title", "opens_at", "parts_stay", "length", "freeze", "reveal")
+    while_running = ("length", "freeze", "reveal", "title", "opens_at", "parts_stay")
     offers_counting = True
     shows_stored_values = True
 
@@ -87,8 +89,12 @@ class Times(TimeChange, ContestTimes, Reason):
         self.is_postponed = countdown_pause_of(contest) is not None
         if self.is_postponed:
             del self.initial["opens_at"]
-        elif contest.opens_at and contest.rounds.exclude(opens_at=None, closes_at=None).exists():
-            self.fields["parts_stay"] = switch("Parts keep their dates", "Otherwise they move by as much as the start.")
+        if _has_dates_to_keep(contest):
+            self.fields["parts_stay"].initial = is_class(contest)
+        else:
+            del self.fields["parts_stay"]
+        if is_class(contest) and contest.freeze_at is None:
+            self._hide_freeze()
         self.has_started = has_started(contest, at=now)
         if self.has_started:
             self.order_fields(self.while_running)
@@ -99,6 +105,12 @@ class Times(TimeChange, ContestTimes, Reason):
             del self.fields["freeze"]
         if contest.thaw_at and contest.thaw_at <= now:
             del self.fields["reveal"]
+
+    def _hide_freeze(self) -> None:
+        """Programs can still post these fields, and then read their errors."""
+        for name in ("freeze", "reveal"):
+            if not self.data.get(name):
+                self.fields[name].widget = forms.HiddenInput()
 
     def facts(self) -> Iterator[object]:
         """Yield the shorter ways, and the present end."""
@@ -137,6 +149,13 @@ class Times(TimeChange, ContestTimes, Reason):
         if not is_moved and name not in self.changed_data:
             return KEEP
         return None if said[name] is None else said[name] * MINUTE
+
+
+def _has_dates_to_keep(contest: Activity) -> bool:
+    """Return True if a part has a date that could stay when the start moves."""
+    if contest.opens_at is None or countdown_pause_of(contest) is not None:
+        return False
+    return contest.rounds.exclude(opens_at=None, closes_at=None).exists()
 
 
 def _typed_for(contest: Activity) -> dict[str, Any]:
@@ -188,14 +207,22 @@ class FixedChange(TimeChange):
 
 
 class Starting(FixedChange):
-    """The dialog that starts a contest now."""
+    """The dialog that starts a contest now. A class keeps its deadlines, because homework is due on a date."""
 
-    change = StartNow()
+    change: StartNow
+
+    def __init__(self, *given: Any, row: Activity, **about: Any) -> None:
+        self.change = StartNow(dates_stay=is_class(row) and _has_dates_to_keep(row))
+        super().__init__(*given, row=row, **about)
 
     def facts(self) -> Iterator[object]:
         problems = many(assignments_of(self.contest).count(), "problem")
         teams = many(self.contest.participants.count(), "team")
         yield worded(f"{problems}, {teams}.", self.contest)
+        if self.change.dates_stay:
+            yield "All deadlines stay as they are."
+        else:
+            yield worded("The contest keeps its length, and its parts keep their places in it.", self.contest)
 
 
 class Ending(FixedChange, Reason):

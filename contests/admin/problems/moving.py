@@ -8,6 +8,7 @@ from contests.admin.shared.time_change import TimeChange
 from contests.models import Activity
 from contests.schedule.part_changes import MoveProblem
 from contests.schedule.values import Change
+from contests.site.wording import worded
 
 
 class MoveForm(TimeChange):
@@ -18,6 +19,7 @@ class MoveForm(TimeChange):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         self.fields["part"] = PartField(self.contest.rounds.exclude(assignments__slug=self.row.slug))
+        self.fields["part"].label = worded("Part", self.contest)
         self.order_fields(["part"])
 
     @property

@@ -159,7 +159,7 @@ class VerificationPages(FoundById):
         found = verification.progress(row)
         names = actors([row.by, row.settled_by])
         return {
-            "title": f"Jury solutions of {row.version}",
+            "title": f"Solutions of {row.version}",
             "limit_ms": limits_of(row.version, row.lane.config).time_ms,
             "verification": row,
             "tone": TONES[VerificationState(row.state)],

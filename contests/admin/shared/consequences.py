@@ -218,9 +218,9 @@ def _extra_time(plan: Plan, change: GiveExtraTime) -> Iterator[str]:
         extra = times.extra(one.part, team)
         if one.part.length and not times.started_at(one.part, team):
             minutes = (one.part.length + extra) // MINUTE
-            yield f"{name} has not started{_in_part(one, plan)}. Its window lasts {many(minutes, 'minute')}."
+            yield f"{name} has not started{_in_part(one, plan)}. The window lasts {many(minutes, 'minute')}."
         elif one not in changed:
-            reason = "It has no deadline." if one.after.end is None else f"It has {many(extra // MINUTE, 'extra minute')} there."
+            reason = "There is no deadline." if one.after.end is None else f"It includes {many(extra // MINUTE, 'extra minute')}."
             yield f"The time of {name}{_in_part(one, plan)} does not change. {reason}"
         if one in changed:
             yield _new_end(one, name, plan)

@@ -18,6 +18,7 @@ from contests.models.options import is_class
 from contests.schedule.part_changes import MOST_EXTRA_MINUTES, GiveExtraTime
 from contests.schedule.values import Change
 from contests.site.parts import extension_in_words
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.standings.timetable import Part
 from judging.text import many
@@ -35,14 +36,15 @@ class ExtraTimeForm(TimeChange, Reason):
         widget=UnfoldAdminIntegerFieldWidget,
         help_text="In place of those given before. 0 takes them back.",
     )
-    from_now = switch("Count the minutes from now", "For a team whose time is over: it can work again for so long.")
+    from_now = switch("Count the minutes from now", "A team whose time is over can work again for so long.")
     offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         parts = self.contest.rounds.all()
         self.has_parts = len(parts) > 1
-        self.fields["part"] = PartField(parts, required=False, empty_label="Each part, also those that are added later")
+        each_part = worded("Each part, also those that are added later", self.contest)
+        self.fields["part"] = PartField(parts, required=False, empty_label=each_part)
         if not asks_for_part(parts, self.data):
             # The minutes are for this part, even if another one is added while the dialog is open.
             self.fields["part"].widget = forms.HiddenInput()
@@ -50,7 +52,8 @@ class ExtraTimeForm(TimeChange, Reason):
         # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
         if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
             self.initial["part"] = nearest.id
-        self.fields["until"].help_text = f"{html.zone_name()}. The part's own deadline takes an extension back."
+        way_back = worded("The part's own deadline takes an extension back.", self.contest)
+        self.fields["until"].help_text = f"{html.zone_name()}. {way_back}"
         if is_class(self.contest) and not parts.filter(window_length__isnull=False).exists():
             # Homework is due on a date. Programs can still post minutes.
             for name in ("minutes", "from_now"):
@@ -89,11 +92,12 @@ class ExtraTimeForm(TimeChange, Reason):
         """Yield the extra time that the team has now, and its end in the part that concerns it most."""
         for own in self.row.personal_times.filter(extra_minutes__gt=0).select_related("round"):
             where = f" in {own.round.title}" if own.round and self.has_parts else ""
-            yield f"It has {_in_words(own.extra_minutes)}{where} now."
+            yield f"{self.row.name} has {_in_words(own.extra_minutes)}{where} now."
         part = self._nearest_part()
         if part and (end := self.contest.timetable(self.row.id).window(part, str(self.row.id)).end):
             where = f" in {part.title}" if self.has_parts else ""
-            yield format_html("Its time{} {} at {}.", where, "ends" if end > database_now() else "ended", html.minute(end))
+            verb = "ends" if end > database_now() else "ended"
+            yield format_html("The time{} {} at {}.", where, verb, html.minute(end))
 
     def describe(self, said: Said) -> Change:
         part = said.get("part")
@@ -115,6 +119,6 @@ def save_extra_time(team: Participant, said: Said) -> str:
     minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"] or 0
     where = ""
     if len(times.parts) > 1:
-        where = f" in {part.title}" if part else " in each part"
+        where = f" in {part.title}" if part else worded(" in each part", team.activity)
     message: str = saved.message(f"{team.name} has {_in_words(minutes)}{where}.")
     return message

@@ -5,9 +5,11 @@ from typing import Any
 from django.db.models import Prefetch, prefetch_related_objects
 from django.http import HttpRequest, HttpResponse
 
+from contests.access import has_ended
+from contests.accounts import joining
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.teams.team_sheet import teams_of
-from contests.models import PersonalTime
+from contests.models import PersonalTime, options_of
 from contests.site.viewer import Viewer
 from contests.site.wording import worded
 
@@ -24,11 +26,14 @@ def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     has_times = viewer.contest.personal_times.exists()
     if has_times:
         prefetch_related_objects(teams, Prefetch("personal_times", PersonalTime.objects.select_related("round").order_by("started_at")))
+    has_code = bool(options_of(viewer.contest).joining_code)
     return {
         "teams": teams,
         "has_times": has_times,
         "has_affiliations": any(team.affiliation for team in teams),
         "has_seats": any(team.seat for team in teams),
+        "code_works": has_code and joining.open_by_code().filter(id=viewer.contest.id).exists(),
+        "is_too_late_to_join": has_ended(viewer.contest, at=viewer.now),
         "may_add_teams": request.user.has_perm("contests.add_participant"),
         "may_print": request.user.has_perm("contests.reset_team_password"),
     }

@@ -29,9 +29,8 @@ class ImportingContests(ActivityPages):
     @act(
         "Add teams",
         permission="contests.add_participant",
-        text="Paste a table or choose a file. Its first line names the columns: number, team, affiliation, login, password, seat, "
-        "group. Names alone will do, one in a line. Without a login or password, new ones are made. Nothing is saved before you have "
-        "seen every line.",
+        text="Paste a table or choose a file. Names alone will do, one in a line. Without a login or password, new ones are made. "
+        "Nothing is saved before you have seen every line.",
         submit="Go on",
         form=Roster,
         icon="group_add",

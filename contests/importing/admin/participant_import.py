@@ -21,6 +21,7 @@ from contests.importing.participant_import import FOUND_LATE, found_late
 from contests.importing.teams.columns import NAMING, TITLES
 from contests.importing.teams.files import read_files
 from contests.importing.teams.lines import Line, lines_of
+from contests.importing.teams.school_columns import is_a_pupil, school_columns
 from contests.importing.teams.table import Row, Table, parse
 from contests.models import Activity, Participant
 from contests.models.options import is_class
@@ -40,6 +41,7 @@ class Roster(Reason):
         label="Table",
         required=False,
         strip=False,
+        help_text="Its first line names the columns: number, team, affiliation, login, password, seat, group.",
         widget=UnfoldAdminTextareaWidget(
             {
                 "rows": 6,
@@ -70,6 +72,10 @@ class Roster(Reason):
         self.fields["file"].widget.attrs["multiple"] = True
         if is_class(self.row):
             self.fields["table"].widget.attrs["placeholder"] = "First name, Last name, Student ID, Email\nAda, Sample, 007, ada@example.org"
+            self.fields["table"].help_text = (
+                "To add one pupil, type one line: first name, last name, student ID, email. "
+                "Headings can name other columns, such as login and password."
+            )
             self.fields["file"].help_text = "Excel or CSV."
         # Only teams that compete already could dispute that others join.
         if not has_started(self.row, at=database_now()) or not Participant.objects.filter(activity=self.row).exists():
@@ -90,7 +96,9 @@ class Roster(Reason):
         yield from self.notes
         if joining := sum(line.joins for line in self.lines):
             yield f"{many(joining, worded('team', self.row))} will use an account that exists already. Look at the lines marked below."
-        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins)):
+        if doubled := sum(line.gets_second_account for line in self.lines):
+            yield f"{many(doubled, worded('team', self.row))} will get a second account. To use the first, name it in a column Login."
+        if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins, not line.gets_second_account)):
             has_affiliations = not is_class(self.row) or any(line.affiliation for line in ordered)
             facts = {"lines": ordered[:MOST_SHOWN], "contest": self.row, "has_affiliations": has_affiliations}
             yield render_to_string("importing/teams_preview.html", facts)
@@ -161,6 +169,11 @@ class Roster(Reason):
         # A program that saves at once means the documented order: login, name, password.
         saves_at_once = self.data.get("sure") and SEEN not in self.data
         doubtful = None if saves_at_once else table.doubtful_row()
+        guessed = [] if doubtful else table.columns
+        if is_class(self.row) and not table.has_headings and not saves_at_once:
+            guessed = school_columns(table) or guessed
+            if doubtful is table.rows[0] and is_a_pupil(table.rows[0]):
+                doubtful = None
         first = doubtful or table.rows[0]
         # Answers about one table must not be applied to the next.
         mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
@@ -172,7 +185,7 @@ class Roster(Reason):
         else:
             answer = self._ask(f"first_{mark}", label, kinds, "headings" if table.has_headings else "team")
         if table.columns != ["name"] or len(table.used) > 1:
-            self._ask_columns(table, first, mark, guessed=[] if doubtful else table.columns, has_headings=answer == "headings")
+            self._ask_columns(table, first, mark, guessed=guessed, has_headings=answer == "headings")
 
         if not answer:
             raise PackageRefused(f"Line {first.number} may be headings: {', '.join(first.filled)[:100]}. Choose below what it is.")

@@ -96,8 +96,12 @@ def _check_settings(given: Path) -> None:
 
 
 def _converted(given: Path, target: Path, notes: list[str]) -> Path:
+    found = format_of(given)
+    # Which system a problem comes from is a guess. A plain folder comes from none.
+    if found is not Format.PLAIN:
+        notes.append(f"{found}: converted to an ICPC package.")
     try:
-        notes += [f"{format_of(given)}: converted to an ICPC package.", *convert(given, target)]
+        notes += convert(given, target)
     except Invalid as error:
         raise packages.refusal(error.faults) from error
     return target

@@ -43,6 +43,7 @@ class Line:
     note: str = "new account"
     joins: bool = False
     """Joins with an account that exists already."""
+    gets_second_account: bool = False
     made_up: bool = False
     """The table names no login."""
     number_of_team: int | None = None

@@ -23,7 +23,7 @@ class NameField(forms.CharField):
     """The name that stands on scoreboards."""
 
     def __init__(self) -> None:
-        super().__init__(label=_("Name"), max_length=150, help_text=_("Yours or your team's, as the results will show it."))
+        super().__init__(label=_("Name"), max_length=150, help_text=_("As the results will show it."))
 
     def to_python(self, value: Any) -> str:
         """Fold blanks. Raises ValidationError for characters that have no shape or turn the text around."""

@@ -16,7 +16,7 @@ from contests.models import Activity
 from contests.site import contest as contest_pages
 from contests.site.accounts.forms import AccountPage, NameField, code_field, notice
 from contests.site.accounts.registration import WRONG_CODE, Register
-from judging.transactions import one_transaction
+from judging.transactions import joint_transaction
 
 
 class JoinForm(forms.Form):
@@ -58,13 +58,13 @@ class Join(AccountPage):
     def form_valid(self, form: JoinForm) -> HttpResponse:
         assert form.contest is not None
         try:
-            with one_transaction():
-                joining.join(form.contest, self.account, name=form.cleaned_data["name"])
+            with joint_transaction():
+                joined = joining.admit(form.contest, self.account, name=form.cleaned_data["name"])
         except EnrolmentClosed as refusal:
             form.add_error("name", refusal.detail)
             return self.form_invalid(form)
-        note_login(self.request, self.account, contest=form.contest)
-        return redirect("contest", form.contest.slug)
+        note_login(self.request, self.account, contest=joined)
+        return redirect("contest", joined.slug)
 
 
 def by_code(request: HttpRequest) -> HttpResponseBase:

@@ -19,7 +19,7 @@ from contests.accounts.codes import normalized
 from contests.errors import EnrolmentClosed
 from contests.models import Activity, RegistrationMode
 from contests.site.accounts.forms import PASSWORD_HELP, AccountPage, NameField, code_field, log_in, refuse_published, waiting_notice
-from judging.transactions import one_transaction
+from judging.transactions import joint_transaction
 
 WRONG_CODE = _("This code is wrong or no longer valid.")
 
@@ -73,6 +73,7 @@ class Register(RedirectURLMixin, AccountPage):
     template_name = "site/accounts/register.html"
     next_page = "contests"
     by_code = False
+    joined: Activity | None = None
 
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:
         self.mode = RegistrationMode.CODE if self.by_code else registration.policy().mode
@@ -117,8 +118,8 @@ class Register(RedirectURLMixin, AccountPage):
             return super().form_invalid(form)
         if form.contest:
             try:
-                with one_transaction():
-                    joining.join(form.contest, account, name=form.cleaned_data["name"])
+                with joint_transaction():
+                    self.joined = joining.admit(form.contest, account, name=form.cleaned_data["name"])
             except EnrolmentClosed as refusal:
                 del form.errors["username"]
                 form.add_error("name", refusal.detail)
@@ -127,15 +128,15 @@ class Register(RedirectURLMixin, AccountPage):
 
     def _enter(self, form: RegistrationForm, account: User) -> HttpResponse:
         log_in(self.request, account)
-        return redirect("contest", form.contest.slug) if form.contest else super().form_valid(form)
+        return redirect("contest", self.joined.slug) if self.joined else super().form_valid(form)
 
     def _create(self, form: RegistrationForm) -> User:
         account: User = form.save(commit=False)
         account.first_name = form.cleaned_data["name"]
-        with one_transaction():
+        with joint_transaction():
             registration.register(account, needs_approval=self.mode == RegistrationMode.APPROVAL)
             if form.contest:
                 ownership.set_owner([account], form.contest.organization_id)
-                joining.join(form.contest, account, name=account.first_name)
+                self.joined = joining.admit(form.contest, account, name=account.first_name)
             logins.claim([account])
         return account

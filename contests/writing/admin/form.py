@@ -12,6 +12,7 @@ from contests.problems.packages import TITLE_LENGTH
 from contests.problems.starter_code import MAX_BYTES
 from contests.problems.statements.sources import MAX_TEXT_KB
 from contests.problems.trials import USUAL_SECONDS
+from contests.site.wording import worded
 from contests.writing.admin.rows import add_row, code_field
 from contests.writing.admin.tests_form import TestsForm, add_tests
 from contests.writing.content import NO_LIMIT, WrittenProblem, WrittenTest, as_file_content
@@ -29,12 +30,14 @@ class ProblemForm(forms.Form):
 
     title = forms.CharField(label="Title", max_length=TITLE_LENGTH, widget=forms.TextInput({"autocomplete": "off"}))
     text = forms.CharField(label="Text", required=False, strip=False, widget=forms.Textarea({"rows": 14, "placeholder": TEXT_HINT}))
-    part: "forms.ModelChoiceField[Round]" = forms.ModelChoiceField(label="Part", queryset=None, empty_label="Choose a part")
+    part: "forms.ModelChoiceField[Round]" = forms.ModelChoiceField(queryset=None)
 
     def __init__(self, data: QueryDict, *, contest: Activity, shown: WrittenProblem, is_new: bool) -> None:
         super().__init__(data)
         self.shown = shown
         part_field: Any = self.fields["part"]
+        part_field.label = worded("Part", contest)
+        part_field.empty_label = worded("Choose a part", contest)
         part_field.queryset = contest.rounds.order_by("position")
         part_field.label_from_instance = lambda part: part.title
         if not is_new or not asks_for_part(part_field.queryset, data):

@@ -137,8 +137,16 @@ class TestsForm(forms.Form):
         if not code:
             self.add_error("written", "Type the hidden code for at least one language.")
         elif self.cleaned_data.get("solution") and family and family not in code:
-            self.add_error("solution_language", "Choose a language that has hidden code.")
+            self._take_language_of(code)
         return code
+
+    def _take_language_of(self, code: dict[str, HiddenCode]) -> None:
+        """Give the model solution the language of the hidden code, or ask if there are several."""
+        fitting = [language for language, family in self._families.items() if family in code]
+        if len(code) == 1 and fitting:
+            self.cleaned_data["solution_language"] = fitting[0]
+        else:
+            self.add_error("solution_language", "Choose a language that has hidden code.")
 
     def _with_rows(self, tests: WrittenTests, rows: list[TestRow]) -> WrittenTests:
         """Add the rows in judging order, with their points."""

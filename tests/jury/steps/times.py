@@ -82,7 +82,12 @@ def start_now(session: Session) -> None:
     times, change = session.contest.times, Change(session)
     session.note("Start now")
     if change.ask(f"contests/activity/{session.id}/start-now/"):
-        _expect_all_moved(change, session.now - change.before.start)
+        if "All deadlines stay as they are." in change.outcome.asked:
+            change.expect("The contest's time", (times.start, times.end), (session.now, change.before.end))
+            for key, part in times.parts.items():
+                change.expect(f"The deadline of {part.title}", times.deadline(key), change.before.deadline(key))
+        else:
+            _expect_all_moved(change, session.now - change.before.start)
         change.finish(opens=[part for part in times.parts if change.before.opening(part) == change.before.start])
 
 

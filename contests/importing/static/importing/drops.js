@@ -26,7 +26,7 @@
   function uploadFailure(files, status) {
     if (status === 413) return `${nameOf(files)} has ${megabytes(sizeOf(files))}, more than the proxy in front of this server accepts.`;
     if (status === 200 || status === 403) return "You may have been logged out. Reload the page.";
-    return `${nameOf(files)} did not arrive. Drop it again. A folder must be zipped first.`;
+    return `${nameOf(files)} did not arrive. If it is a folder, make a ZIP of it and drop that. Otherwise drop it again.`;
   }
 
   // Each ZIP goes up alone, so that it may be as long as a request may be. The other files go together: they may be one problem.
@@ -52,6 +52,11 @@
     const status = form.querySelector("[role=status]");
     const bar = form.querySelector("progress");
     const part = form.elements.namedItem("part");
+    const refuse = (words) => {
+      status.className = "az-refused";
+      status.textContent = words;
+    };
+    status.className = "az-faint";
     form.elements.package.value = "";
     if (part) part.onchange = part.value ? null : () => upload(form, sorted);
     if (part && !part.value) {
@@ -61,7 +66,7 @@
     }
     const obstacle = whyNotSent(form, requests);
     if (obstacle) {
-      status.textContent = `Nothing was sent. ${obstacle}`;
+      refuse(`Nothing was sent. ${obstacle}`);
       return;
     }
     for (const [place, files] of requests.entries()) {
@@ -69,7 +74,7 @@
       const answer = await send(form, files, `${nameOf(files)} (${place + 1} of ${requests.length})`);
       if (answer.status !== 204) {
         bar.hidden = true;
-        status.textContent = uploadFailure(files, answer.status);
+        refuse(uploadFailure(files, answer.status));
         return;
       }
       if (files === requests.at(-1)) location.assign(answer.getResponseHeader("Location"));
