@@ -35,6 +35,9 @@ def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> li
     own = {"title": contest.title, "items": _of_contest(request, contest)}
     if is_class(contest):
         return _of_class(request, contest, own, judging, outside)
+    if contests_of(request).filter(options__kind=ContestKind.CLASS).exists():
+        # A teacher who switched to her club's contest goes back the same way.
+        own["switch"] = _switch(request, contest)
     items = [*_others(request, others), *outside["items"]]
     return [own, judging, {"title": worded("Outside this contest", contest), "items": items}]
 
