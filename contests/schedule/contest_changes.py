@@ -38,7 +38,7 @@ class SetTimes(StartChange):
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         if self.opens_at and self.closes_at and self.closes_at <= self.opens_at:
-            raise TimesRefused("The contest must start before it ends.")
+            raise TimesRefused("It must start before it ends.")
         is_start_new = self.opens_at != schedule.opens_at
         if is_start_new and self.opens_at and any(stop.starts_at < self.opens_at for stop in schedule.stops):
             # Time that was never played would be taken out of the clock.

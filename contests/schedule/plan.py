@@ -201,7 +201,7 @@ def _with_parts_inside(before: Schedule, after: Schedule) -> Schedule:
         part = stored
         if after.opens_at != before.opens_at and _lies_before(part, after):
             if place > 0 or _ends_too_early(part, after):
-                raise TimesRefused(f"{part.title} would lie before the start of the contest. Change the times of that part first.")
+                raise TimesRefused(f"{part.title} would lie before the start. Change its times first.")
             part = replace(part, opens_at=None)
         if (after.opens_at, after.closes_at) != (before.opens_at, before.closes_at):
             if ends_too_late(part, after):

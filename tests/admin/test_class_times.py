@@ -9,6 +9,7 @@ from contests.models import Activity, Round
 from tests.factories import RoundFactory
 from tests.support.classes import as_class
 from tests.support.open_forms import OpenForm
+from tests.support.reading import words
 
 pytestmark = pytest.mark.slow
 DAY = timedelta(days=1)
@@ -68,3 +69,12 @@ def test_the_freeze_is_offered_only_once_it_is_set(client, lesson):
 
     shown = dialog(client, lesson, "change-times").form.select("input[type=number]")
     assert [field["name"] for field in shown] == ["freeze", "reveal"]
+
+
+def test_refused_times_speak_of_the_class(client, lesson):
+    week = Round.objects.get(title="Week 2")
+    too_late = {"title": week.title, "closes_at": f"{lesson.closes_at + DAY:%Y-%m-%dT%H:%M}"}
+
+    refused = client.post(f"/admin/contests/round/{week.id}/adjust/", too_late)
+
+    assert "The class ends at" in words(refused)

@@ -11,11 +11,16 @@ from config.shared.database import database_now
 from contests.access import Role
 from contests.models import Clarification
 from runners.models import Runner
+from tests.factories import ActivityFactory
 from tests.support.classes import as_class
-from tests.support.reading import links, texts
+from tests.support.reading import attributes, links, texts
 
 pytestmark = pytest.mark.slow
-WORD = re.compile(r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify)\b.{0,40}", re.IGNORECASE)
+WORD = re.compile(
+    r".{0,40}\b(?:teams?|jury|contests?|clarifications?|affiliations?|seats?|disqualify"
+    r"|(?<!take )(?<!takes )(?<!no )parts?(?! of))\b.{0,40}",
+    re.IGNORECASE,
+)
 OTHER_THINGS = re.compile(
     r"All contests|Problems of contests|names the columns: [^.]*"
     r"|[Cc]ontest (?:package|system|API)|contest\.(?:json|yaml)|\S*/contests?/\S*"
@@ -80,3 +85,13 @@ def test_judging_is_folded_in_a_class_while_a_runner_can_judge_it(cup, client):
     Runner.objects.update(last_seen_at=database_now())
 
     assert texts(client.get("/admin/contest/cup/"), is_open) == []
+
+
+def test_a_contest_s_name_switches_once_there_is_a_class(cup, client):
+    club = ActivityFactory(slug="club")
+    address = f"/admin/contest/{club.slug}/"
+    assert attributes(client.get(address), ".az-switch a", "href") == []
+
+    as_class(cup)
+
+    assert attributes(client.get(address), ".az-switch a", "href")[0] == "/admin/contest/cup/"

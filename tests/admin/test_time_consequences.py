@@ -108,7 +108,7 @@ def test_parts_move_with_a_postponed_contest(cup, start, client, way):
 
 def test_parts_that_keep_their_dates_must_still_fit(start, client):
     refused = send(client, dialog("change-times"), opens_at=typed(start + WEEK), parts_stay="on")
-    assert "Day 1 would lie before the start of the contest." in words(refused)
+    assert "Day 1 would lie before the start." in words(refused)
 
     send(client, dialog("change-times"), opens_at=typed(start + HOUR), parts_stay="on")
     assert places() == [(None, 4 * HOUR), (23 * HOUR, None)]
@@ -251,7 +251,7 @@ def test_extra_time_after_the_end_warns_and_can_count_from_now(cup, client, cloc
     assert "The time ended at" in words(client.get(address))
 
     asked = send(client, address, minutes=20)
-    assert "That has passed already. To let the team work again, count the minutes from now." in said(asked)
+    assert "That has passed already. To allow more work, count the minutes from now." in said(asked)
     assert not PersonalTime.objects.exists()
 
     assert send(client, address, asked, from_now="on").status_code == 302

@@ -85,9 +85,10 @@ def add_problem(page, title, part, *, package=problem):
     page.locator("[name=package]").set_input_files(
         {"name": f"{title}.zip", "mimeType": "application/zip", "buffer": archive(package(title))}
     )
-    told(page, f"Choose the part for {title}.zip")
+    word = "week" if part.startswith("Week") else "part"
+    told(page, f"Choose the {word} for {title}.zip")
     with page.expect_navigation():
-        page.get_by_label("Part for new problems").select_option(label=part)
+        page.get_by_label(f"{word} for new problems").select_option(label=part)
     finish_import(page)
     page.reload()
 

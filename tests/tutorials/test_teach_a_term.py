@@ -144,7 +144,7 @@ def extend(reader, teacher):
     with teacher.expect_navigation():
         reader.press(teacher, "Grey Heron")
     dialog = reader.open_dialog(teacher, "Extra time")
-    assert text_of(reader.field(dialog, "Part").locator(":checked")) == "Week 1"
+    assert text_of(reader.field(dialog, "Week").locator(":checked")) == "Week 1"
     deadline = datetime.fromisoformat(dialog.locator("time").first.get_attribute("datetime"))
     reader.field(dialog, "New deadline").fill(f"{deadline + timedelta(days=7):%Y-%m-%dT%H:%M}")
     reader.press(dialog, "Save")

@@ -32,7 +32,7 @@ class PlannedForm(Pooled):
         try:
             return store.preview(store.lock_contest(contest.id), change)
         except Refusal as refusal:
-            raise forms.ValidationError(refusal_text(refusal)) from refusal
+            raise forms.ValidationError(refusal_text(refusal, contest)) from refusal
 
 
 class ActivityForm(PlannedForm):

@@ -128,13 +128,13 @@ def _contest(plan: Plan, contest: Activity | None) -> Iterator[str]:
 
 def _parts(plan: Plan) -> Iterator[str]:
     for part in plan.cancelled:
-        yield f"{part.after.title} is called off, because the contest ends first. Its problems stay hidden until you give it new times."
+        yield f"{part.after.title} is called off, because the end comes first. Its problems stay hidden until you give it new times."
     for part in plan.still_cancelled:
         yield f"{part.after.title} stays called off until you give it new times."
     for lost in plan.cut_short[:MOST_NAMED]:
         yield _lost_dates(lost, plan)
     if others := len(plan.cut_short[MOST_NAMED:]):
-        yield f"The dates of {many(others, 'more part')} are lost too."
+        yield f"The dates of {others} more are lost too."
     for long in new_long_windows(plan.before, plan.after, plan.now):
         yield f"The window of {long.title} is longer than that part then, so no team gets its full time."
     changed = [part for part in plan.parts if not part.after.is_cancelled and not _is_whole_contest(part, plan)]
@@ -144,7 +144,7 @@ def _parts(plan: Plan) -> Iterator[str]:
     for part in named:
         yield _part(part, plan.now)
     if others := len(changed) - len(named):
-        yield f"The times of {many(others, 'more part')} change too."
+        yield f"The times of {others} more change too."
 
 
 def _lost_dates(part: PartTimes, plan: Plan) -> str:
@@ -225,7 +225,7 @@ def _extra_time(plan: Plan, change: GiveExtraTime) -> Iterator[str]:
         if one in changed:
             yield _new_end(one, name, plan)
     if change.minutes and changed and all(one.after.has_ended(plan.now) for one in changed):
-        yield "To let the team work again, count the minutes from now."
+        yield "To allow more work, count the minutes from now."
 
 
 def _new_end(window: WindowChange, name: str, plan: Plan) -> str:

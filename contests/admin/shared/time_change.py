@@ -22,6 +22,7 @@ from contests.schedule import store
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.plan import Consent, Plan
 from contests.schedule.values import Change
+from contests.site.wording import worded
 from judging.errors import Refusal
 from judging.text import many
 
@@ -54,11 +55,13 @@ def switch(label: str, help_text: str = "", *, initial: bool = False) -> forms.B
     return forms.BooleanField(label=label, help_text=help_text, required=False, initial=initial, widget=UnfoldBooleanSwitchWidget)
 
 
-def refusal_text(refusal: Refusal) -> str:
+def refusal_text(refusal: Refusal, contest: Activity) -> str:
     """Return a refusal's sentence, with its moment in the reader's time zone."""
-    if isinstance(refusal, TimesRefused) and refusal.at:
-        return format_html(refusal.text, html.minute(refusal.at))
-    return refusal.detail
+    if not isinstance(refusal, TimesRefused):
+        return refusal.detail
+    # One without a field can quote a part's title, which must stay as it was typed.
+    text = worded(refusal.text, contest) if refusal.field else refusal.text
+    return format_html(text, html.minute(refusal.at)) if refusal.at else text
 
 
 class TimeChange(Dialog):
@@ -137,7 +140,7 @@ class TimeChange(Dialog):
         except TimesRefused as refusal:
             if refusal.field not in self.fields:
                 raise
-            self.add_error(refusal.field, refusal_text(refusal))
+            self.add_error(refusal.field, refusal_text(refusal, self.contest))
             raise Refusal("Nothing was saved.") from refusal
         if not self.cleaned_data.get("count_late"):
             return SavedChange(plan)
@@ -186,7 +189,7 @@ class TimeChange(Dialog):
         try:
             return list(consequences_of(store.preview(self.contest, typed.described), contest=self.contest))
         except Refusal as refusal:
-            return [refusal_text(refusal)]
+            return [refusal_text(refusal, self.contest)]
 
     def _plan_or_none(self, change: Change | None) -> Plan | None:
         """Return the plan of a change; None if it is refused, which saving will say."""

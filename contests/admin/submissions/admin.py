@@ -40,7 +40,7 @@ from judging.queue import exclude
 class LeavingOut(Reason):
     """Why a submission does not count."""
 
-    readers = "The team reads this beside its submission. Readers of the final results find it in the audit log."
+    readers = "The team reads this beside the submission. Readers of the final results find it in the audit log."
 
 
 def _can_be_rejudged(row: Submission) -> bool:

@@ -44,7 +44,8 @@ class ExtraTimeForm(TimeChange, Reason):
         parts = self.contest.rounds.all()
         self.has_parts = len(parts) > 1
         each_part = worded("Each part, also those that are added later", self.contest)
-        self.fields["part"] = PartField(parts, required=False, empty_label=each_part)
+        label = worded("Part", self.contest)
+        self.fields["part"] = PartField(parts, label=label, required=False, empty_label=each_part)
         if not asks_for_part(parts, self.data):
             # The minutes are for this part, even if another one is added while the dialog is open.
             self.fields["part"].widget = forms.HiddenInput()

@@ -20,6 +20,7 @@ from contests.importing.drops.receiving import Upload, receive_files
 from contests.importing.drops.running import confirm_and_import, import_now
 from contests.models import Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from judging.errors import Refusal
 from judging.text import storable
 
@@ -45,7 +46,8 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
             refused.status_code = NOT_DONE
             return refused
     else:
-        messages.error(request, "Nothing was added. Choose the part that gets the problems, and drop the files again.")
+        advice = worded("Choose the part that gets the problems", viewer.contest)
+        messages.error(request, f"Nothing was added. {advice}, and drop the files again.")
     back = back_to_list(request, viewer)
     # The page's script would follow a redirect, and use up the messages unseen.
     return HttpResponse(status=204, headers={"Location": back["Location"]}) if is_script else back

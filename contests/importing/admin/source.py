@@ -12,6 +12,7 @@ from contests.admin.shared.time_change import TimeChange, switch
 from contests.importing import copying
 from contests.models import Activity
 from contests.schedule.values import Change
+from contests.site.wording import worded
 from judging.errors import Refusal
 
 
@@ -43,7 +44,8 @@ class ProblemSource(TimeChange, Source):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if asks_for_part(self.row.rounds.all(), self.data):
-            self.fields["part"] = PartField(self.row.rounds.all(), label="Or into the part", required=False)
+            label = worded("Or into the part", self.row)
+            self.fields["part"] = PartField(self.row.rounds.all(), label=label, required=False)
 
     def clean(self) -> dict[str, Any]:
         """Refuse parts that cannot be copied, and ask for a part where it is open which one gets the problems."""
@@ -52,7 +54,7 @@ class ProblemSource(TimeChange, Source):
             if not self.request.user.has_perm("contests.add_round"):
                 raise forms.ValidationError("Your account cannot add parts. Switch off Its parts come along.")
         elif "part" in self.fields and "part" not in self.errors and not said.get("part"):
-            self.add_error("part", "Choose the part that gets the problems.")
+            self.add_error("part", worded("Choose the part that gets the problems.", self.row))
         try:
             return super().clean()
         except Refusal as refusal:

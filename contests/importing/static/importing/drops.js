@@ -60,7 +60,7 @@
     form.elements.package.value = "";
     if (part) part.onchange = part.value ? null : () => upload(form, sorted);
     if (part && !part.value) {
-      status.textContent = `Choose the part for ${sorted.map((file) => file.name).join(", ")}.`;
+      status.textContent = `${part.dataset.question} ${sorted.map((file) => file.name).join(", ")}.`;
       part.focus();
       return;
     }
