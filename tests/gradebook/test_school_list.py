@@ -143,3 +143,20 @@ def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, tea
     assert "second account" not in words(preview(course, logged_in(colleague), LIST))
     Colleague.objects.create(activity=ada.activity, user=colleague, name="Colleague")
     assert "has the login ada7 in Maths" in words(preview(course, logged_in(colleague), LIST))
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "20231,Ada Zorn,greyottersswim",
+        "S123,Ada Zorn,grey otters swim",
+        "ada@example.org,Ada Zorn,8 grey otters",
+        "Ada,Ada Zorn,8 grey otters,North School",
+    ],
+)
+def test_what_could_be_a_password_is_not_proposed_as_a_name_or_an_id(course, teacher, line):
+    assert "Choose…" in texts(preview(course, teacher, line), "option[selected]")
+
+    take_in(course, teacher, line)
+
+    assert not course.activity.participants.filter(name__contains="Zorn").exists()

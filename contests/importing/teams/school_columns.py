@@ -6,6 +6,8 @@ from contests.importing.teams.table import Row, Table
 
 EMAIL = re.compile(r"[^@\s]+@[^@\s.]+\.[^@\s]+")
 LOGIN = re.compile(r"[a-z]\S*")
+PASSWORD_PLACE = 2
+SHORTEST_PASSWORD = 8
 
 
 def school_columns(table: Table) -> list[str]:
@@ -22,9 +24,17 @@ def school_columns(table: Table) -> list[str]:
     if "name" not in kinds or (begins_with_logins and "email" not in kinds):
         return []
 
+    if any(_could_be_password(row.get(PASSWORD_PLACE, "")) for row in rows) and kinds[-1] != "email":
+        # Taken for a name or an id, a password would be shown to others.
+        return [""] * len(kinds)
+
     names = ["first_name", "last_name"] if kinds.count("name") > 1 else ["name"]
     unused = {"name": names, "school_id": ["school_id"], "email": ["email"]}
     return [unused[kind].pop(0) if unused.get(kind) else "" for kind in kinds]
+
+
+def _could_be_password(cell: str) -> bool:
+    return len(cell) >= SHORTEST_PASSWORD and not EMAIL.fullmatch(cell)
 
 
 def _kind_of(cells: list[str]) -> str:
