@@ -45,7 +45,8 @@ class SetTimes(StartChange):
             raise TimesRefused("The clock was stopped before this start. Take that interruption back first.")
         # A pause has moved the parts far away, so they must come back.
         parts_stay = self.parts_stay and schedule.pause is None
-        moved = _between(schedule, self.opens_at, self.closes_at, parts_stay=parts_stay)
+        ends_follow = not (parts_stay and is_start_new)
+        moved = _between(schedule, self.opens_at, self.closes_at, parts_stay=parts_stay, ends_follow=ends_follow)
         freeze_at = self._freeze_at(schedule, now)
         thaw_at = self._thaw_at(schedule, freeze_at, now)
         after = replace(moved, title=self.title or schedule.title, freeze_at=freeze_at, thaw_at=thaw_at)

@@ -78,3 +78,15 @@ def test_refused_times_speak_of_the_class(client, lesson):
     refused = client.post(f"/admin/contests/round/{week.id}/adjust/", too_late)
 
     assert "The class ends at" in words(refused)
+
+
+@pytest.mark.parametrize(("hours", "is_saved"), [(3, True), (-3, False)])
+def test_a_week_that_is_due_at_the_end_keeps_its_date_too(client, lesson, hours, is_saved):
+    before = deadlines()
+    Activity.objects.update(closes_at=before[-1])
+    start = lesson.opens_at + timedelta(hours=hours)
+
+    dialog(client, lesson, "change-times").send(opens_at=f"{start:%Y-%m-%dT%H:%M}")
+
+    assert deadlines() == before
+    assert Activity.objects.filter(opens_at=start).exists() == is_saved
