@@ -19,11 +19,13 @@ from contests.site.returned import call_result
 from contests.writing.content import Comparison, Written, WrittenTest, WrittenTests
 from contests.writing.functions.checks import call_fault
 from contests.writing.functions.package_files import SHIPPED
+from contests.writing.functions.shipped import driver
 from contests.writing.functions.shipped.validator import is_right
 from contests.writing.tests_writer import settings_of, write_settings, write_tests
 from judging import queue
 from judging.queue import Report
 from runners.agent.judging.details import details, log
+from runners.agent.judging.file_names import class_with_main
 from runners.agent.judging.hidden_code import ERROR_ELSEWHERE, HiddenCode
 from runners.agent.packages.features import FEATURES, FUNCTION_CALLS
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
@@ -182,6 +184,29 @@ def test_a_call_needs_something_of_the_pupils():
         assert "an empty program would pass" in call_fault(call)
     for call in (b"import math\narea(math.pi)", b"queue = Line()\nqueue.size()", b"time(3)", b"import main\nmain.max([3])"):
         assert call_fault(call) == ""
+    for call in (b"area = area(3)\nround(area, 2)", b"add(3)\nnumbers.count(3)"):
+        assert call_fault(call) == ""
+
+
+@pytest.mark.parametrize(
+    ("model", "offered"),
+    [
+        ("from math import pi, isclose as near", {"area"}),
+        ("from math import *\nimport re", {"area"}),
+        ("from math import gcd\ndef gcd(a, b): return 1", {"area", "gcd"}),
+    ],
+)
+def test_a_call_gets_nothing_that_the_model_imports(tmp_path, monkeypatch, model, offered):
+    monkeypatch.setitem(sys.modules, "main", None)
+    path = tmp_path / driver.MODEL
+    path.write_text(f"{model}\ndef area(radius): return 0")
+
+    assert {name for name in driver.load(path) if not name.startswith("__")} == offered
+
+
+def test_a_hidden_main_inside_the_pupil_s_class_names_no_other_class():
+    assert class_with_main("class Node {}\npublic static void main(String[] a) {} }") is None
+    assert class_with_main("class Node {}\nclass Main { public static void main(String[] a) {} }") == "Main"
 
 
 @pytest.mark.parametrize(

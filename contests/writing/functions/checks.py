@@ -2,7 +2,6 @@
 
 import ast
 import builtins
-import sys
 import textwrap
 
 from contests.writing.functions.shipped.validator import UNREADABLE, value_of
@@ -12,6 +11,8 @@ MAX_BYTES = 500_000
 
 TOO_LARGE = f"A call or a value can have {MAX_BYTES // 1000} kB. Let the call build its data, as in total(list(range(10**6)))."
 EXAMPLE = "such as warmest([3, 8, 5])"
+USUAL_MODULES = {"collections", "datetime", "fractions", "functools", "itertools", "json", "math", "random", "re", "statistics", "sys"}
+"""Not all of Python's: `numbers` and `queue` are more often a pupil's lists."""
 
 
 def call_fault(content: bytes) -> str:
@@ -28,22 +29,36 @@ def call_fault(content: bytes) -> str:
 
 
 def _why_untestable(call: ast.Module) -> str:
-    names = {node.id for node in ast.walk(call) if isinstance(node, ast.Name)}
-    if not names or not isinstance(call.body[-1], ast.Expr):
+    if not _names_in(call) or not isinstance(call.body[-1], ast.Expr):
         return f"The last line must be a call, {EXAMPLE}."
     last = call.body[-1].value
     if isinstance(last, ast.Call) and getattr(last.func, "id", "") == "print":
         return "Leave out print. The test compares the value that the call returns."
-    from_submission = names - _defined_in(call) - vars(builtins).keys()
+    from_submission = _free_names(call) - vars(builtins).keys()
     if not from_submission and not _imports_submission(call):
         return "Python has this function itself, so an empty program would pass. Give the function another name."
     before_dot = {getattr(node.value, "id", "") for node in ast.walk(call) if isinstance(node, ast.Attribute)}
-    if modules := sorted(from_submission & before_dot & sys.stdlib_module_names):
+    if modules := sorted(from_submission & before_dot & USUAL_MODULES):
         return f"Begin the call with the line import {', '.join(modules)}. A right program need not import that."
     return ""
 
 
-def _defined_in(call: ast.Module) -> set[str]:
+def _names_in(code: ast.AST) -> set[str]:
+    return {node.id for node in ast.walk(code) if isinstance(node, ast.Name)}
+
+
+def _free_names(call: ast.Module) -> set[str]:
+    """Return the names that the call reads before it defines them, as `area` in `area = area(3)`."""
+    free: set[str] = set()
+    defined: set[str] = set()
+    for line in call.body:
+        read = line.value if isinstance(line, ast.Assign) else line
+        free |= _names_in(read) - _defined_in(read) - defined
+        defined |= _defined_in(line)
+    return free
+
+
+def _defined_in(call: ast.AST) -> set[str]:
     """Return the names of the call's own variables, functions, parameters and imports."""
     names = set()
     for node in ast.walk(call):

@@ -17,6 +17,7 @@ APART = re.compile(
 """Comments and strings as C and its relatives write them, and braces."""
 
 CLASS = re.compile(r"\b(?:class|interface|enum|record)\s+([\w$]+)")
+MAIN = re.compile(r"\bvoid\s+main\s*\(")
 
 
 def source_name(said: str, language: Language) -> str:
@@ -58,8 +59,10 @@ def demanded_name(source: bytes, language: Language) -> str | None:
 
 def class_with_main(java: str) -> str | None:
     """Return the outermost class that declares `main`."""
+    if MAIN.search(_outermost(java)):
+        return None  # The class around it is in a part of the program that is not here.
     outermost = set(CLASS.findall(_outermost(java)))
-    before, *after = re.split(r"\bvoid\s+main\s*\(", _outermost(java, deepest=1), maxsplit=1)
+    before, *after = MAIN.split(_outermost(java, deepest=1), maxsplit=1)
     earlier = [name for name in CLASS.findall(before) if name in outermost]
     return earlier[-1] if earlier and after else None
 

@@ -103,14 +103,18 @@ def load(path: Path) -> dict[str, Any]:
     if path.name != MODEL:
         return names
     # A call that relies on the model's imports would fail for a right submission without them.
-    return {name: value for name, value in names.items() if not is_imported(value)}
+    for name, value in from_imports(path).items():
+        if name in names and names[name] is value:
+            del names[name]
+    return {name: value for name, value in names.items() if not isinstance(value, types.ModuleType)}
 
 
-def is_imported(value: Any) -> bool:
-    """Return True for a module, and for a class of another module."""
-    if isinstance(value, type):
-        return value.__module__ != "main"
-    return isinstance(value, types.ModuleType)
+def from_imports(path: Path) -> dict[str, Any]:
+    """Return what a file's lines `from … import` bring, by name."""
+    imported: dict[str, Any] = {}
+    lines: list[ast.stmt] = [line for line in ast.parse(path.read_bytes()).body if isinstance(line, ast.ImportFrom)]
+    exec(compile(ast.Module(lines, []), path.name, "exec", dont_inherit=True), {}, imported)
+    return imported
 
 
 def evaluate(call: ast.Module, names: dict[str, Any]) -> Any:
