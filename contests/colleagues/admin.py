@@ -33,6 +33,8 @@ class Inviting(Dialog):
     def refusal(self) -> str:
         if not is_class(self.row):
             return "Only a class has teachers."
+        if self.row.practice_for_id:
+            return "The teachers of the class also have its practice session. Add her there."
         sender: Any = self.request.user
         if not invitations.may_invite(sender):
             return "A teacher gets all rights in the class, and your account lacks some. Ask an administrator."

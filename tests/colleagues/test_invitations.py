@@ -183,6 +183,8 @@ def test_practice_neither_takes_a_pupil_from_her_nor_gives_her_a_stranger(cup, l
     assert owned(accounts, limit_of(User.objects.get(username="second"))) == {cup.ravens.user_id}
     assert colleague.post(f"/admin/contests/participant/{cup.ravens.id}/new-password/").status_code == 200
     assert [colleague.get(f"/admin/contest/{one.slug}/").status_code for one in (session, copy)] == [200, 404]
+    # Or she could invite herself there, and stay after she has left the class.
+    assert colleague.post(f"/admin/contests/activity/{session.id}/add-teacher/", {"name": "Me"}).status_code == 422
 
 
 def test_her_account_is_an_ordinary_one_when_her_last_class_is_deleted(client):
