@@ -52,7 +52,8 @@ class ProblemSource(TimeChange, Source):
         said = self.cleaned_data
         if "source" in said and takes_parts(said):
             if not self.request.user.has_perm("contests.add_round"):
-                raise forms.ValidationError("Your account cannot add parts. Switch off Its parts come along.")
+                refusal = "Your account cannot add parts. Switch off Its parts come along."
+                raise forms.ValidationError(worded(refusal, self.row))
         elif "part" in self.fields and "part" not in self.errors and not said.get("part"):
             self.add_error("part", worded("Choose the part that gets the problems.", self.row))
         try:
