@@ -190,8 +190,17 @@ def test_a_file_says_its_problem_and_language_and_another_one_says_them_anew(vis
     assign(task.round, task.problem, slug="B")
     page = visit()
     log_in(page)
+    page.wait_for_url("**/contests/cup")
+    # On a slow line, the first file is chosen before the scripts have arrived.
+    held = []
+    page.route("**/submit*.js", lambda route: held.append(route))  # noqa: PLW0108 - Playwright takes no builtin
+    with page.expect_request("**/submit*.js"):
+        page.reload(wait_until="commit")
 
     page.locator("#id_file").set_input_files({"name": "a1.py", "mimeType": "text/plain", "buffer": PROGRAM.encode()})
+    while not held:
+        page.wait_for_timeout(10)
+    held[0].continue_()
     page.get_by_role("button", name="Submit to A").wait_for()
     assert page.locator("#id_language").input_value() == "python3"
 

@@ -471,8 +471,9 @@ document.addEventListener("DOMContentLoaded", () => {
   // Nothing can be dropped on a phone.
   if (matchMedia("(hover: none)").matches) fileNote.dataset.empty = fileNote.dataset.touch;
   remember(PRESENT, teamTag);
-  showFiles();
   restore();
+  // On a slow line, a file can be chosen before this script has arrived.
+  takeFiles();
   if (query.has("sent")) {
     dropFromAddress("sent");
     document.querySelector("#sent .said")?.scrollIntoView({ block: "nearest" });

@@ -361,6 +361,10 @@
   }
 
   form.addEventListener("change", addChosenFiles, { capture: true });
+  // On a slow line, files can be chosen before this script has arrived.
+  for (const field of form.querySelectorAll("input[data-upload]")) {
+    if (field.files.length) field.dispatchEvent(new Event("change"));
+  }
 
   form.addEventListener("click", ({ target }) => {
     if (target.dataset.do === "add-test") addTest();
