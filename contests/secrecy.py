@@ -14,7 +14,7 @@ from django.db.models import Count, F, QuerySet, prefetch_related_objects
 from config.shared.database import database_now
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Access, FeedbackAccess, Role, access_to, feedback_for
-from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Participant, options_of
+from contests.models import AFTER_THE_END, Activity, Assignment, ContestSubmission, Participant, SubmissionKind, options_of
 from contests.models.submissions import ContestSubmissionQuerySet
 from contests.standings import Scoring
 from contests.standings.timetable import Timetable
@@ -148,6 +148,12 @@ class OwnSubmissions:
 
     def count(self) -> int:
         return sum(count for (count,) in _counted(self.team.activity_id, self.team.id))
+
+    def solved_in_practice(self) -> set[str]:
+        """Return the lanes in which practice got all points, as far as the team may know."""
+        sent = self.secrecy.contest.submissions.filter(team=self.team.id, kind=SubmissionKind.PRACTICE)
+        solved = sent.with_all_points().values_list("part", "lane")
+        return {str(lane) for part, lane in solved if self.secrecy.sight(part, late_lane=lane) is Sight.RESULT}
 
     def _whole_rows(self) -> ContestSubmissionQuerySet:
         found = listed(self.secrecy.contest.submissions.filter(team=self.team.id))

@@ -11,7 +11,7 @@ from django.db import models
 from contests.models.contests import Activity, Assignment, Round
 from contests.models.rulings import ManualVerdict
 from contests.models.teams import Participant
-from contests.standings.compute import Rules
+from contests.standings.compute import ACCEPTED, Rules
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
 from judging.models import Job, Lane, ProblemVersion, Result, Submission
@@ -56,6 +56,11 @@ class ContestSubmissionQuerySet(models.QuerySet["ContestSubmission"]):
         """Keep those that the ranking gets."""
         # PostgreSQL has no statistics of the kind and takes every value for rare. Asked so, it expects most rows to stay.
         return self.exclude(kind__in=[kind for kind in SubmissionKind if kind != SubmissionKind.COUNTING])
+
+    def with_all_points(self) -> Self:
+        """Keep those that are accepted and lack no points."""
+        lacks_none = models.Q(score=None) | models.Q(max_score=None) | models.Q(score__gte=models.F("max_score"))
+        return self.filter(lacks_none, verdict=ACCEPTED)
 
     def among(self, ids: models.QuerySet[Any, Any]) -> Self:
         """Keep the few whose ids this query gives. They are looked up first, so that no other's verdict is computed."""

@@ -1,5 +1,7 @@
 """The switch for practice among a contest's settings."""
 
+from typing import Any
+
 from django.core.exceptions import ValidationError
 
 from contests.admin.contest.options import OptionsForm, switch
@@ -10,9 +12,16 @@ class PracticeOptions(OptionsForm):
     group = SettingsGroup.JOINING
     practice_for_all = switch(
         "Any account can practise after the end",
-        "Also those that took no part. They enter no result, and read no secret test. "
-        "Newcomers get an account with the joining code: switch that on too, and give it to them.",
+        "This needs “Everybody sees the contest”, above. Its own teams can then practise too. "
+        "Newcomers make an account with the joining code, enter no result, and read no secret test.",
     )
+
+    def changed_options(self) -> dict[str, Any]:
+        """Let the contest's own teams practise too, or their usual form would give them no verdict."""
+        changed = super().changed_options()
+        if changed.get("practice_for_all"):
+            changed["practice_after_end"] = True
+        return changed
 
     def clean_practice_for_all(self) -> bool:
         """Refuse a switch that would do nothing."""

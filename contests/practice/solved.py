@@ -4,7 +4,6 @@ from collections.abc import Collection
 from uuid import UUID
 
 from contests.models import Assignment, ContestSubmission, PracticeProblem, SubmissionKind
-from runners.agent.judging.verdicts import Verdict
 
 WITH_A_SHOWN_VERDICT = (SubmissionKind.COUNTING, SubmissionKind.PRACTICE)
 
@@ -14,5 +13,4 @@ def solved_by(account: int, problems: Collection[Assignment]) -> set[UUID]:
     original_of = {problem.lane_id: problem.id for problem in problems}
     original_of |= dict(PracticeProblem.objects.filter(original__in=problems).values_list("copy__lane", "original"))
     sent = ContestSubmission.objects.filter(team__user=account, lane__in=original_of, kind__in=WITH_A_SHOWN_VERDICT)
-    accepted = sent.filter(verdict=Verdict.ACCEPTED).values_list("lane", "score", "max_score")
-    return {original_of[lane] for lane, score, most in accepted if score is None or most is None or score >= most}
+    return {original_of[lane] for lane in sent.with_all_points().values_list("lane", flat=True)}

@@ -1,5 +1,6 @@
 """A team's contest on one page: the problems, the form to send a solution, and what became of the others."""
 
+from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
@@ -43,6 +44,11 @@ class Task:
     solvers: int | None
     """None if the reader must not know."""
     cell: Cell
+    is_solved_in_practice: bool = False
+
+    @property
+    def is_solved(self) -> bool:
+        return self.cell.solved or self.is_solved_in_practice
 
     @property
     def minute(self) -> int | None:
@@ -159,7 +165,7 @@ def overview(viewer: Viewer) -> dict[str, Any]:
     own = own_board(viewer, shown).row_of(team.id)
     sent = viewer.submissions.latest(SHOWN)
     latest = entries(viewer, sent, shown)
-    listed = tasks(shown, own)
+    listed = tasks(shown, own, viewer.solved_in_practice)
     return {
         "board": shown,
         "row": shown.row_of(team.id) if shown.has_results else None,
@@ -174,9 +180,13 @@ def overview(viewer: Viewer) -> dict[str, Any]:
     }
 
 
-def tasks(board: Board, own: Row | None) -> list[Task]:
+def tasks(board: Board, own: Row | None, solved_in_practice: Collection[str] = ()) -> list[Task]:
     """Return the problems with the team's own state."""
-    return [Task(balloon, solvers, own.cells[balloon.id] if own else Cell()) for balloon, solvers in board.head]
+    found = []
+    for balloon, solvers in board.head:
+        cell = own.cells[balloon.id] if own else Cell()
+        found.append(Task(balloon, solvers, cell, balloon.id in solved_in_practice))
+    return found
 
 
 def by_part(viewer: Viewer, shown: list[Task]) -> list[tuple[PartView | None, list[Task]]]:

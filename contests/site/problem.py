@@ -192,7 +192,7 @@ def _own(viewer: Viewer, task: Assignment, board: Any, program: tuple[str, str])
     form = SubmitForm(viewer, problem=task.slug, program=program)
     form.propose_language(last_used=sent[0].language if sent else "")
     return {
-        "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id)),
+        "tasks": tasks(board, own_board(viewer, board).row_of(viewer.team.id), viewer.solved_in_practice),
         "submissions": latest,
         "form": form,
         "assignment": task,

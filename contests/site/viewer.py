@@ -23,6 +23,7 @@ from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
 from contests.visibility import HELPER, JURY, known_contest, limit_of, may
+from judging.rules.states import Priority
 
 T = TypeVar("T")
 
@@ -124,6 +125,18 @@ class Viewer:
     def may_practise(self) -> bool:
         """Return True for a team whose late submissions get verdicts."""
         return self.team is not None and options_of(self.contest).practice_after_end
+
+    @cached_property
+    def solved_in_practice(self) -> set[str]:
+        """Return the lanes of those problems. Before the first deadline, this costs no query."""
+        is_any_over = self.phase == "ended" or any(one.state is PartState.OVER for one in self.parts)
+        return self.submissions.solved_in_practice() if is_any_over and self.may_practise else set()
+
+    @cached_property
+    def is_only_practice(self) -> bool:
+        """Return True in the copy for newcomers, where times and results mean nothing."""
+        # The priority spares all other contests a query.
+        return self.contest.priority == Priority.PRACTICE and hasattr(self.contest, "copy_for_practice")
 
     @cached_property
     def phase(self) -> str:

@@ -217,3 +217,29 @@ def test_the_list_leads_to_her_tries_and_the_front_page_has_no_second_contest(fi
     assert link_for(newcomer) == f"{COPY}/problems/A"
     assert link_for(Client()) == link_for(logged_in(finished.ravens.user)) == "/contests/cup/problems/A"
     assert "Practice: Spring" not in words(newcomer.get("/"))
+
+
+@pytest.mark.slow
+def test_her_home_marks_what_she_solved_and_has_no_end_or_ranking(finished, newcomer):
+    send(newcomer)
+    finished.judge("Accepted")
+
+    home = words(newcomer.get(COPY))
+
+    assert "Zebra crossing Solved in practice" in home
+    assert [text for text in ("0 solved", "Ended", "Scoreboard", "deadline") if text in home] == []
+
+
+@pytest.mark.slow
+def test_the_switch_lets_a_team_practise_with_its_usual_form(finished):
+    ContestOptions.objects.update(practice_for_all=False)
+    assert OpenForm(finished.browser(Role.JURY), "/admin/contest/cup/settings/").send(practice_for_all=True, reason="A club")
+    ravens = logged_in(finished.ravens.user)
+
+    ravens.post("/contests/cup/submit", {"problem": "A", "language": "python3", "code": "print(1)", "key": "1"})
+    finished.judge("Accepted")
+
+    assert "Solved in practice" in words(ravens.get("/contests/cup"))
+    # The mark must not tell a verdict that waits for another team.
+    PersonalTime.objects.create(activity=finished.activity, team=finished.otters, extra_minutes=60)
+    assert "Solved in practice" not in words(ravens.get("/contests/cup"))
