@@ -34,6 +34,7 @@ class SetTimes(StartChange):
     reveal: timedelta | Keep | None = KEEP
     title: str = ""
     parts_stay: bool = False
+    extensions_stay: bool = False
     may_drop_submissions = True
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:

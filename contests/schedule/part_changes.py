@@ -30,6 +30,7 @@ class SavePart(Change):
     late: LatePenalty | Keep | None = KEEP
     late_in_all_parts: bool = False
     """True if every other part without personal windows gets the same terms of late work."""
+    extensions_stay: bool = False
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         old = next((part for part in schedule.parts if part.id == self.id), None)
@@ -193,6 +194,28 @@ def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: d
 
     # A search, because the deadline and interruptions make a window's end jump.
     return bisect_left(range(MOST_EXTRA_MINUTES + 1), True, key=is_enough)
+
+
+def with_extensions_kept(before: Schedule, after: Schedule) -> Schedule:
+    """Return the schedule in which each extension ends when it did before, or with its part if that is later now.
+
+    Minutes for each part, or for a personal window, are a length and no date. They stay as they are.
+    """
+    old_times, new_times = before.timetable(), after.timetable()
+    for team, part_id in before.extra_minutes:
+        if team is None or part_id is None:
+            continue
+        old, new = old_times.part(part_id), new_times.part(part_id)
+        until = old_times.window(old, team).end
+        if until is None or new.period.end in (None, old.period.end):
+            continue
+        if any(part.length or part.is_cancelled for part in (old, new)):
+            continue
+        minutes = extra_minutes_until(after, team, part_id, until=until)
+        if minutes > MOST_EXTRA_MINUTES:
+            raise TimesRefused("An extension would last more than a year.", field="extensions_stay")
+        after = with_extra_time(after, team, part_id, minutes)
+    return after
 
 
 def _with_minutes_in_only_part(schedule: Schedule) -> Schedule:

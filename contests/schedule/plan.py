@@ -9,7 +9,7 @@ from contests.access import Phase, has_ended, has_started
 from contests.errors import SentOutside, TimesRefused
 from contests.schedule import consequences
 from contests.schedule.consequences import PartChange, ProblemChange, WindowChange
-from contests.schedule.part_changes import GiveExtraTime, ends_too_late, new_long_windows, starts_too_early
+from contests.schedule.part_changes import GiveExtraTime, ends_too_late, new_long_windows, starts_too_early, with_extensions_kept
 from contests.schedule.values import Change, PartTimes, Schedule, SentSubmission
 from judging.text import many
 
@@ -151,6 +151,9 @@ def plan_change(before: Schedule, change: Change, submissions: Sequence[SentSubm
     """Return the plan of a change. Raises the change's own refusals, TimesRefused, SentOutside."""
     wanted = change.apply(before, now)
     after = _without_void_starts(_with_parts_inside(before, wanted), before, now)
+    # The dates of a paused countdown mean nothing.
+    if change.extensions_stay and before.pause is None:
+        after = with_extensions_kept(before, after)
     counted = [sent for sent in submissions if sent.counts]
     was_outside, is_outside = (consequences.outside_ranking(one, counted) for one in (before, after))
     if not change.is_dictated:

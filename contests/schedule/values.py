@@ -141,6 +141,8 @@ class Change:
     """True if submissions may stop counting once that is confirmed. Any other change is refused then."""
     is_dictated = False
     """True if the times are copied from another contest, so the jury confirms nothing."""
+    extensions_stay = False
+    """True if a team's own deadline keeps its date when that of its part moves."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         """Return the new schedule. `plan_change` fits its parts into the contest afterwards. May raise a Refusal."""

@@ -3,12 +3,17 @@
 from datetime import timedelta
 
 import pytest
+from django.urls import reverse
 
 from config.shared.database import database_now
 from contests.access import Role, Window
 from contests.models import PersonalTime
+from contests.schedule.part_changes import GiveExtraTime
 from contests.schedule.parts import save_part
+from contests.schedule.store import change_times
 from tests.support.dialogs import filled
+from tests.support.ledger import equal
+from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
 
 pytestmark = pytest.mark.slow
@@ -48,3 +53,35 @@ def test_a_new_deadline_asks_before_it_lengthens_a_personal_window(course, teach
     assert "lasts 165 minutes" in words(question)
     assert not PersonalTime.objects.exists()
     assert teacher.post(address, filled(question) | typed).status_code == 302
+
+
+@pytest.mark.parametrize(
+    ("moved_days", "typed", "extra_days"),
+    [(2, {}, 5), (-1, {}, 8), (9, {}, 0), (2, {"extensions_stay": False}, 7)],
+)
+def test_an_extension_keeps_its_date_when_the_deadline_moves(course, teacher, moved_days, typed, extra_days):
+    week = course.activity.rounds.get()
+    deadline = database_now().replace(second=0, microsecond=0) + timedelta(days=2)
+    save_part(week, title="Week 1", period=Window(None, deadline), minutes=None)
+    change_times(course.activity.id, GiveExtraTime(course.ravens.id, 0, week.id, until=deadline + timedelta(days=7)))
+    teacher.cookies["time_zone"] = "UTC"
+    moved = deadline + timedelta(days=moved_days)
+
+    dialog = OpenForm(teacher, reverse("admin:contests_round_adjust", args=[week.id]))
+    assert dialog.send(closes_at=f"{moved:%Y-%m-%dT%H:%M}", **typed) or dialog.send()
+
+    times = course.activity.timetable(course.ravens.id)
+    assert times.window(times.parts[0], str(course.ravens.id)).end == moved + timedelta(days=extra_days)
+    equal()
+
+
+def test_an_extension_keeps_its_date_when_a_class_without_weeks_ends_later(course, teacher):
+    def last_for(hours):
+        dialog = OpenForm(teacher, reverse("admin:contests_activity_change_times", args=[course.activity.id]))
+        assert dialog.send(length=f"{hours}:00") or dialog.send()
+
+    last_for(48)
+    change_times(course.activity.id, GiveExtraTime(course.ravens.id, 600))
+    last_for(50)
+
+    assert PersonalTime.objects.get().extra_minutes == 480

@@ -75,6 +75,7 @@ class PartForm(TimeChange):
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
         self.fields["opens_at"].help_text = f"{html.zone_name()}. {worded('Empty: with the contest.', self.own_contest)}"
         self._offer_late_work()
+        self.offer_to_keep_extensions(Round.objects.filter(id=self.part.id), after="closes_at")
 
     def _offer_late_work(self) -> None:
         """Show the part's terms of late work. A new part starts with those of the last one."""
@@ -141,6 +142,7 @@ class PartForm(TimeChange):
             first_title=said.get("first_title", ""),
             late=self._late_penalty(said),
             late_in_all_parts=said.get("late_in_all_parts", False),
+            extensions_stay=said.get("extensions_stay", False),
         )
 
 

@@ -105,6 +105,7 @@ class Times(TimeChange, ContestTimes, Reason):
             del self.fields["freeze"]
         if contest.thaw_at and contest.thaw_at <= now:
             del self.fields["reveal"]
+        self.offer_to_keep_extensions(contest.rounds.all(), after="length")
 
     def _hide_freeze(self) -> None:
         """Programs can still post these fields, and then read their errors."""
@@ -140,6 +141,7 @@ class Times(TimeChange, ContestTimes, Reason):
             reveal=self._minutes("reveal", said, is_moved=not is_end_kept),
             title=said["title"],
             parts_stay=said.get("parts_stay", False),
+            extensions_stay=said.get("extensions_stay", False),
         )
 
     def _minutes(self, name: str, said: Said, *, is_moved: bool) -> timedelta | Keep | None:

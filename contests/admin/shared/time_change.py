@@ -7,6 +7,7 @@ from typing import Any
 
 from django import forms
 from django.core.exceptions import NON_FIELD_ERRORS
+from django.db.models import QuerySet
 from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
 from unfold.widgets import UnfoldBooleanSwitchWidget
@@ -17,7 +18,8 @@ from config.shared.admin.merging import refusal_of
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
-from contests.models import Activity
+from contests.models import Activity, Round
+from contests.models.options import is_class
 from contests.schedule import store
 from contests.schedule.part_changes import KeepTimes
 from contests.schedule.plan import Consent, Plan
@@ -110,6 +112,17 @@ class TimeChange(Dialog):
         self.fields["count_late"] = switch(
             "Count late submissions that lie before the new deadline", "Each counts at the time it was sent, even beyond a limit of tries."
         )
+
+    def offer_to_keep_extensions(self, parts: QuerySet[Round], *, after: str) -> None:
+        """Ask, below the field `after`, if a team has extra time in these parts. In a class, an extension is a date."""
+        without_windows = parts.filter(window_length=None)
+        if not self.contest.personal_times.filter(round__in=without_windows, extra_minutes__gt=0).exists():
+            return
+        names = list(self.fields)
+        self.fields["extensions_stay"] = switch(
+            "Extensions keep their dates", "Otherwise they move by as much as the deadline.", initial=is_class(self.contest)
+        )
+        self.order_fields([*names[: names.index(after) + 1], "extensions_stay"])
 
     def __getitem__(self, name: str) -> forms.BoundField:
         """Let each field fetch the consequences again when it changes."""
