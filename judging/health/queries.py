@@ -9,7 +9,7 @@ from uuid import UUID
 
 from django.conf import settings
 from django.db import connection
-from django.db.models import Case, Func, IntegerField, OuterRef, QuerySet, Subquery, Value, When
+from django.db.models import Case, Exists, Func, IntegerField, OuterRef, Q, QuerySet, Subquery, Value, When
 
 from config.shared.database import Clock
 from judging.health.alerts import PausedRunner
@@ -97,6 +97,10 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
     limits = Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
     members = Func("id", *limits, function="judge_members", output_field=IntegerField())
     runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
+    namesakes = Runner.objects.filter(name=OuterRef("name"), state=RunnerState.APPROVED).exclude(id=OuterRef("id"))
+    successors = namesakes.filter(registered_at__gt=OuterRef("last_seen_at"))
+    is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
+    runners = runners.annotate(has_successor=Case(When(is_single, then=Exists(successors)), default=False))
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
     lost = Delivery.objects.filter(runner=OuterRef("id"), failure=LEASE_RAN_OUT).order_by("-ended_at")
     return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]), lost_at=Subquery(lost.values("ended_at")[:1]))
@@ -155,8 +159,12 @@ def fleet_state(fleet: Any) -> tuple[str, str]:
 
 
 def has_gone(runner: Any) -> bool:
-    """Return True for a silent member of a fleet that holds no job. That is no fault: its fleet replaces it."""
-    return runner.fleet_id is not None and runner.granted is None and not answers(runner)
+    """Return True for a silent runner that holds no job and is replaced. That is no fault.
+
+    A fleet replaces its members. Any other runner's name must have come back with a new key, as it does after a restore.
+    """
+    is_replaced = runner.fleet_id is not None or runner.has_successor
+    return is_replaced and runner.granted is None and not answers(runner)
 
 
 def paused_runners() -> tuple[PausedRunner, ...]:

@@ -212,11 +212,28 @@ def test_a_lost_machine_is_not_called_harmless_while_submissions_wait(cup, jury,
     box = factories.box()
     Runner.objects.filter(id=box.id).update(name="judge-04", product="assize-agent", last_seen_at=clock.now())
     clock.forward(seconds=200)
-    assert "It was judging nothing. No team waits because of it." in words(jury.get("/admin/contest/cup/"))
+    assert "It was judging nothing. Nobody waits because of it." in words(jury.get("/admin/contest/cup/"))
 
     cup.sent(cup.ravens)
 
     assert "It was judging nothing. Submissions wait for a runner." in words(jury.get("/admin/contest/cup/"))
+
+
+@pytest.mark.slow
+def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
+    old, new = factories.box(), factories.box()
+    Runner.objects.update(name="judge-04", product="assize-agent", registered_at=clock.now() - timedelta(days=1))
+    Runner.objects.filter(id=old.id).update(last_seen_at=clock.now())
+    clock.forward(seconds=200)
+    Runner.objects.filter(id=new.id).update(last_seen_at=clock.now())
+    # Two machines of one name that worked side by side.
+    assert "judge-04 has not answered" in words(jury.get("/admin/contest/cup/"))
+
+    Runner.objects.filter(id=new.id).update(registered_at=clock.now())
+
+    overview = words(jury.get("/admin/contest/cup/"))
+    assert overview.count("judge-04") == 1
+    assert "silent" not in overview
 
 
 def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, clock):

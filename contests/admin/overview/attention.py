@@ -143,7 +143,7 @@ def _was_judging(runner: Any, contest: Activity, *, waits: bool) -> str:
     taken = Delivery.objects.filter(runner=runner, failure=LEASE_RAN_OUT, ended_at__gt=runner.last_seen_at).order_by("-ended_at")
     submission = taken.values_list("job__submission", flat=True).first()
     if submission is None:
-        return "It was judging nothing." + (" Submissions wait for a runner." if waits else " No team waits because of it.")
+        return "It was judging nothing." + (" Submissions wait for a runner." if waits else " Nobody waits because of it.")
     found = contest.submissions.filter(id=submission).values_list("team__name", "assignment__slug").first()
     what = f"{found[0] or 'the jury'}'s {found[1]}" if found else "a submission of another contest"
     return f"It was judging {what}, which was taken from it." + (" Submissions wait for a runner." if waits else "")

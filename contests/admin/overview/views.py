@@ -175,6 +175,8 @@ def machines(viewer: Viewer) -> list[tuple[Runner, str, str]]:
             state = (words, "alarm" if tone == "bad" else tone)
         elif job:
             state = ("silent", "alarm") if away else (_judges(judged.get(job.submission_id), by_name=is_class(viewer.contest)), "busy")
+        elif queries.has_gone(runner):
+            continue
         else:
             lately = runner.last_seen_at is not None and viewer.now - runner.last_seen_at < LATELY
             silent = ("silent", "alarm" if lately else "off")
