@@ -8,9 +8,12 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.access import Role
+from contests.access import Role, Window
 from contests.models import Activity, Assignment, ManualGrade
 from contests.pools.routing import assign
+from contests.schedule.part_changes import SavePart
+from contests.schedule.store import change_times
+from contests.standings.late import LatePenalty
 from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.models import LedgerRecord
@@ -53,6 +56,8 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
     course.judge("Accepted", score=1, most=1)
 
     assert texts(teacher.get(f"{JURY}/progress/"), ".az-progress-total") == ["0", "80.5"]
+    assert "2 tries 1 since the grade" in words(teacher.get(f"{JURY}/progress/"))
+    assert "The latest came after the grade: Accepted." in words(teacher.get(address(course.ravens)))
     pupil = course.browser(Role.TEAM)
     for page in ("/contests/cup", "/contests/cup/problems/A"):
         shown = "Graded by the teacher · Zebra crossing · 80.5 points Name <b>your</b> variables. Submissions do not change this."
@@ -198,3 +203,17 @@ def test_a_whole_week_is_excused_except_for_what_has_a_grade(course, teacher, tm
 
     assert list(exported(teacher)["Ravens"].values())[6:-1] == ["excused", "30", "excused", "0", "30", "200"]
     assert checked(publish(course.activity), tmp_path).startswith("equal")
+
+
+def test_the_export_explains_a_deduction_only_where_late_work_gave_the_points(course, teacher):
+    in_time = course.sent(course.otters)
+    course.judge("Accepted", score=1, most=1)
+    period = Window(None, in_time.created_at + timedelta(microseconds=1))
+    change_times(course.activity.id, SavePart(course.activity.rounds.get().id, "Week 1", period, late=LatePenalty(10, 3)))
+    for pupil in (course.otters, course.ravens):
+        course.sent(pupil)
+        course.judge("Accepted", score=1, most=1)
+
+    rows = [(row["Total"], row["Notes"]) for row in exported(teacher).values()]
+
+    assert rows == [("100", ""), ("90", "Zebra crossing: 10% off for work that was 1 day late")]

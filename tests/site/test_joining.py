@@ -65,7 +65,7 @@ def test_a_class_is_not_asked_to_replace_the_passwords_that_its_pupils_chose(chi
 
     [checks] = texts(chief.get("/admin/contest/course/"), "#checks")
 
-    assert "Pupils join with a code: 1 so far" in checks
+    assert "Pupils so far: 1. More can join with a code" in checks
     assert "Passwords" not in checks
 
 

@@ -114,7 +114,7 @@ def _teams(contest: Activity, steps: str) -> Iterator[Check]:
     count, address = Participant.objects.filter(activity=contest).count(), f"{steps}?step=teams"
     teams = many(count, worded("team", contest))
     if options_of(contest).joining_code:
-        yield Check(DONE, worded(f"Teams join with a code: {count} so far", contest), "Show the code", address)
+        yield Check(DONE, worded(f"Teams so far: {count}. More can join with a code", contest), "Show the code", address)
         return
     if contest.enrolment_open:
         yield Check(DONE, f"Anyone may join: {teams} so far", "Show", address)

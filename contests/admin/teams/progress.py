@@ -75,6 +75,15 @@ class ProgressCell:
         return counting[-1].lateness(self.board.rules, self.board.start) if counting else None
 
     @property
+    def sent_since_grade(self) -> int:
+        """Return the number of tries that came after the grade by hand. They change no points, so the teacher must see them."""
+        if not self.result.is_graded:
+            return 0
+        grades = self.board.rows.entries[str(self.team.id)].stored.grades
+        graded_at = next(grade.given_at for grade in grades if grade.problem == self.balloon.id)
+        return sum(sent.created_at > graded_at for sent in self.counting)
+
+    @property
     def headline(self) -> str:
         """Return the points, or a word where solved problems decide."""
         if self.result.is_excused:

@@ -22,8 +22,10 @@ from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import EMPTY, Cell, Row, Scoring, possible_points
+from contests.standings.late import Lateness
 from contests.standings.points import format_points
 from contests.visibility import JURY
+from judging.text import many
 
 WHO = ("Student ID", "Email", "Last name", "First name", "Login", "Group")
 """The import of a list knows these headings."""
@@ -82,7 +84,7 @@ def _table(contest: Activity, group: str | None, part: Round | None, *, now: dat
             continue
         counted = [lane for lane in titles if lane in opened or row.cells[lane] != EMPTY]
         points = dict.fromkeys(titles) | {lane: _points(board, row.cells[lane]) for lane in counted}
-        remarks = _remarks(row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set()))
+        remarks = _remarks(board, row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set()))
         rows.append([*_who(pupil), *points.values(), *_totals(board, row, counted), "; ".join(remarks)])
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
 
@@ -135,8 +137,8 @@ def _totals(board: Board, row: Row, lanes: Sequence[str]) -> list[float | None]:
     return [as_number(total), None if possible is None else as_number(possible)]
 
 
-def _remarks(row: Row, titles: Mapping[str, str], *, notes: Mapping[str, str], outdated: set[str]) -> Iterator[str]:
-    """Yield the grades by hand, and the cells whose points can still change."""
+def _remarks(board: Board, row: Row, titles: Mapping[str, str], *, notes: Mapping[str, str], outdated: set[str]) -> Iterator[str]:
+    """Yield the grades by hand, the cells whose points can still change, and those with late work."""
     for lane, title in titles.items():
         cell = row.cells[lane]
         if cell.is_graded:
@@ -147,3 +149,16 @@ def _remarks(row: Row, titles: Mapping[str, str], *, notes: Mapping[str, str], o
             yield f"{title}: no verdict yet"
         elif lane in outdated:
             yield f"{title}: verdict from replaced tests"
+        elif late := _lateness(board, row, lane):
+            yield f"{title}: {late.percent}% off for work that was {many(late.days, 'day')} late"
+
+
+def _lateness(board: Board, row: Row, lane: str) -> Lateness | None:
+    """Return what the submission lost with which the pupil reached the cell's points; None if it lost nothing."""
+    rules = board.rules
+    stored = board.rows.entries[row.team.id].stored.submissions
+    for sent in (one.timed(rules, board.start) for one in stored if one.problem == lane):
+        if rules.played_by(sent) == row.cells[lane].at:
+            late = rules.lateness(sent.team, lane, sent.at)
+            return late if late and late.percent else None
+    return None

@@ -115,11 +115,13 @@ class GradeForm(CellDialog):
         yield from super().effects()
         cell = self.row
         sent = cell.contest.submissions.existing().filter(team=cell.team, lane=cell.assignment.lane_id)
-        programs = list(sent.order_by("created_at", "id").values_list("id", flat=True))
+        programs = list(sent.order_by("created_at", "id").only("contest", "created_at", "verdict"))
         if programs:
-            address = reverse("jury_submission", args=[cell.contest.slug, programs[-1]])
+            address = reverse("jury_submission", args=[cell.contest.slug, programs[-1].id])
             link = format_html('<a class="az-link" href="{}">Open the latest program</a>', address)
             yield format_html("{} so far. {}", many(len(programs), "submission"), link)
+            if self.grade and programs[-1].created_at > self.grade.at:
+                yield f"The latest came after the grade: {programs[-1].verdict or 'no verdict yet'}."
         else:
             yield "Nothing was sent yet."
         if self.grade:
