@@ -8,6 +8,8 @@ from django.utils.translation import gettext as _
 
 RUNNERS_REASON = re.compile(r"token ([0-9]{1,12}) (is wrong|is missing|is one too many|has other whitespace before it)")
 TOKEN = re.compile(r"\S+", re.ASCII)
+PROMPT = re.compile(r"[^\W\d_]{2}[^\n?:]{0,80}[?:]")
+"""Such as that of input("Number? "), which is part of the output."""
 LONGEST_TOKEN = 60
 """So many characters of a token are quoted."""
 CONTEXT = 20
@@ -39,7 +41,10 @@ def explain(reason: str, *, expected: Excerpt | None, output: Excerpt) -> str:
     if kind == "is wrong" and wanted and found and wanted.text != found.text:
         shown_wanted, shown_found = _around_difference(wanted.text, found.text)
         words = _("Expected %(expected)s, found %(found)s in line %(line)d of your output.")
-        return words % {"expected": shown_wanted, "found": shown_found, "line": found.line}
+        words %= {"expected": shown_wanted, "found": shown_found, "line": found.line}
+        if expected and PROMPT.match(output.text) and not PROMPT.match(expected.text):
+            words += " " + _("Print only the result, without a question or a label before it.")
+        return words
     if kind == "is missing" and wanted:
         words = _("Expected %(expected)s, but your output ends before that.")
         if number == 1:

@@ -84,3 +84,13 @@ def test_a_difference_is_told_with_its_tokens(reason, output, sentence):
 def test_long_tokens_are_quoted_where_they_differ():
     sentence = explain("token 1 is wrong", expected=Excerpt("1" * 500 + "2"), output=Excerpt("1" * 500 + "3"))
     assert sentence.startswith(f"Expected …{'1' * 20}2, found …{'1' * 20}3")
+
+
+@pytest.mark.parametrize(
+    ("expected", "output", "has_hint"),
+    [("8", "Number? 8", True), ("8", "The sum is: 8", True), ("8", "7", False), ("Case 1: 8", "case 1: 8", False), ("8", "12:30", False)],
+)
+def test_a_beginner_reads_that_a_prompt_is_output_too(expected, output, has_hint):
+    sentence = explain("token 1 is wrong", expected=Excerpt(expected), output=Excerpt(output))
+
+    assert ("Print only the result" in sentence) is has_hint
