@@ -238,4 +238,6 @@ document.addEventListener("change", ({ target: field }) => {
     const input = field.form.elements.namedItem(name);
     if (!input.dataset.typed) input.value = applies ? input.defaultValue : "";
   }
+  const { freeze } = field.form.elements;
+  freeze.closest(".group").style.display = field.value === "class" && !freeze.value ? "none" : "";
 });

@@ -58,7 +58,7 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
     form = NewContest(request.POST or None, request=request, row=None)
     if not form.is_valid():
         frame = admin.site.each_context(request)
-        return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest", "form": form})
+        return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest or class", "form": form})
     kind = KINDS.get(form.cleaned_data["kind"])
     with signed(actor(request)):
         made = prepare.create(form.times(), organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)

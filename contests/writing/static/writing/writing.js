@@ -385,6 +385,15 @@
       followLanguage();
       labelRows();
     });
+    // The solution must be in a language that has hidden code.
+    form.addEventListener("input", ({ target }) => {
+      const id = target.name?.match(/^(?:before|after)-(.+)/)?.[1];
+      const hasHiddenCode = ["before", "after"].some((side) => form.elements.namedItem(`${side}-${language.value}`)?.value.trim());
+      const isOffered = [...language.options].some((option) => option.value === id);
+      if (!isOffered || hasHiddenCode || solution.value.trim()) return;
+      language.value = id;
+      followLanguage();
+    });
     // What the earlier solution printed no longer holds.
     form.addEventListener("input", ({ target }) => {
       if (!target.matches("[name=solution], [name=written], [name^=before-], [name^=after-]")) return;
