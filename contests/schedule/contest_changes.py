@@ -261,6 +261,8 @@ def _started_at(schedule: Schedule, start: datetime) -> Schedule:
 
 def _between(schedule: Schedule, start: datetime | None, end: datetime | None, *, parts_stay: bool, ends_follow: bool = True) -> Schedule:
     """Give the contest this start and end, and move its parts by as much as the start."""
+    if (start, end) == (schedule.opens_at, schedule.closes_at):
+        return schedule
     by = NO_TIME
     if start and schedule.opens_at and not parts_stay:
         by = start - schedule.opens_at

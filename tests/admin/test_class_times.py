@@ -85,6 +85,7 @@ def test_a_week_that_is_due_at_the_end_keeps_its_date_too(client, lesson, hours,
     before = deadlines()
     Activity.objects.update(closes_at=before[-1])
     start = lesson.opens_at + timedelta(hours=hours)
+    assert dialog(client, lesson, "change-times").send(title="Renamed")
 
     dialog(client, lesson, "change-times").send(opens_at=f"{start:%Y-%m-%dT%H:%M}")
 

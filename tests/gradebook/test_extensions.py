@@ -1,6 +1,7 @@
 """A teacher gives a pupil a new deadline."""
 
 from datetime import timedelta
+from uuid import uuid4
 
 import pytest
 from django.urls import reverse
@@ -8,7 +9,7 @@ from django.urls import reverse
 from config.shared.database import database_now
 from contests.access import Role, Window
 from contests.models import PersonalTime
-from contests.schedule.part_changes import GiveExtraTime
+from contests.schedule.part_changes import GiveExtraTime, SavePart
 from contests.schedule.parts import save_part
 from contests.schedule.store import change_times
 from tests.support.dialogs import filled
@@ -85,3 +86,18 @@ def test_an_extension_keeps_its_date_when_a_class_without_weeks_ends_later(cours
     last_for(50)
 
     assert PersonalTime.objects.get().extra_minutes == 480
+
+
+@pytest.mark.parametrize("moved_days", [2, 4])
+def test_minutes_for_each_week_outlast_an_extension_that_the_deadline_passes(course, moved_days):
+    contest, week = course.activity.id, course.activity.rounds.get().id
+    deadline = database_now() + timedelta(days=1)
+    change_times(contest, SavePart(week, "Week 1", Window(None, deadline)))
+    change_times(contest, SavePart(uuid4(), "Week 2", Window(deadline, None)))
+    change_times(contest, GiveExtraTime(course.ravens.id, 2880))
+    change_times(contest, GiveExtraTime(course.ravens.id, 4320, week))
+
+    later = Window(None, deadline + timedelta(days=moved_days))
+    change_times(contest, SavePart(week, "Week 1", later, extensions_stay=True))
+
+    assert list(PersonalTime.objects.filter(extra_minutes__gt=0).values_list("round", "extra_minutes")) == [(None, 2880)]
