@@ -149,6 +149,9 @@ def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, tea
     "line",
     [
         "20231,Ada Zorn,greyottersswim",
+        "20231,Ada Zorn,greyottersswim,ada@example.org",
+        "ada,Ada Zorn,greyotters8,ada@example.org",
+        "Ada Zorn,greyottersswim",
         "S123,Ada Zorn,grey otters swim",
         "ada@example.org,Ada Zorn,8 grey otters",
         "Ada,Ada Zorn,8 grey otters,North School",

@@ -24,7 +24,7 @@ def school_columns(table: Table) -> list[str]:
     if "name" not in kinds or (begins_with_logins and "email" not in kinds):
         return []
 
-    if any(_could_be_password(row.get(PASSWORD_PLACE, "")) for row in rows) and kinds[-1] != "email":
+    if any(_could_have_password(row, ends_with_address=kinds[-1] == "email") for row in rows):
         # Taken for a name or an id, a password would be shown to others.
         return [""] * len(kinds)
 
@@ -33,8 +33,12 @@ def school_columns(table: Table) -> list[str]:
     return [unused[kind].pop(0) if unused.get(kind) else "" for kind in kinds]
 
 
-def _could_be_password(cell: str) -> bool:
-    return len(cell) >= SHORTEST_PASSWORD and not EMAIL.fullmatch(cell)
+def _could_have_password(row: dict[int, str], *, ends_with_address: bool) -> bool:
+    """Look at the usual place of a password, and for a long cell with a small first letter, which few names have."""
+    long = {place: cell for place, cell in row.items() if len(cell) >= SHORTEST_PASSWORD and not EMAIL.fullmatch(cell)}
+    if PASSWORD_PLACE in long and not ends_with_address:
+        return True
+    return any(place > 0 and cell[0].islower() for place, cell in long.items())
 
 
 def _kind_of(cells: list[str]) -> str:
