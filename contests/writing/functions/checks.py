@@ -2,6 +2,7 @@
 
 import ast
 import builtins
+import sys
 import textwrap
 
 from contests.writing.functions.shipped.validator import UNREADABLE, value_of
@@ -11,8 +12,8 @@ MAX_BYTES = 500_000
 
 TOO_LARGE = f"A call or a value can have {MAX_BYTES // 1000} kB. Let the call build its data, as in total(list(range(10**6)))."
 EXAMPLE = "such as warmest([3, 8, 5])"
-USUAL_MODULES = {"collections", "datetime", "fractions", "functools", "itertools", "json", "math", "random", "re", "statistics", "sys"}
-"""Not all of Python's: `numbers` and `queue` are more often a pupil's lists."""
+USUAL_MODULES = sys.stdlib_module_names - {"array", "code", "numbers", "queue", "token", "types"}
+"""Without the names that are more often a pupil's variables."""
 
 
 def call_fault(content: bytes) -> str:
