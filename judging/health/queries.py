@@ -97,13 +97,22 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
     limits = Value(settings.LIMITS.silent_after), Value(settings.LIMITS.connected_within)
     members = Func("id", *limits, function="judge_members", output_field=IntegerField())
     runners = runners.annotate(members_answering=Case(When(IS_FLEET, then=members), default=0))
-    namesakes = Runner.objects.filter(name=OuterRef("name"), state=RunnerState.APPROVED).exclude(id=OuterRef("id"))
-    successors = namesakes.filter(registered_at__gt=OuterRef("last_seen_at"))
-    is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
-    runners = runners.annotate(has_successor=Case(When(is_single, then=Exists(successors)), default=False))
+    runners = runners.annotate(has_successor=_has_successor())
     held = Job.objects.filter(runner=OuterRef("id"), state=JobState.RUNNING).order_by("-granted")
     lost = Delivery.objects.filter(runner=OuterRef("id"), failure=LEASE_RAN_OUT).order_by("-ended_at")
     return runners.annotate(now=Clock(), granted=Subquery(held.values("granted")[:1]), lost_at=Subquery(lost.values("ended_at")[:1]))
+
+
+def _has_successor() -> Case:
+    """Return whether a new key with the runner's name and pools came after its last contact.
+
+    Where several of one name worked side by side, nobody knows which was replaced.
+    """
+    namesakes = Runner.objects.filter(name=OuterRef("name"), state=RunnerState.APPROVED).exclude(id=OuterRef("id"))
+    later = namesakes.filter(registered_at__gt=OuterRef("last_seen_at"), tags=OuterRef("tags"))
+    beside = namesakes.filter(registered_at__lte=OuterRef("last_seen_at"), last_seen_at__gte=OuterRef("registered_at"))
+    is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
+    return Case(When(is_single & Exists(later) & ~Exists(beside), then=True), default=False)
 
 
 def answers(runner: Any) -> bool:

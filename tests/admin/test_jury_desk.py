@@ -235,6 +235,10 @@ def test_a_machine_that_came_back_with_a_new_key_is_not_lost(cup, jury, clock):
     assert overview.count("judge-04") == 1
     assert "silent" not in overview
 
+    same_as_old = Runner.objects.values("name", "product", "registered_at", "last_seen_at").get(id=old.id)
+    Runner.objects.filter(id=factories.box().id).update(**same_as_old)
+    assert "2 runners do not answer" in words(jury.get("/admin/contest/cup/"))
+
 
 def test_what_a_lost_machine_judged_is_told_after_its_lease_ran_out(cup, jury, clock):
     sent = cup.sent(cup.ravens)
