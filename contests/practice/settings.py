@@ -12,7 +12,8 @@ class PracticeOptions(OptionsForm):
     group = SettingsGroup.JOINING
     practice_for_all = switch(
         "Any account can practise after the end",
-        "This needs “Everybody sees the contest”, above. Its own teams can then practise too. "
+        "This needs “Everybody sees the contest”, above. "
+        "It also switches on “Teams can practise after the end”, below, which holds from each part's deadline. "
         "Newcomers make an account with the joining code, enter no result, and read no secret test.",
     )
 

@@ -205,15 +205,16 @@ def test_a_whole_week_is_excused_except_for_what_has_a_grade(course, teacher, tm
     assert checked(publish(course.activity), tmp_path).startswith("equal")
 
 
-def test_the_export_explains_a_deduction_only_where_late_work_gave_the_points(course, teacher):
+@pytest.mark.parametrize(("percent", "total"), [(10, "90"), (100, "0")])
+def test_the_export_explains_a_deduction_only_where_late_work_gave_the_points(course, teacher, percent, total):
     in_time = course.sent(course.otters)
     course.judge("Accepted", score=1, most=1)
     period = Window(None, in_time.created_at + timedelta(microseconds=1))
-    change_times(course.activity.id, SavePart(course.activity.rounds.get().id, "Week 1", period, late=LatePenalty(10, 3)))
+    change_times(course.activity.id, SavePart(course.activity.rounds.get().id, "Week 1", period, late=LatePenalty(percent, 3)))
     for pupil in (course.otters, course.ravens):
         course.sent(pupil)
         course.judge("Accepted", score=1, most=1)
 
     rows = [(row["Total"], row["Notes"]) for row in exported(teacher).values()]
 
-    assert rows == [("100", ""), ("90", "Zebra crossing: 10% off for work that was 1 day late")]
+    assert rows == [("100", ""), (total, f"Zebra crossing: {percent}% off for work that was 1 day late")]

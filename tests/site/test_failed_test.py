@@ -68,7 +68,7 @@ def test_a_secret_test_shows_only_the_files_that_samples_show(cup, really_judged
 @pytest.mark.parametrize(
     ("reason", "output", "sentence"),
     [
-        ("token 1 is wrong", Excerpt("How many?\n7 8"), "Expected 7, found How in line 1 of your output."),
+        ("token 1 is wrong", Excerpt("How many\n7 8"), "Expected 7, found How in line 1 of your output."),
         ("token 2 is wrong", Excerpt("7\r\n\n9\n"), "Expected 8, found 9 in line 3 of your output."),
         ("token 1 is missing", Excerpt(""), "Expected 7, but your program wrote nothing."),
         ("token 2 is missing", Excerpt("7"), "Expected 8, but your output ends before that."),

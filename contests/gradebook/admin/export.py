@@ -158,7 +158,9 @@ def _lateness(board: Board, row: Row, lane: str) -> Lateness | None:
     rules = board.rules
     stored = board.rows.entries[row.team.id].stored.submissions
     for sent in (one.timed(rules, board.start) for one in stored if one.problem == lane):
-        if rules.played_by(sent) == row.cells[lane].at:
+        # A cell from which all points were deducted has no time.
+        reached_at = row.cells[lane].at
+        if rules.played_by(sent) == reached_at or (reached_at is None and sent.score):
             late = rules.lateness(sent.team, lane, sent.at)
             return late if late and late.percent else None
     return None

@@ -166,7 +166,8 @@ document.addEventListener("DOMContentLoaded", () => {
   }
 
   function openEditor() {
-    code.rows = TALL_ROWS;
+    // A form that opens with the editor has the height that keeps Submit in view.
+    if (!("opensEditor" in form.dataset)) code.rows = TALL_ROWS;
     codeEditor.mount(code);
     unlock();
   }
