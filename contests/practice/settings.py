@@ -12,9 +12,9 @@ class PracticeOptions(OptionsForm):
     group = SettingsGroup.JOINING
     practice_for_all = switch(
         "Any account can practise after the end",
-        "This needs “Everybody sees the contest”, above. "
+        "This needs “Everybody sees the contest”, and for newcomers without an account “Teams join with a code”. "
         "It also switches on “Teams can practise after the end”, below, which holds from each part's deadline. "
-        "Newcomers make an account with the joining code, enter no result, and read no secret test.",
+        "Newcomers enter no result, and read no secret test.",
     )
 
     def changed_options(self) -> dict[str, Any]:

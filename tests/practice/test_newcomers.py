@@ -243,3 +243,13 @@ def test_the_switch_lets_a_team_practise_with_its_usual_form(finished):
     # The mark must not tell a verdict that waits for another team.
     PersonalTime.objects.create(activity=finished.activity, team=finished.otters, extra_minutes=60)
     assert "Solved in practice" not in words(ravens.get("/contests/cup"))
+
+
+@pytest.mark.slow
+def test_the_settings_say_how_a_newcomer_gets_in(finished):
+    jury, address = finished.browser(Role.JURY), "/admin/contest/cup/settings/"
+    assert "There is no joining code" in words(jury.get(address))
+
+    OpenForm(jury, address).save(joining_code=True)
+
+    assert "with the joining code. Show the code" in words(jury.get(address))
