@@ -5,14 +5,16 @@ from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import datetime
 from enum import Enum, auto
+from uuid import UUID
 
 from config.shared.database import database_now
 from contests.changes import points, secrets, versions
 from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening, changed_deadlines, reached_by_extra_time, reopenings
+from contests.changes.excuses import NotExcused, not_excused
 from contests.changes.secrets import Secret
 from contests.changes.setup import Setup, read_setup
 from contests.changes.solutions import reopened_solutions
-from contests.models import Activity
+from contests.models import Activity, ContestOptions, ManualGrade
 from contests.scoreboard.changes import own_changes
 from judging.models import StoredFile
 
@@ -47,10 +49,11 @@ class Effects:
     """The letters of the problems whose text and tests were typed on the site, and are replaced."""
     reopened_solutions: Sequence[str] = ()
     """The letters of the problems that get more time, although teams may know their model solutions."""
+    not_excused: Sequence[NotExcused] = ()
 
     def __bool__(self) -> bool:
         of_times = (self.deadlines, self.extra_time, self.reopenings, self.reopened_solutions)
-        return any((self.teams, self.disclosures, self.new_samples, self.typed_work, *of_times))
+        return any((self.teams, self.disclosures, self.new_samples, self.typed_work, self.not_excused, *of_times))
 
     @property
     def identity(self) -> object:
@@ -58,7 +61,7 @@ class Effects:
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
         secrets_shown = (self.disclosures, self.new_samples, self.reopened_solutions)
-        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work
+        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work, self.not_excused
 
     def _cells(self) -> object:
         cells = [(team.id, cell) for team in self.teams for cell in team.cells]
@@ -89,12 +92,13 @@ class Trial:
     reopenings: Sequence[Reopening]
     typed_work: Sequence[str]
     reopened_solutions: Sequence[str]
+    not_excused: Sequence[NotExcused]
 
     @property
     def is_harmless(self) -> bool:
         """Return True if it is known, without a ranking, that the change has no effects."""
         of_times = (self.deadlines, self.extra_time, self.reopenings, self.reopened_solutions)
-        return not any((self.work, self.openings, self.packages, self.typed_work, *of_times))
+        return not any((self.work, self.openings, self.packages, self.typed_work, self.not_excused, *of_times))
 
     @property
     def basis(self) -> object:
@@ -117,6 +121,7 @@ class Trial:
             reopenings=self.reopenings,
             typed_work=self.typed_work,
             reopened_solutions=self.reopened_solutions,
+            not_excused=self.not_excused,
         )
 
 
@@ -139,7 +144,14 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
         reopenings=list(reopenings(before, after, now=now)),
         typed_work=[] if Topic.TYPED_WORK in said else versions.replaced_typed_work(before, after),
         reopened_solutions=reopened_solutions(before, after, now=now),
+        not_excused=list(not_excused(before, after)),
     )
+
+
+def new_problem_may_have_effects(contest: UUID) -> bool:
+    """Return True if it could show its model solution at once, or count for a team that is excused from its part."""
+    shows_solutions = ContestOptions.objects.filter(activity=contest, model_solutions=True)
+    return shows_solutions.exists() or ManualGrade.objects.filter(team__activity=contest, points=None).exists()
 
 
 def _topic_of(secret: Secret) -> Topic:

@@ -49,6 +49,8 @@ class CellChange(NamedTuple):
     letter: str
     before: Grade
     after: Grade
+    was_excused: bool = False
+    is_excused: bool = False
 
     @property
     def is_only_minutes(self) -> bool:
@@ -153,7 +155,11 @@ def _changed_cells(after: Setup, *, old: Row | None, old_rules: Rules, new: Row 
     for lane, problem in after.problems.items():
         old_grade, new_grade = _grade(old, lane, old_rules), _grade(new, lane, new_rules)
         if old_grade != new_grade:
-            yield CellChange(problem.slug, old_grade, new_grade)
+            yield CellChange(problem.slug, old_grade, new_grade, _is_excused(old, lane), _is_excused(new, lane))
+
+
+def _is_excused(row: Row | None, lane: str) -> bool:
+    return row is not None and row.cells.get(lane, EMPTY).is_excused
 
 
 def _grade(row: Row | None, lane: str, rules: Rules) -> Grade:

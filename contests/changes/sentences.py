@@ -54,9 +54,13 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
     if effects.teams:
         yield _summary(effects.teams, contest)
     if with_points:
+        for name, part, letter in effects.not_excused:
+            yield f"{name} has an excuse in {part}, which does not cover problem {letter}. Excuse that too under Progress, if it should."
         yield from (_team(one, contest) for one in effects.teams[:MOST_NAMED])
         if others := len(effects.teams[MOST_NAMED:]):
             yield f"And {others} more."
+    elif effects.not_excused:
+        yield "An excuse that was given earlier does not cover this problem."
 
 
 def _team_word(contest: Activity) -> str:
@@ -134,6 +138,10 @@ def _team(team: TeamChange, contest: Activity) -> str:
 
 def _cell(cell: CellChange, nothing: str) -> str:
     before, after = (nothing if grade == NO_GRADE else _grade(grade) for grade in (cell.before, cell.after))
+    if cell.was_excused:
+        before = "excused"
+    if cell.is_excused:
+        after = "excused"
     return f"{cell.letter} from {before} to {after}"
 
 

@@ -9,9 +9,11 @@ import pytest
 
 from config.shared.database import database_now
 from contests.access import Role, Window
+from contests.changes.path import find_effects
+from contests.changes.sentences import sentences_of
 from contests.models import Activity, Assignment, ManualGrade
 from contests.pools.routing import assign
-from contests.schedule.part_changes import SavePart
+from contests.schedule.part_changes import MoveProblem, SavePart
 from contests.schedule.store import change_times
 from contests.standings.late import LatePenalty
 from contests.submissions.erase import erase_participant
@@ -21,6 +23,7 @@ from tests import factories
 from tests.factories import logged_in
 from tests.support.checker import checked, publish, publish_altered
 from tests.support.dialogs import filled
+from tests.support.open_forms import OpenForm
 from tests.support.reading import links, texts, words
 
 pytestmark = pytest.mark.slow
@@ -218,3 +221,23 @@ def test_the_export_explains_a_deduction_only_where_late_work_gave_the_points(co
     rows = [(row["Total"], row["Notes"]) for row in exported(teacher).values()]
 
     assert rows == [("100", ""), (total, f"Zebra crossing: {percent}% off for work that was 1 day late")]
+
+
+def test_a_problem_that_comes_into_an_excused_week_is_not_counted_in_silence(course, teacher):
+    course.activity.rounds.update(title="Week 1")
+    week = course.activity.rounds.get()
+    other = add_problem(factories.RoundFactory(activity=course.activity, position=2), "B")
+    for pupil in (course.ravens, course.otters):
+        grade(teacher, pupil, points="80")
+    excusing = OpenForm(teacher, address(course.ravens))
+    excusing.save(points="", excused=True)
+    assert "Ravens: A from 80 points to excused." in excusing.effects
+
+    changes = {"C": lambda: add_problem(week, "C"), "B": lambda: change_times(course.activity.id, MoveProblem(other.id, week.id))}
+    for letter, change in changes.items():
+        (effects,) = find_effects([course.activity.id], change)
+        (sentence,) = [one for one in sentences_of(effects) if "excuse" in one]
+        assert sentence.startswith(f"Ravens has an excuse in Week 1, which does not cover problem {letter}.")
+
+    added = add_problem(week, "C")
+    assert exported(teacher)["Ravens"]["Notes"] == f"Zebra crossing: excused; {added.problem.title}: not excused, and nothing sent"

@@ -91,6 +91,7 @@ class Change:
             return
         for team in contest.teams:
             about_team = " ".join(effect for effect in self.effects if effect.startswith(team))
+            about_team = about_team.replace(" to excused", " to 0 points")
             for problem in contest.problems:
                 old, new = self.before.cells[team, problem.id], after.cells[team, problem.id]
                 told = re.search(rf"\b{problem.letter} from .*? to (not solved|solved in [\d,]+|[\d.]+)", about_team)

@@ -5,12 +5,15 @@ from datetime import timedelta
 import pytest
 
 from config.shared.database import database_now
-from contests.models import Assignment, ContestOptions, PersonalTime, Round
+from contests.gradebook.grades import give_grade
+from contests.models import Activity, Assignment, ContestOptions, PersonalTime, Round
 from contests.pools.routing import assign
 from contests.schedule.kinds import KINDS
 from tests import factories
+from tests.support import dropping
 from tests.support.open_forms import OpenForm
 from tests.support.reading import links, words
+from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
@@ -101,4 +104,22 @@ def test_a_new_problem_in_a_past_week_asks_before_it_shows_its_solution(contest,
     assert "Pupils can then see the model solution of problem B." in words(form.post())
     assert Assignment.objects.count() == 1
     form.save()
+    assert Assignment.objects.count() == 2
+
+
+@pytest.mark.parametrize("effect", ["can then see the model solution of problem B", "does not cover problem B"])
+def test_a_dropped_problem_asks_too(contest, teacher, pupil, effect):
+    if "solution" in effect:
+        ContestOptions.objects.update(model_solutions=True)
+    else:
+        Activity.objects.update(scoring="best")
+        give_grade(contest.participants.get().id, Assignment.objects.get().id, points=None, max_score=None, note="", by="system")
+    files = dropping.problem("New") | {"submissions/accepted/model.py": SOLUTION}
+
+    dropping.drop_from_page(teacher, contest, {"new.zip": dropping.archive(files)})
+    run_tasks()
+
+    assert effect in words(teacher.get(PROBLEMS))
+    assert Assignment.objects.count() == 1
+    dropping.confirm(teacher, contest)
     assert Assignment.objects.count() == 2

@@ -1,7 +1,7 @@
 """A class's grades as a table for the school's own list: a row for each pupil, by last name."""
 
 from collections import Counter, defaultdict
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from datetime import datetime
 from uuid import UUID
 
@@ -84,7 +84,8 @@ def _table(contest: Activity, group: str | None, part: Round | None, *, now: dat
             continue
         counted = [lane for lane in titles if lane in opened or row.cells[lane] != EMPTY]
         points = dict.fromkeys(titles) | {lane: _points(board, row.cells[lane]) for lane in counted}
-        remarks = _remarks(board, row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set()))
+        remarks = list(_remarks(board, row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set())))
+        remarks += [f"{titles[lane]}: not excused, and nothing sent" for lane in _beside_excuses(row, problems) if lane in counted]
         rows.append([*_who(pupil), *points.values(), *_totals(board, row, counted), "; ".join(remarks)])
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
 
@@ -151,6 +152,13 @@ def _remarks(board: Board, row: Row, titles: Mapping[str, str], *, notes: Mappin
             yield f"{title}: verdict from replaced tests"
         elif late := _lateness(board, row, lane):
             yield f"{title}: {late.percent}% off for work that was {many(late.days, 'day')} late"
+
+
+def _beside_excuses(row: Row, problems: Iterable[Assignment]) -> list[str]:
+    """Return the lanes of the empty cells in weeks with an excuse. Those problems may have come after it."""
+    week_of = {str(one.lane_id): one.round_id for one in problems}
+    weeks = {week for lane, week in week_of.items() if row.cells[lane].is_excused}
+    return [lane for lane, week in week_of.items() if week in weeks and row.cells[lane] == EMPTY]
 
 
 def _lateness(board: Board, row: Row, lane: str) -> Lateness | None:

@@ -80,7 +80,7 @@ class GradeForm(CellDialog):
         label="Excuse the whole week",
         required=False,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="Other grades by hand stay.",
+        help_text="The problems that it has now. Other grades by hand stay.",
     )
     note = forms.CharField(
         label="Note (optional)",

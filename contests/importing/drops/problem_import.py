@@ -13,7 +13,7 @@ from config.shared.database import database_now
 from config.shared.limit import reaches
 from config.shared.signing import sign
 from contests.access import has_started
-from contests.changes.effects import Topic
+from contests.changes.effects import Topic, new_problem_may_have_effects
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
 from contests.changes.sentences import sentences_of
 from contests.errors import PackageRefused
@@ -188,8 +188,8 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
             attempt.must_ask = bool(about_typed_work)
             _add(row, candidate, prepared)
 
-    # A new problem has no effects, and a contest can have hundreds.
-    may_have_effects = asks and _replaced_by(drop, prepared) is not None
+    # A contest can have hundreds of new problems, and to look for effects takes time.
+    may_have_effects = asks and (_replaced_by(drop, prepared) is not None or new_problem_may_have_effects(drop.contest_id))
     try:
         make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
     except EffectsUnconfirmed as question:
