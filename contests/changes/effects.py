@@ -1,10 +1,11 @@
 """Read a contest while a change is made, and work out the effects after the rollback."""
 
 import hashlib
-from collections.abc import Collection, Sequence
-from dataclasses import dataclass
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 from datetime import datetime
 from enum import Enum, auto
+from typing import Self
 from uuid import UUID
 
 from config.shared.database import database_now
@@ -50,18 +51,33 @@ class Effects:
     reopened_solutions: Sequence[str] = ()
     """The letters of the problems that get more time, although teams may know their model solutions."""
     not_excused: Sequence[NotExcused] = ()
+    new_titles: Mapping[str, str] = field(default_factory=dict)
+    """The titles of the problems that the change adds, by their letters."""
 
     def __bool__(self) -> bool:
         of_times = (self.deadlines, self.extra_time, self.reopenings, self.reopened_solutions)
         return any((self.teams, self.disclosures, self.new_samples, self.typed_work, self.not_excused, *of_times))
+
+    def with_new_problems_by_title(self) -> Self:
+        """A new problem's letter is not settled: each of several that wait for a confirmation was tried with the same one."""
+
+        def named(letter: str) -> str:
+            return f"“{self.new_titles[letter]}”" if letter in self.new_titles else letter
+
+        return replace(
+            self,
+            disclosures=[one._replace(letters=tuple(map(named, one.letters))) for one in self.disclosures],
+            not_excused=[one._replace(letter=named(one.letter)) for one in self.not_excused],
+        )
 
     @property
     def identity(self) -> object:
         """Return what is equal when the same change is made again: no moment, and no id of a new row."""
         moved = [(one.team, one.part.id) for one in self.deadlines]
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
-        secrets_shown = (self.disclosures, self.new_samples, self.reopened_solutions)
-        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work, self.not_excused
+        by_title = self.with_new_problems_by_title()
+        secrets_shown = (by_title.disclosures, self.new_samples, self.reopened_solutions)
+        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work, by_title.not_excused
 
     def _cells(self) -> object:
         cells = [(team.id, cell) for team in self.teams for cell in team.cells]
@@ -111,6 +127,7 @@ class Trial:
     def effects(self) -> Effects:
         """Work out the effects. Call it after the rollback: this takes long in a large contest, and must hold no lock."""
         readable = secrets.readable_letters(self.after, now=self.now)
+        added = [one for lane, one in self.after.problems.items() if lane not in self.before.problems]
         return Effects(
             self.after.contest,
             teams=points.changed_teams(self.before, self.after, self.work, now=self.now),
@@ -122,6 +139,7 @@ class Trial:
             typed_work=self.typed_work,
             reopened_solutions=self.reopened_solutions,
             not_excused=self.not_excused,
+            new_titles={one.slug: one.problem.title for one in added},
         )
 
 

@@ -107,19 +107,20 @@ def test_a_new_problem_in_a_past_week_asks_before_it_shows_its_solution(contest,
     assert Assignment.objects.count() == 2
 
 
-@pytest.mark.parametrize("effect", ["can then see the model solution of problem B", "does not cover problem B"])
-def test_a_dropped_problem_asks_too(contest, teacher, pupil, effect):
+@pytest.mark.parametrize("effect", ["can then see the model solution of problem “Pears”", "does not cover problem “Pears”"])
+def test_dropped_problems_ask_too_and_only_once(contest, teacher, pupil, effect):
     if "solution" in effect:
         ContestOptions.objects.update(model_solutions=True)
     else:
         Activity.objects.update(scoring="best")
         give_grade(contest.participants.get().id, Assignment.objects.get().id, points=None, max_score=None, note="", by="system")
-    files = dropping.problem("New") | {"submissions/accepted/model.py": SOLUTION}
+    model = {"submissions/accepted/model.py": SOLUTION}
+    zips = {f"{title}.zip": dropping.archive(dropping.problem(title) | model) for title in ("Apples", "Pears")}
 
-    dropping.drop_from_page(teacher, contest, {"new.zip": dropping.archive(files)})
+    dropping.drop_from_page(teacher, contest, zips)
     run_tasks()
 
     assert effect in words(teacher.get(PROBLEMS))
     assert Assignment.objects.count() == 1
     dropping.confirm(teacher, contest)
-    assert Assignment.objects.count() == 2
+    assert Assignment.objects.count() == 3

@@ -195,7 +195,8 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
     except EffectsUnconfirmed as question:
         # The trial has marked it as done.
         candidate.refresh_from_db()
-        sentences = _storable(sentence for effects in question.effects for sentence in sentences_of(effects))
+        by_title = [effects.with_new_problems_by_title() for effects in question.effects]
+        sentences = _storable(sentence for effects in by_title for sentence in sentences_of(effects))
         about_effects = {"effects": sentences, "effects_mark": question.mark if sentences else "", "doubt": "", "is_ticked": True}
         with one_transaction():
             states.lock_running(drop)
