@@ -13,7 +13,7 @@ class PracticeOptions(OptionsForm):
     practice_for_all = switch(
         "Any account can practise after the end",
         "This needs “Everybody sees the contest”, and for newcomers without an account “Teams join with a code”. "
-        "It also switches on “Teams can practise after the end”, below, which holds from each part's deadline. "
+        "It also switches on “Teams can practise after the end”, which holds from each part's deadline. "
         "Newcomers enter no result, and read no secret test.",
     )
 

@@ -216,7 +216,7 @@ def with_extensions_kept(before: Schedule, after: Schedule) -> Schedule:
             raise TimesRefused("An extension would last more than a year.", field="extensions_stay")
         # Without an entry for this part, the team's minutes for each part hold again.
         in_each_part = after.extra_minutes.get((team, None), 0)
-        is_passed = minutes <= in_each_part < before.extra_minutes[team, part_id]
+        is_passed = minutes <= in_each_part <= before.extra_minutes[team, part_id]
         after = after.with_extra_minutes({(team, part_id): 0 if is_passed else minutes})
     return after
 

@@ -88,14 +88,14 @@ def test_an_extension_keeps_its_date_when_a_class_without_weeks_ends_later(cours
     assert PersonalTime.objects.get().extra_minutes == 480
 
 
-@pytest.mark.parametrize("moved_days", [2, 4])
-def test_minutes_for_each_week_outlast_an_extension_that_the_deadline_passes(course, moved_days):
+@pytest.mark.parametrize(("moved_days", "minutes"), [(2, 4320), (4, 4320), (1, 2880)])
+def test_minutes_for_each_week_outlast_an_extension_that_the_deadline_passes(course, moved_days, minutes):
     contest, week = course.activity.id, course.activity.rounds.get().id
     deadline = database_now() + timedelta(days=1)
     change_times(contest, SavePart(week, "Week 1", Window(None, deadline)))
     change_times(contest, SavePart(uuid4(), "Week 2", Window(deadline, None)))
     change_times(contest, GiveExtraTime(course.ravens.id, 2880))
-    change_times(contest, GiveExtraTime(course.ravens.id, 4320, week))
+    change_times(contest, GiveExtraTime(course.ravens.id, minutes, week))
 
     later = Window(None, deadline + timedelta(days=moved_days))
     change_times(contest, SavePart(week, "Week 1", later, extensions_stay=True))

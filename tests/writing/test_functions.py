@@ -186,7 +186,7 @@ def test_a_call_needs_something_of_the_pupils():
         assert call_fault(call) == ""
     for call in (b"vowels(string.ascii_lowercase)", b"total(decimal.Decimal('1'))", b"f(copy.deepcopy([1]))"):
         assert "Begin the call with the line import" in call_fault(call)
-    for call in (b"area = area(3)\nround(area, 2)", b"add(3)\nnumbers.count(3)"):
+    for call in (b"area = area(3)\nround(area, 2)", b"add(3)\nnumbers.count(3)", b"from main import profile\nprofile.get(3)"):
         assert call_fault(call) == ""
 
 

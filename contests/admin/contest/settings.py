@@ -94,7 +94,7 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             "submissions_per_minute": "Submissions of a team in a minute, at most",
         }
         help_texts = {
-            "public": "Without logging in: its problems from the start on, and its scoreboard with all names, unless you hide that below.",
+            "public": "Without logging in: its problems from the start on, and its scoreboard with all names, unless you hide that.",
             "scoreboard_hidden": "",
             "enrolment_open": "Everybody with an account may take part. Otherwise only the teams that you add.",
             "penalty_minutes": "Only if the team solves the problem in the end.",

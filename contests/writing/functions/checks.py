@@ -40,7 +40,11 @@ def _why_untestable(call: ast.Module) -> str:
         return "Python has this function itself, so an empty program would pass. Give the function another name."
     before_dot = {getattr(node.value, "id", "") for node in ast.walk(call) if isinstance(node, ast.Attribute)}
     if modules := sorted(from_submission & before_dot & USUAL_MODULES):
-        return f"Begin the call with the line import {', '.join(modules)}. A right program need not import that."
+        names = ", ".join(modules)
+        return (
+            f"Begin the call with the line import {names}. A right program need not import that. "
+            f"If it is the program's own variable, begin with: from main import {names}"
+        )
     return ""
 
 
