@@ -11,6 +11,7 @@ PANELS.add(Panel("site/below limits", "practice/button.html", views.button_facts
 PANELS.add(Panel("site/news", "practice/note.html", views.copy_facts))
 PANELS.add(Panel("site/contests", "practice/link.html", views.front_page_facts))
 PANELS.add(Panel("operators/above settings", "practice/on_settings.html", views.copy_facts))
+PANELS.add(Panel("operators/above contest", "practice/newcomers.html", views.newcomer_facts))
 LATE_JOINING.add(LateJoining(open_contests, enter))
 SETTINGS.add(PracticeOptions)
 PERIODIC.add(Periodic(Every.MINUTE, follow_originals))

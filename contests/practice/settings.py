@@ -14,7 +14,7 @@ class PracticeOptions(OptionsForm):
         "Any account can practise after the end",
         "This needs “Everybody sees the contest”, and for newcomers without an account “Teams join with a code”. "
         "It also switches on “Teams can practise after the end”, which holds from each part's deadline. "
-        "Newcomers enter no result, and read no secret test.",
+        "Newcomers work in a copy, enter no result, and read no secret test.",
     )
 
     def changed_options(self) -> dict[str, Any]:

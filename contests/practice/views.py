@@ -12,12 +12,14 @@ from django.urls import reverse
 from django.views.decorators.http import require_safe
 
 from config.shared.database import database_now
-from contests.models import Activity, PracticeCopy, PracticeProblem, options_of
+from config.shared.limit import reaches
+from contests.models import Activity, Clarification, PracticeCopy, PracticeProblem, options_of
 from contests.models.letters import is_named
 from contests.practice.copies import enter
 from contests.practice.offer import open_contests, open_problems
 from contests.practice.solved import solved_by
 from contests.site.viewer import Viewer, viewer_of
+from contests.visibility import limit_of
 from judging.rules.states import Priority
 
 
@@ -67,6 +69,22 @@ def copy_facts(page: Context) -> Mapping[str, Any]:
     # The priority spares all other contests a query.
     links = PracticeCopy.objects.filter(copy=contest) if contest.priority == Priority.PRACTICE else PracticeCopy.objects.none()
     return {"practice_link": links.select_related("original").first()}
+
+
+def newcomer_facts(page: Context) -> Mapping[str, Any]:
+    """Tell the original's operators of the copy. Otherwise their lists would look complete."""
+    contest: Activity | None = page.get("contest")
+    if not contest or not options_of(contest).practice_for_all:
+        return {}
+    copy = Activity.objects.filter(copy_for_practice__original=contest).first()
+    if copy is None:
+        return {}
+    return {
+        "practice_copy": copy,
+        "newcomers": copy.participants.count(),
+        "open_questions": Clarification.objects.filter(activity=copy, answered_at=None).count(),
+        "may_open_copy": reaches(limit_of(page["request"].user), copy),
+    }
 
 
 def front_page_facts(_page: Context) -> Mapping[str, Any]:

@@ -7,7 +7,7 @@ from bs4 import BeautifulSoup
 from django.test import Client
 
 from contests.access import Feedback, Role
-from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Participant, PersonalTime, options_of
+from contests.models import Activity, Assignment, Clarification, ContestOptions, ContestSubmission, Participant, PersonalTime, options_of
 from contests.pools.routing import assign
 from contests.practice.copies import follow_originals
 from contests.problems import sharing
@@ -253,3 +253,17 @@ def test_the_settings_say_how_a_newcomer_gets_in(finished):
     OpenForm(jury, address).save(joining_code=True)
 
     assert "with the joining code. Show the code" in words(jury.get(address))
+
+
+@pytest.mark.slow
+def test_the_director_reads_of_a_newcomer_and_her_question_in_the_original(finished, newcomer):
+    jury = finished.browser(Role.JURY)
+    assert texts(jury.get("/admin/contest/cup/"), "#newcomers") == []
+    send(newcomer)
+    newt = Participant.objects.get(user__username="newt")
+    Clarification.objects.create(activity=newt.activity, team=newt, question="Why?")
+
+    for page in ("", "teams/", "clarifications/", "submissions/"):
+        (note,) = texts(jury.get(f"/admin/contest/cup/{page}"), "#newcomers")
+        assert note.startswith("1 newcomer practises")
+        assert "1 question is open there. Open Practice: Spring" in note
