@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import partial
 
+from contests.access import Window
 from contests.scoreboard.board import Balloon, Board
 from contests.site.parts import most_urgent
 from contests.site.viewer import Viewer
@@ -54,7 +55,11 @@ def timeline_of(viewer: Viewer, board: Board | None = None) -> Timeline | None:
     """Return the line of a contest, or of its current part, that has a start and an end; None for any other."""
     window, freeze = viewer.window, viewer.contest.freeze_at
     if viewer.parts:
-        window, board = (viewer.part or most_urgent(viewer.parts, at=viewer.now)).window, None
+        part = viewer.part or most_urgent(viewer.parts, at=viewer.now)
+        window, board = part.window, None
+        # Like the clock, the line ends at the deadline until late work begins.
+        if part.due_at and viewer.now < part.due_at:
+            window = Window(window.start, part.due_at)
         freeze = None if freeze is None or window.has_ended(freeze) else freeze
     if viewer.is_postponed or window.start is None or window.end is None or window.end <= window.start:
         return None

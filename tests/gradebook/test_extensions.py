@@ -1,6 +1,6 @@
 """A teacher gives a pupil a new deadline."""
 
-from datetime import timedelta
+from datetime import datetime, timedelta
 from uuid import uuid4
 
 import pytest
@@ -12,10 +12,11 @@ from contests.models import PersonalTime
 from contests.schedule.part_changes import GiveExtraTime, SavePart
 from contests.schedule.parts import save_part
 from contests.schedule.store import change_times
+from contests.standings.late import LatePenalty
 from tests.support.dialogs import filled
 from tests.support.ledger import equal
 from tests.support.open_forms import OpenForm
-from tests.support.reading import texts, words
+from tests.support.reading import attributes, texts, words
 
 pytestmark = pytest.mark.slow
 
@@ -101,3 +102,13 @@ def test_minutes_for_each_week_outlast_an_extension_that_the_deadline_passes(cou
     change_times(contest, SavePart(week, "Week 1", later, extensions_stay=True))
 
     assert list(PersonalTime.objects.filter(extra_minutes__gt=0).values_list("round", "extra_minutes")) == [(None, 2880)]
+
+
+def test_a_pupil_s_timeline_ends_at_the_deadline_and_not_with_late_work(course):
+    deadline = database_now() + timedelta(days=2)
+    period = Window(database_now(), deadline)
+    change_times(course.activity.id, SavePart(course.activity.rounds.get().id, "Week 1", period, late=LatePenalty(10, 3)))
+
+    (end,) = attributes(course.browser(Role.TEAM).get("/contests/cup"), "#timeline .end tspan", "data-time")
+
+    assert datetime.fromisoformat(end) == deadline
