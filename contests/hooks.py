@@ -14,6 +14,7 @@ from contests.admin.answers import WithContests
 from contests.admin.overview.waits import alarms_of_contests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
+from contests.models.practice import is_only_practice
 from contests.pools.awaited import awaited_pools
 from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
@@ -45,10 +46,15 @@ PANELS.add(Panel("operators/above runners", "operators/contest/reserve.html"))
 PERSONAL.add(lambda team: Submission.objects.filter(author=team))
 PERSONAL.add(lambda team: PersonalTime.objects.filter(team=team))
 
+
+def _has_scoreboard(contest: Activity) -> bool:
+    return not (is_class(contest) or is_only_practice(contest))
+
+
 CONTEST_MENU.add(ContestPage(10, "Overview", "dashboard", "jury_overview", JURY))
 CONTEST_MENU.add(ContestPage(20, "Progress", "grid_on", "jury_progress", JURY, is_shown=is_class))
 CONTEST_MENU.add(ContestPage(30, "Submissions", "upload_file", "jury_submissions", JURY))
-CONTEST_MENU.add(ContestPage(50, "Scoreboard", "leaderboard", "jury_scoreboard", JURY, is_shown=lambda contest: not is_class(contest)))
+CONTEST_MENU.add(ContestPage(50, "Scoreboard", "leaderboard", "jury_scoreboard", JURY, is_shown=_has_scoreboard))
 CONTEST_MENU.add(ContestPage(70, "Rejudgings", "replay", "jury_rejudgings", "judging.view_rejudging"))
 CONTEST_MENU.add(ContestPage(100, "Problems", "menu_book", "jury_problems", "contests.view_assignment"))
 CONTEST_MENU.add(ContestPage(110, "Teams", "groups", "jury_teams", "contests.view_participant"))

@@ -6,6 +6,7 @@ from uuid import UUID
 from django.db import models
 
 from contests.models.contests import Activity, Assignment
+from judging.rules.states import Priority
 
 
 class PracticeCopy(models.Model):
@@ -39,3 +40,9 @@ def is_practice_for(contests: Collection[UUID]) -> models.Q:
     before = models.Q(practice_for__in=contests)
     afterwards = models.Q(copy_for_practice__original__in=contests)
     return before | afterwards
+
+
+def is_only_practice(contest: Activity) -> bool:
+    """Return True for a copy for newcomers, where times and results mean nothing."""
+    # The priority spares all other contests a query.
+    return contest.priority == Priority.PRACTICE and hasattr(contest, "copy_for_practice")

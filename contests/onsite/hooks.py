@@ -3,6 +3,7 @@
 from config.shared.registry import PANELS, Panel
 from contests.models import Activity
 from contests.models.options import is_class
+from contests.models.practice import is_only_practice
 from contests.onsite import waiting
 from contests.onsite.settings import OnsiteOptions
 from contests.registry import (
@@ -18,7 +19,7 @@ DELIVER = "contests.deliver_balloon"
 
 
 def _has_balloons(contest: Activity) -> bool:
-    return not is_class(contest)
+    return not is_class(contest) and not is_only_practice(contest)
 
 
 def _only_prints(contest: Activity) -> bool:

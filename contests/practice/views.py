@@ -13,14 +13,14 @@ from django.views.decorators.http import require_safe
 
 from config.shared.database import database_now
 from config.shared.limit import reaches
-from contests.models import Activity, Clarification, PracticeCopy, PracticeProblem, options_of
+from contests.models import Activity, Clarification, PracticeProblem, options_of
 from contests.models.letters import is_named
+from contests.models.practice import is_only_practice
 from contests.practice.copies import enter
 from contests.practice.offer import open_contests, open_problems
 from contests.practice.solved import solved_by
 from contests.site.viewer import Viewer, viewer_of
 from contests.visibility import limit_of
-from judging.rules.states import Priority
 
 
 @require_safe
@@ -65,10 +65,8 @@ def button_facts(page: Context) -> Mapping[str, Any]:
 
 
 def copy_facts(page: Context) -> Mapping[str, Any]:
-    contest: Activity = page["contest"]
-    # The priority spares all other contests a query.
-    links = PracticeCopy.objects.filter(copy=contest) if contest.priority == Priority.PRACTICE else PracticeCopy.objects.none()
-    return {"practice_link": links.select_related("original").first()}
+    contest: Activity | None = page.get("contest")
+    return {"practice_link": contest.copy_for_practice if contest and is_only_practice(contest) else None}
 
 
 def newcomer_facts(page: Context) -> Mapping[str, Any]:

@@ -17,13 +17,13 @@ from config.shared.pages.refusals import LoginNeeded
 from config.shared.prepared import Parameter, prepared
 from contests.access import Access, Phase, Role, Window, access_to, window_of
 from contests.models import Activity, Assignment, Interruption, Participant, countdown_pause_of, options_of
+from contests.models.practice import is_only_practice
 from contests.scoreboard.board import Board, board_of
 from contests.secrecy import OwnSubmissions, Secrecy
 from contests.site.parts import PartState, PartView, most_urgent, part_view
 from contests.site.problem_set import ProblemSet, problem_set_of
 from contests.standings.timetable import Timetable
 from contests.visibility import HELPER, JURY, known_contest, limit_of, may
-from judging.rules.states import Priority
 
 T = TypeVar("T")
 
@@ -134,9 +134,7 @@ class Viewer:
 
     @cached_property
     def is_only_practice(self) -> bool:
-        """Return True in the copy for newcomers, where times and results mean nothing."""
-        # The priority spares all other contests a query.
-        return self.contest.priority == Priority.PRACTICE and hasattr(self.contest, "copy_for_practice")
+        return is_only_practice(self.contest)
 
     @cached_property
     def phase(self) -> str:

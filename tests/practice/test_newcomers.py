@@ -267,3 +267,15 @@ def test_the_director_reads_of_a_newcomer_and_her_question_in_the_original(finis
         (note,) = texts(jury.get(f"/admin/contest/cup/{page}"), "#newcomers")
         assert note.startswith("1 newcomer practises")
         assert "1 question is open there. Open Practice: Spring" in note
+
+
+@pytest.mark.slow
+def test_the_copy_s_overview_has_her_work_and_nothing_of_a_ranking(finished, newcomer):
+    send(newcomer)
+    finished.judge("Accepted")
+
+    (overview,) = texts(finished.browser(Role.JURY).get("/admin/contest/practice-spring-cup/"), "#live")
+
+    assert overview.startswith("Open for practice.")
+    assert "Accepted" in overview
+    assert [text for text in ("no tries", "Ended", "Scoreboard", "Publish") if text in overview] == []

@@ -49,7 +49,8 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show what its director needs now: the steps until the contest is set up and starts, then the contest, at last what is left to do."""
     if viewer.phase == "before" or not _is_set_up(viewer.contest):
         return shown(request, "operators/overview/setup.html", viewer, viewer.contest.title, **_steps(request, viewer))
-    checks = allowed(after_end(viewer), request.user) if viewer.phase == "ended" else []
+    is_to_finish = viewer.phase == "ended" and not viewer.is_only_practice
+    checks = allowed(after_end(viewer), request.user) if is_to_finish else []
     context = facts(viewer, public=is_public(request))
     context["attention"] = _for_reader(request, context["attention"])
     if is_class(viewer.contest):
