@@ -130,7 +130,6 @@ def test_the_id_tells_namesakes_apart_on_their_slips_and_in_the_list(course, tea
     for school_id in ("007", "S3"):
         assert f"Student ID {school_id} " in slips
         assert f"Ada Zorn {school_id}" in listed
-        assert f",{school_id}" in slips.partition("team,login,password,Student ID")[2]
 
 
 def test_the_preview_tells_of_a_second_account_within_the_limit_only(course, teacher):

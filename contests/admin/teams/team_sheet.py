@@ -14,7 +14,6 @@ from contests.accounts.team_passwords import note_sheet, other_contests, renew, 
 from contests.admin.shared.csv_table import csv_table
 from contests.admin.shared.page import limit_in
 from contests.models import Activity, Participant
-from contests.models.teams import profile_of
 from contests.site.wording import worded
 from judging.text import many
 
@@ -80,17 +79,6 @@ def sheet(request: HttpRequest, contest: Activity, words: str, passwords: Mappin
     page = reverse("contest", args=[contest.slug])
     address = f"{settings.PUBLIC_URL}{page}" if settings.PUBLIC_URL else request.build_absolute_uri(page)
     slips = tuple((team, password) for team, password in passwords.items())
-    table = _table(passwords)
+    table = csv_table(("team", "login", "password"), ((team.name, team.user.username, password) for team, password in slips))
     file_name = f"{contest.slug}-passwords.csv"
     return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("team", contest))
-
-
-def _table(passwords: Mapping[Participant, str]) -> str:
-    """The school's ids tell pupils of the same name apart."""
-    ids = [profile_of(team).school_id for team in passwords]
-    heading = ["team", "login", "password"]
-    rows = [[team.name, team.user.username, password] for team, password in passwords.items()]
-    if any(ids):
-        heading.append("Student ID")
-        rows = [[*row, school_id] for row, school_id in zip(rows, ids, strict=True)]
-    return csv_table(heading, rows)
