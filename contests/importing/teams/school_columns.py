@@ -34,11 +34,11 @@ def school_columns(table: Table) -> list[str]:
 
 
 def _could_have_password(row: dict[int, str], *, ends_with_address: bool) -> bool:
-    """Look at the usual place of a password, and for a long cell with a small first letter, which few names have."""
+    """Look at the usual place of a password, and for a long cell without a capital letter, which is hardly a name."""
     long = {place: cell for place, cell in row.items() if len(cell) >= SHORTEST_PASSWORD and not EMAIL.fullmatch(cell)}
     if PASSWORD_PLACE in long and not ends_with_address:
         return True
-    return any(place > 0 and cell[0].islower() for place, cell in long.items())
+    return any(place > 0 and cell.islower() for place, cell in long.items())
 
 
 def _kind_of(cells: list[str]) -> str:
