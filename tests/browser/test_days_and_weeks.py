@@ -50,8 +50,12 @@ def director(visit, log_in):
 def new_contest(page, name, kind):
     page.get_by_label("Name").fill(name)
     page.locator(f"[name=kind][value={kind}]").check()
-    for field, value in {"opens_at": in_hours(1), "length": "400:00", "freeze": ""}.items():
+    for field, value in {"opens_at": in_hours(1), "length": "400:00"}.items():
         page.locator(f"[name={field}]").fill(value)
+    freeze = page.locator("[name=freeze]")
+    assert freeze.is_hidden() == (kind == "class")
+    if kind != "class":
+        freeze.fill("")
     click(page, "Continue with problems")
     with page.expect_navigation():
         page.get_by_role("link", name="Days, weeks and personal windows").click()
