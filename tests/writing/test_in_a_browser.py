@@ -86,3 +86,20 @@ def test_a_problem_is_written_in_two_sittings(visit, log_in, shoot):
     assert png.getvalue() in files.values()
     phone.get_by_role("link", name="Write a problem").click()
     assert phone.get_by_label("Title").input_value() == ""
+
+
+def test_files_that_were_chosen_before_the_script_arrived_become_tests(visit, log_in):
+    KINDS["class"].create_options(ActivityFactory(slug="cup"))
+    page = visit()
+    log_in(page, "/admin/contest/cup/problems/")
+    held = []
+    page.route("**/writing*.js", lambda route: held.append(route))  # noqa: PLW0108 - Playwright takes no builtin
+    with page.expect_request("**/writing*.js"):
+        page.goto("/admin/contest/cup/problems/write", wait_until="commit")
+
+    page.get_by_label("Add tests from files").set_input_files([file("big.in", LARGE), file("big.out", b"35000")])
+    while not held:
+        page.wait_for_timeout(10)
+    held[0].continue_()
+
+    told(page, "big.in")
