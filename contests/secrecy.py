@@ -151,7 +151,10 @@ class OwnSubmissions:
 
     def solved_in_practice(self) -> set[str]:
         """Return the lanes in which practice got all points, as far as the team may know."""
-        sent = self.secrecy.contest.submissions.filter(team=self.team.id, kind=SubmissionKind.PRACTICE)
+        sent = self.secrecy.contest.submissions.filter(
+            team=self.team.id,
+            kind=SubmissionKind.PRACTICE,
+        )
         solved = sent.with_all_points().values_list("part", "lane")
         return {str(lane) for part, lane in solved if self.secrecy.sight(part, late_lane=lane) is Sight.RESULT}
 

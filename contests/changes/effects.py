@@ -77,7 +77,16 @@ class Effects:
         reached = [(one.team, one.part.position, one.extra, one.letter) for one in self.extra_time]
         by_title = self.with_new_problems_by_title()
         secrets_shown = (by_title.disclosures, self.new_samples, self.reopened_solutions)
-        return self.contest.id, self._cells(), secrets_shown, moved, reached, self.reopenings, self.typed_work, by_title.not_excused
+        return (
+            self.contest.id,
+            self._cells(),
+            secrets_shown,
+            moved,
+            reached,
+            self.reopenings,
+            self.typed_work,
+            by_title.not_excused,
+        )
 
     def _cells(self) -> object:
         cells = [(team.id, cell) for team in self.teams for cell in team.cells]
@@ -169,7 +178,8 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
 def new_problem_may_have_effects(contest: UUID) -> bool:
     """Return True if it could show its model solution at once, or count for a team that is excused from its part."""
     shows_solutions = ContestOptions.objects.filter(activity=contest, model_solutions=True)
-    return shows_solutions.exists() or ManualGrade.objects.filter(team__activity=contest, points=None).exists()
+    excuses = ManualGrade.objects.filter(team__activity=contest, points=None)
+    return shows_solutions.exists() or excuses.exists()
 
 
 def _topic_of(secret: Secret) -> Topic:

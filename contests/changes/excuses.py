@@ -23,6 +23,9 @@ def not_excused(before: Setup, after: Setup) -> Iterator[NotExcused]:
         former = before.problems.get(lane)
         if former and former.round_id == problem.round_id:
             continue
-        excused = after.contest.participants.filter(grades__assignment__round=problem.round_id, grades__points=None)
+        excused = after.contest.participants.filter(
+            grades__assignment__round=problem.round_id,
+            grades__points=None,
+        )
         for team in excused.exclude(grades__assignment=problem.id).distinct().order_by("name"):
             yield NotExcused(team.name, after.timetable.part(problem.round_id).title, problem.slug)

@@ -155,7 +155,13 @@ def _changed_cells(after: Setup, *, old: Row | None, old_rules: Rules, new: Row 
     for lane, problem in after.problems.items():
         old_grade, new_grade = _grade(old, lane, old_rules), _grade(new, lane, new_rules)
         if old_grade != new_grade:
-            yield CellChange(problem.slug, old_grade, new_grade, _is_excused(old, lane), _is_excused(new, lane))
+            yield CellChange(
+                problem.slug,
+                old_grade,
+                new_grade,
+                was_excused=_is_excused(old, lane),
+                is_excused=_is_excused(new, lane),
+            )
 
 
 def _is_excused(row: Row | None, lane: str) -> bool:

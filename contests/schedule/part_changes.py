@@ -199,7 +199,7 @@ def extra_minutes_until(schedule: Schedule, team: str, part_id: str, *, until: d
 def with_extensions_kept(before: Schedule, after: Schedule) -> Schedule:
     """Return the schedule in which each extension ends when it did before, or with its part if that is later now.
 
-    Minutes for each part, or for a personal window, are a length and no date. They stay as they are.
+    Minutes for each part, or for a personal window, are a length, not a date. They stay as they are.
     """
     old_times, new_times = before.timetable(), after.timetable()
     for team, part_id in before.extra_minutes:

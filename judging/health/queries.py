@@ -106,11 +106,14 @@ def with_contact(runners: QuerySet[Runner]) -> QuerySet[Any]:
 def _has_successor() -> Case:
     """Return whether a new key with the runner's name and pools came after its last contact.
 
-    Where several of one name worked side by side, nobody knows which was replaced.
+    Return False if several of that name worked side by side: the key could replace any of them.
     """
     namesakes = Runner.objects.filter(name=OuterRef("name"), state=RunnerState.APPROVED).exclude(id=OuterRef("id"))
     later = namesakes.filter(registered_at__gt=OuterRef("last_seen_at"), tags=OuterRef("tags"))
-    beside = namesakes.filter(registered_at__lte=OuterRef("last_seen_at"), last_seen_at__gte=OuterRef("registered_at"))
+    beside = namesakes.filter(
+        registered_at__lte=OuterRef("last_seen_at"),
+        last_seen_at__gte=OuterRef("registered_at"),
+    )
     is_single = Q(fleet=None, state=RunnerState.APPROVED) & ~IS_FLEET
     return Case(When(is_single & Exists(later) & ~Exists(beside), then=True), default=False)
 
@@ -168,9 +171,10 @@ def fleet_state(fleet: Any) -> tuple[str, str]:
 
 
 def has_gone(runner: Any) -> bool:
-    """Return True for a silent runner that holds no job and is replaced. That is no fault.
+    """Return True for a silent runner that holds no job and is replaced. That is not a fault.
 
-    A fleet replaces its members. Any other runner's name must have come back with a new key, as it does after a restore.
+    A fleet replaces its members. Any other runner's name must have come back with a new key,
+    as it does after a restore.
     """
     is_replaced = runner.fleet_id is not None or runner.has_successor
     return is_replaced and runner.granted is None and not answers(runner)

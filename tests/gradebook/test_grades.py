@@ -240,4 +240,4 @@ def test_a_problem_that_comes_into_an_excused_week_is_not_counted_in_silence(cou
         assert sentence.startswith(f"Ravens has an excuse in Week 1, which does not cover problem {letter}.")
 
     added = add_problem(week, "C")
-    assert exported(teacher)["Ravens"]["Notes"] == f"Zebra crossing: excused; {added.problem.title}: not excused, and nothing sent"
+    assert exported(teacher)["Ravens"]["Notes"] == f"Zebra crossing: excused; {added.problem.title}: not excused, and no submission counts"

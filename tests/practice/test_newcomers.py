@@ -248,7 +248,7 @@ def test_the_switch_lets_a_team_practise_with_its_usual_form(finished):
 @pytest.mark.slow
 def test_the_settings_say_how_a_newcomer_gets_in(finished):
     jury, address = finished.browser(Role.JURY), "/admin/contest/cup/settings/"
-    assert "There is no joining code" in words(jury.get(address))
+    assert "The joining code is off" in words(jury.get(address))
 
     OpenForm(jury, address).save(joining_code=True)
 

@@ -120,7 +120,9 @@ class TimeChange(Dialog):
             return
         names = list(self.fields)
         self.fields["extensions_stay"] = switch(
-            "Extensions keep their dates", "Otherwise they move by as much as the deadline.", initial=is_class(self.contest)
+            "Extensions keep their dates",
+            "Otherwise they move by as much as the deadline.",
+            initial=is_class(self.contest),
         )
         self.order_fields([*names[: names.index(after) + 1], "extensions_stay"])
 

@@ -85,7 +85,8 @@ def _table(contest: Activity, group: str | None, part: Round | None, *, now: dat
         counted = [lane for lane in titles if lane in opened or row.cells[lane] != EMPTY]
         points = dict.fromkeys(titles) | {lane: _points(board, row.cells[lane]) for lane in counted}
         remarks = list(_remarks(board, row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set())))
-        remarks += [f"{titles[lane]}: not excused, and nothing sent" for lane in _beside_excuses(row, problems) if lane in counted]
+        not_excused = [titles[lane] for lane in _beside_excuses(row, problems) if lane in counted]
+        remarks += [f"{title}: not excused, and no submission counts" for title in not_excused]
         rows.append([*_who(pupil), *points.values(), *_totals(board, row, counted), "; ".join(remarks)])
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
 
@@ -138,7 +139,14 @@ def _totals(board: Board, row: Row, lanes: Sequence[str]) -> list[float | None]:
     return [as_number(total), None if possible is None else as_number(possible)]
 
 
-def _remarks(board: Board, row: Row, titles: Mapping[str, str], *, notes: Mapping[str, str], outdated: set[str]) -> Iterator[str]:
+def _remarks(
+    board: Board,
+    row: Row,
+    titles: Mapping[str, str],
+    *,
+    notes: Mapping[str, str],
+    outdated: set[str],
+) -> Iterator[str]:
     """Yield the grades by hand, the cells whose points can still change, and those with late work."""
     for lane, title in titles.items():
         cell = row.cells[lane]
@@ -162,13 +170,16 @@ def _beside_excuses(row: Row, problems: Iterable[Assignment]) -> list[str]:
 
 
 def _lateness(board: Board, row: Row, lane: str) -> Lateness | None:
-    """Return what the submission lost with which the pupil reached the cell's points; None if it lost nothing."""
+    """Return the deduction of the submission that gave the cell's points, if it has one."""
     rules = board.rules
     stored = board.rows.entries[row.team.id].stored.submissions
-    for sent in (one.timed(rules, board.start) for one in stored if one.problem == lane):
+    tries = [one for one in stored if one.problem == lane]
+    reached_at = row.cells[lane].at
+    for one in tries:
+        sent = one.timed(rules, board.start)
         # A cell from which all points were deducted has no time.
-        reached_at = row.cells[lane].at
-        if rules.played_by(sent) == reached_at or (reached_at is None and sent.score):
+        has_lost_all = reached_at is None and sent.score
+        if has_lost_all or rules.played_by(sent) == reached_at:
             late = rules.lateness(sent.team, lane, sent.at)
             return late if late and late.percent else None
     return None
