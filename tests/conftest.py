@@ -118,7 +118,14 @@ def pytest_itemcollected(item: pytest.Item) -> None:
         item.add_marker("slow")
 
 
-LONGEST_FIRST = ("tests/tutorials/", "tests/demo/", "tests/bootstrap/", "tests/kill/", "tests/bench/", "tests/jury/")
+LONGEST_FIRST = (
+    "tests/system/tutorials/",
+    "tests/contests/demo/",
+    "tests/config/bootstrap/",
+    "tests/system/kill/",
+    "tests/benchmarks/",
+    "tests/system/jury/",
+)
 
 
 @pytest.hookimpl(trylast=True)  # also after a shuffle

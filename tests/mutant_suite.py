@@ -17,7 +17,13 @@ import pytest
 
 from tests.mutant_texts import PROJECT, Mutant
 
-SUITE = ["tests/contract/test_postgres.py", "tests/queue", "tests/ledger/test_append_only.py", "tests/machine", "tests/kill"]
+SUITE = [
+    "tests/contract/test_postgres.py",
+    "tests/judging/queue",
+    "tests/judging/ledger/test_append_only.py",
+    "tests/judging/machine",
+    "tests/system/kill",
+]
 """The quick and telling ones first: most are noticed by the contract, and the kill tests take longest."""
 SECONDS = 1800
 """For one run of the suite, which takes two minutes on an idle machine."""

@@ -1,6 +1,6 @@
 """Copy a whole contest or class to a new start: its settings, parts and problems, but no team, submission or secret.
 
-tests/importing/test_contest_copy.py fails for a new column or table until it is copied or listed as left behind.
+tests/contests/importing/test_contest_copy.py fails for a new column or table until it is copied or listed as left behind.
 """
 
 from dataclasses import replace

@@ -1,7 +1,7 @@
 """Races with one right outcome: both orders, forced at the thread's lock.
 
 Rows about one key, eight claims and eight reports at once stand with their verbs; what dies inside a verb is a
-store's own to show (here: tests/kill).
+store's own to show (here: tests/system/kill).
 """
 
 # ruff: noqa: PLR0917 - fixtures and parameters are asked for by name, and may be many

@@ -159,7 +159,7 @@ def serving(*, workers=1, graceful=10):
         port = probe.getsockname()[1]
     command = [sys.executable, "-m", "gunicorn", "-c", "config/gunicorn.py", "--log-level", "warning"]
     command += ["--bind", f"127.0.0.1:{port}", "--workers", str(workers), "--graceful-timeout", str(graceful)]
-    command += ["tests.front.site:application"]
+    command += ["tests.config.server.site:application"]
     with (
         empty_database() as address,
         psycopg.connect(address, autocommit=True) as database,

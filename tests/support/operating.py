@@ -2,6 +2,7 @@
 
 from io import StringIO
 
+import pytest
 from django.core.management import call_command
 
 
@@ -14,3 +15,10 @@ def run(*arguments):
     output = StringIO()
     call_command(*arguments, stdout=output)
     return output.getvalue()
+
+
+@pytest.fixture(autouse=True)
+def own_storage(settings, tmp_path):
+    settings.DATA_DIR = tmp_path
+    settings.PUBLIC_URL = ""
+    store_in(settings, tmp_path / "files")

@@ -11,7 +11,7 @@ import pytest
 from django.contrib.contenttypes.models import ContentType
 from django.db import connection
 
-FOLDER = Path(__file__).parent.parent / "upgrade" / "releases"
+FOLDER = Path(__file__).parent.parent / "system" / "upgrade" / "releases"
 FIRST = "03d1a3d"
 SECOND = "db2938c"
 THIRD = "7b254ac5"

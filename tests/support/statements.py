@@ -12,7 +12,7 @@ from contests.problems import packages
 from contests.problems.statements import background, readability
 from contests.problems.statements.pandoc import find_pandoc
 from runners.conda_forge import Unavailable
-from tests.agent.icpc import new
+from tests.runners.agent.icpc import new
 
 PAGE = "/contests/cup/problems/B"
 MD, TEX = "statement/problem.en.md", "statement/problem.en.tex"

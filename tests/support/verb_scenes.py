@@ -27,7 +27,7 @@ Call = Callable[[], Any]
 
 
 class Scene(Hall):
-    """The hall of tests/queue, built anew, with one runner and the clock."""
+    """The hall of tests/judging/queue, built anew, with one runner and the clock."""
 
     def __init__(self, clock: Any, *, cap: int = 5) -> None:
         problem = ProblemFactory(slug="a", title="A + B", max_deliveries=cap)

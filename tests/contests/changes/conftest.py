@@ -1,0 +1,25 @@
+import io
+
+import pytest
+
+from contests.access import Role
+from contests.models import Assignment
+from contests.problems import packages
+from tests.contests.changes.scene import echo_package
+from tests.support.classes import as_class
+from tests.support.site import cup
+
+__all__ = ["cup"]
+
+
+@pytest.fixture
+def lesson(cup):
+    """A class that has begun, with the pupils Otters and Ravens. Its problem A gives 100 points, and has two secret tests."""
+    packages.remove(Assignment.objects.get())
+    packages.add(cup.activity, io.BytesIO(echo_package()), name="echo.zip")
+    return as_class(cup)
+
+
+@pytest.fixture
+def teacher(cup):
+    return cup.browser(Role.JURY)

@@ -1,0 +1,85 @@
+"""A director watches a drop, chooses between two readings, and imports a contest package."""
+
+from datetime import timedelta
+
+import pytest
+from django.utils import timezone
+
+from contests.models import Assignment
+from contests.schedule.kinds import KINDS
+from tests.factories import ActivityFactory
+from tests.support.browser import PHONE
+from tests.support.chromium import chromium
+from tests.support.dropping import archive, finish_import, problem, under
+from tests.support.visiting import log_in, operator, shoot, visit
+from tests.system.browser.asking import told
+
+__all__ = ["chromium", "log_in", "operator", "shoot", "visit"]
+
+pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
+TESTS = {f"{number}.{ending}": f"{number}{ending}\n" for number in (1, 2, 3) for ending in ("in", "out")}
+TWO_READINGS = under("jury/tree", TESTS) | under("public/tree", {"1.in": TESTS["1.in"], "1.out": TESTS["1.out"]})
+WORKING_FOLDER = under("gate/data", TESTS) | {"gate/gate_easy.zip": archive(problem("Gate") | {"data/secret/1.in": "2 1\n"})}
+
+
+def zipped(name, files):
+    return {"name": name, "mimeType": "application/zip", "buffer": archive(files)}
+
+
+def test_a_guess_and_a_contest_package_are_confirmed_on_a_phone(visit, log_in, shoot):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(PHONE)
+    log_in(page, "/admin/contest/cup/")
+
+    page.locator("[name=package]").set_input_files(zipped("cup.zip", WORKING_FOLDER | under("oak", problem("Oak"))))
+    finish_import(page)
+    page.get_by_role("link", name="Oak").wait_for()
+    shoot(page, "drop-asks")
+    best, other = (page.locator(f"[data-key='{key}']") for key in ("gate/gate_easy.zip", "gate"))
+    other.check()
+    assert not best.is_checked()
+    best.check()
+    assert page.locator("[data-drop]").count() == 1
+    assert page.evaluate("document.documentElement.scrollWidth") <= PHONE["width"]
+    page.get_by_role("button", name="Import the ticked problems").click()
+    finish_import(page)
+    told(page, "Left out: gate.")
+    page.locator(".az-drop-report").get_by_text("Waiting for its turn").wait_for(state="detached")
+
+    page.get_by_role("button", name="Import contest package").click()
+    dialog = page.get_by_role("dialog")
+    lists = {"contest.yaml": "name: Forest Cup", "teams.json": '[{"id": "t1", "name": "Owls"}]'}
+    dialog.locator("[type=file]").set_input_files(zipped("forest.zip", lists | TWO_READINGS | under("elm", problem("Elm"))))
+    dialog.get_by_role("button", name="Go on").click()
+    finish_import(page)
+    told(dialog, "Owls")
+    shoot(page, "contest-package")
+    dialog.get_by_role("button", name="Import all of this").click()
+    told(page, "Forest Cup has the times, problems and teams of the package.")
+
+    assert set(Assignment.objects.values_list("problem__title", flat=True)) == {"Oak", "Gate", "tree", "Elm"}
+
+
+def test_a_phone_shows_all_of_a_pupils_line(visit, log_in):
+    KINDS["class"].create_options(ActivityFactory(slug="cup"))
+    page = visit(PHONE)
+    log_in(page, "/admin/contest/cup/teams/")
+
+    page.get_by_role("button", name="Paste a table or choose a file").click()
+    page.locator("[name=table]").fill("Dana,van der Berg,007,dana.van.der.berg@pupils.school.example.org")
+    page.get_by_role("button", name="Go on").click()
+
+    assert page.get_by_role("region", name="Pupils to add").evaluate("list => list.scrollWidth <= list.clientWidth")
+
+
+def test_a_drop_that_does_not_arrive_is_shown_as_an_error(visit, log_in, shoot):
+    ActivityFactory(slug="cup", opens_at=timezone.now() + timedelta(days=1))
+    page = visit(PHONE, refused="ERR_FAILED")
+    log_in(page, "/admin/contest/cup/")
+    # The browser ends the upload of a folder in this way.
+    page.route(f"**{page.get_attribute('[data-drop]', 'action')}", lambda route: route.abort())
+
+    page.locator("[name=package]").set_input_files(zipped("add", TESTS))
+
+    page.locator(".az-refused", has_text="make a ZIP of it").wait_for()
+    shoot(page, "drop-failed")

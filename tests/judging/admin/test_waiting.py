@@ -1,0 +1,51 @@
+"""PURE: the words for why a job waits. tests/judging/queue/test_obstacles.py has which cause holds."""
+
+from judging.health.why_waiting import Need, Obstacle, Squad, Strength, Wait, sentence, stranded, strength, without
+
+STANDARD = "standard-io@1"
+WORK = Need(STANDARD, external=False, pools=frozenset({"hall-a"}))
+
+
+def squad(*, types=(STANDARD,), external=False, pools=("hall-a",), approved=1, connected=1, idle=1, pending=0, paused=0, resumable=0):
+    return Squad(frozenset(types), external, frozenset(pools), approved, connected, idle, pending, paused, resumable)
+
+
+def test_runners_that_match_are_added_up():
+    fleet = [
+        squad(approved=3, connected=2, idle=1),
+        squad(pools=("hall-a", "hall-b"), approved=1, connected=1, idle=0),
+        squad(pools=("hall-b",)),
+    ]
+
+    found = strength(WORK, fleet)
+
+    assert (found.approved, found.connected, found.idle) == (4, 3, 1)
+
+
+def test_the_sentence_names_the_work_and_the_numbers():
+    assert sentence(Obstacle.NO_POOL, Wait((), WORK)) == "No approved runner for standard-io@1 serves the pool hall-a."
+    assert sentence(Obstacle.NONE_CONNECTED, Wait((), WORK, able=Strength(approved=2))) == "2 runners may judge it, but none is connected."
+
+
+def test_the_sentence_tells_of_keys_that_only_wait_for_approval():
+    words = sentence(Obstacle.NO_TYPE, Wait((), WORK, able=Strength(pending=1)))
+
+    assert words == "No approved runner can judge standard-io@1. 1 runner waiting for approval would match."
+
+
+def test_every_obstacle_has_words():
+    assert all(sentence(obstacle, Wait((), WORK)) for obstacle in Obstacle)
+
+
+def test_work_is_stranded_when_no_approved_runner_may_take_it():
+    elsewhere = Need(STANDARD, external=False, pools=frozenset({"attic"}))
+
+    assert stranded([WORK, elsewhere], [squad(connected=0, idle=0)]) == [elsewhere]
+
+
+def test_a_runner_leaves_the_squad_it_is_of():
+    fleet = [squad(approved=2), squad(pools=("hall-b",))]
+
+    left = without(fleet, [squad(connected=0, idle=0)])
+
+    assert [each.approved for each in left] == [1, 1]

@@ -1,0 +1,132 @@
+"""Packages that come before their first submission, while there is nothing to judge."""
+
+import subprocess
+import sys
+import threading
+from pathlib import Path
+
+import pytest
+
+from runners.agent.client.api import Api, Profile
+from runners.agent.client.http import Http
+from runners.agent.client.identity import load_identity
+from runners.agent.client.registration import Enrolment
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import find_toolchains
+from runners.agent.packages.cache import Cache
+from runners.agent.sandbox import BoxSettings, open_box
+from runners.agent.worker.job import Claim
+from runners.agent.worker.judge_job import Workshop
+from runners.agent.worker.prefetch import Prefetch
+from tests.runners.agent.server import FakeServer, Problem
+from tests.support.judging import PLAIN, SUM, made_package, never, zipped
+
+ROOT = Path(__file__).resolve().parents[3]
+CHECKER = "int main() { return 0; }"
+
+
+@pytest.fixture
+def server():
+    fake = FakeServer()
+    yield fake
+    fake.close()
+
+
+@pytest.fixture
+def listed(server, tmp_path):
+    """`listed(config, files)`: a package that the server tells of; its bytes."""
+
+    def tell(config=f"{PLAIN}checker: {{source: checker/c.c, language: c}}\n", files=(("checker/c.c", CHECKER),)):
+        content = zipped(made_package(tmp_path / "package", config, SUM, dict(files)), tmp_path / "package.zip").read_bytes()
+        server.packages.append({"problemType": "standard-io@1", **server.store(content)})
+        return content
+
+    return tell
+
+
+@pytest.fixture
+def workshop(tmp_path):
+    box = open_box(BoxSettings(tmp_path / "scratch", "t", unsafe=True))
+    return Workshop(box, find_toolchains(languages()), Cache(tmp_path / "cache").open())
+
+
+@pytest.fixture
+def prefetch(server, workshop, tmp_path):
+    http = Http(server.url)
+    identity = load_identity(tmp_path / "key")
+    api = Api(http, identity)
+    profile = Profile("box", "test", "1", ("standard-io@1",), (), {})
+    enrolment = Enrolment(api, profile, fingerprint=identity.fingerprint, sleep=lambda _: True)
+    enrolment.ensure(0)
+    yield Prefetch(api, workshop, enrolment, threading.Event())
+    http.close()
+
+
+@pytest.mark.slow
+@pytest.mark.languages("python3", "cpp")
+def test_the_first_submission_waits_for_no_package_and_no_checker(server, listed, prefetch, workshop):
+    content = listed()
+    prefetch.look()
+    programs = {path.name for path in (workshop.cache.root / "entries").glob("program-*")}
+    server.submit(content, b"int main() { return 0; }", "a.c", "c")
+    job = server.queue[0]
+
+    def fetch(file, target):
+        assert file.role == "source"
+        target.write_bytes(server.files[file.file_id])
+
+    finished = workshop.work(Claim("j", "t", 60, job), fetch, never, lambda done, total: None)
+
+    assert finished.report["verdict"] == "Accepted"
+    assert len(programs) == 1
+    assert {path.name for path in (workshop.cache.root / "entries").glob("program-*")} == programs
+
+
+@pytest.mark.slow
+@pytest.mark.languages("python3", "cpp")
+def test_nothing_is_fetched_while_there_is_something_to_judge(server, listed, prefetch, workshop):
+    listed()
+    with workshop.places.job():
+        prefetch.look()
+    assert list((workshop.cache.root / "entries").iterdir()) == []
+
+    prefetch.look()
+    assert len(list((workshop.cache.root / "entries").iterdir())) == 2
+
+
+@pytest.mark.slow
+def test_a_package_that_cannot_be_judged_is_tried_once_and_the_others_come(server, listed, prefetch, workshop):
+    listed("groups: 7\n")
+    listed(PLAIN, ())
+    server.packages += [{"problemType": "unheard-of@9"}, 5]
+
+    prefetch.look()
+    prefetch.look()
+
+    assert len(server.called("runner/packages/")) == 2
+    assert len(list((workshop.cache.root / "entries").iterdir())) == 1
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("how", [Problem(404, "not_found"), 500, "garbage"])
+def test_a_server_that_tells_of_none_is_no_trouble(server, listed, prefetch, how):
+    listed()
+    server.misbehave(how, "runner/packages")
+
+    prefetch.look()
+
+    assert server.called("runner/packages/") == []
+
+
+@pytest.mark.slow
+@pytest.mark.languages("cpp")
+def test_an_agent_with_nothing_to_do_looks_for_packages(server, listed, tmp_path):
+    listed()
+    code = "import sys\nfrom runners.agent import cli, worker\nimport runners.agent.worker.prefetch\n"
+    code += "worker.prefetch.EVERY_S = .2\ncli.main(sys.argv[1:])"
+    options = ["run", "--unsafe", "--server", server.url, "--state", str(tmp_path / "state"), "--wait-seconds", "1"]
+    with subprocess.Popen([sys.executable, "-c", code, *options], cwd=ROOT, stderr=subprocess.DEVNULL) as agent:
+        try:
+            server.until(lambda: list((tmp_path / "state" / "cache" / "entries").glob("program-*")), 60)
+        finally:
+            agent.terminate()

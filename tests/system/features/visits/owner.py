@@ -1,0 +1,107 @@
+"""Approve and retag a runner, and let it work over both protocols, on a site without contests."""
+
+import base64
+import json
+import socket
+import subprocess
+import sys
+import time
+from contextlib import contextmanager
+from uuid import uuid4
+
+import django
+
+django.setup()
+
+import httpx
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from django.contrib.auth.models import User
+from django.test import Client
+from websockets.sync.client import connect
+
+from judging import files, queue
+from judging.ledger.audit import audit
+from judging.models import AuditResult, Job, Lane, Problem, ProblemVersion
+from runners import authentication
+from runners.models import Pool, Runner
+from tests.system.features.visits.crawling import crawl
+
+TYPE = "standard-io@1"
+
+
+def until(is_done):
+    for _ in range(1200):
+        if is_done():
+            return
+        time.sleep(0.1)
+    raise TimeoutError
+
+
+@contextmanager
+def served():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        port = probe.getsockname()[1]
+    server = subprocess.Popen([sys.executable, "-m", "config", "serve", "--port", str(port), "--workers", "1"])
+
+    def is_up():
+        assert server.poll() is None
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    try:
+        until(is_up)
+        yield f"127.0.0.1:{port}"
+    finally:
+        server.terminate()
+        server.wait()
+
+
+problem = Problem.objects.create(organization=uuid4(), slug="sum", title="Sum", problem_type=TYPE)
+version = ProblemVersion.objects.create(problem=problem, number=1)
+lane = Lane.objects.create(problem=problem, problem_type=TYPE, external=False, pools=["hall"])
+Pool.objects.get_or_create(name="hall")
+
+
+def submitted():
+    source = files.store(iter([b"print(1)"]), name="a.py", uploaded_by=None, most_bytes=100)
+    new = queue.NewSubmission(lane=lane.id, version=version.id, files=(queue.SourceFile("source", "a.py", source.id, source.sha256),))
+    return queue.submit(new, actor="user:1").job
+
+
+User.objects.create_superuser("operator", password="correct horse")
+operator = Client()
+assert operator.post("/admin/login/", {"username": "operator", "password": "correct horse"}).status_code == 302
+
+with served() as host, httpx.Client(base_url=f"http://{host}/api/v1/runner/", timeout=120, trust_env=False) as api:
+    key = Ed25519PrivateKey.generate()
+    public = base64.b64encode(key.public_key().public_bytes_raw()).decode()
+    api.post("register", json={"publicKey": public, "name": "box", "problemTypes": [TYPE]}).raise_for_status()
+    runner = Runner.objects.get()
+    page = f"/admin/runners/runner/{runner.id}"
+    assert operator.post(f"{page}/approve/", {"compared": "on"}).status_code == 302
+    assert operator.post(f"{page}/retag/", {"more": "hall"}).status_code == 302
+    assert Runner.objects.get().tags == ["hall"]
+
+    nonce = authentication.challenge(runner.fingerprint).text
+    token = authentication.token(runner.fingerprint, nonce=nonce, signature=base64.b64encode(key.sign(nonce.encode())).decode())
+    api.headers["Authorization"] = f"Bearer {token.text}"
+    by_rest = submitted()
+    job = api.post("jobs/claim", json={}).json()
+    api.post(f"jobs/{job['jobId']}/report", json={"leaseToken": job["leaseToken"], "verdict": "Accepted"}).raise_for_status()
+
+    by_channel = submitted()
+    headers = {"Authorization": f"Bearer {queue.replace_channel_key(runner.id, by='user:1')}"}
+    with connect(f"ws://{host}/v0/runners/{runner.id}/channel", additional_headers=headers, proxy=None) as line:
+        output = [{"exit_code": 0, "stdout": '{"verdict": "Accepted"}'}]
+        for message in ({"event": "ready"}, {"event": "running"}, {"event": "completed", "job": str(by_channel), "results": output}):
+            line.send(json.dumps(message))
+            line.recv(120)
+    until(lambda: Job.objects.filter(id__in=[by_rest, by_channel], result__verdict="Accepted").count() == 2)
+    assert [api.get(f"http://{host}{address}").status_code for address in ("/", "/contests/cup/events", "/admin/login/")] == [404, 404, 200]
+
+submitted()
+opened = crawl(operator, "/admin/")
+for address in ("/admin/search/?s=job", f"/admin/judging/job/{by_rest}/change/"):
+    assert operator.get(address, follow=True).status_code == 200, address
+assert audit().result == AuditResult.EQUAL
+print(*opened)

@@ -1,0 +1,132 @@
+"""docs/tutorials/operate-runners.md, followed from start to end."""
+
+import re
+
+import pytest
+from playwright.sync_api import expect
+
+from runners.agent.errors import EXIT_REVOKED
+from tests.support import needs
+from tests.support.patience import until
+from tests.system.browser.asking import told
+from tests.system.tutorials.reader import Reader
+
+pytestmark = [pytest.mark.browser, pytest.mark.box, pytest.mark.slow]
+PASSWORD = "admin-development-only"
+
+
+def open_page(reader, page, title):
+    reader.press(page.locator("#nav-sidebar"), title)
+    page.get_by_role("heading", level=1, name=title).wait_for()
+    page.wait_for_load_state()
+
+
+def row_of(place, words):
+    return place.get_by_role("row").filter(has_text=words)
+
+
+def start_site(reader, terminal, page):
+    terminal.serve(reader.code("sh")).wait_for("Serving until Ctrl-C")
+    page.goto("/admin/")
+    page.get_by_label("Username").fill("admin")
+    page.get_by_label("Password").fill(PASSWORD)
+    reader.press(page, "Log in")
+
+
+def approve_key(reader, terminal, page):
+    runner = terminal.start(reader.code("sh"))
+    runner.wait_for("waiting for approval of key")
+    fingerprint = re.search(r"waiting for approval of key ([0-9a-f ]+)", runner.output)[1]
+
+    open_page(reader, page, "Runners")
+    assert "".join(fingerprint.split()) in "".join(row_of(page, "hall-1").inner_text().split())
+    reader.picture("approve", page.locator("#result_list"))
+
+    dialog = reader.open_dialog(page, "Approve", of="hall-1")
+    reader.field(dialog, "I have compared the fingerprint with the one that the runner shows").check()
+    reader.press(dialog, "Approve this runner")
+    runner.wait_for("approved")
+    return runner
+
+
+def reserve_pool(reader, page):
+    reader.press(page, "All contests")
+    reader.press(page.locator("#result_list"), "Northern Lakes Collegiate")
+    page.wait_for_url("**/admin/contest/lakes-1/")
+    open_page(reader, page, "Runners")
+
+    dialog = reader.open_dialog(page, "Reserve runners")
+    reader.field(dialog, "Name of the pool").fill("hall")
+    reader.field(dialog, "hall-1").check()
+    reader.press(dialog, "Reserve them")
+    told(dialog, "No runner would be left to judge Assize demo")
+    reader.field(dialog, "Do it even if waiting jobs are left without a runner").check()
+    with page.expect_navigation():
+        reader.press(dialog, "Reserve them")
+
+
+def find_waiting_work(reader, terminal, page):
+    assert '"queued"' in terminal.run(reader.code("sh"))
+    open_page(reader, page, "Pools")
+    expect(row_of(page, "default")).to_have_text(re.compile(r"default\s+0\s+1\s"), use_inner_text=True)
+    reader.picture("pools", page.locator("#result_list"))
+
+
+def retag_contest(reader, page):
+    reader.press(page.locator("#result_list"), "default")
+    dialog = reader.open_dialog(row_of(page.locator("#pool-contests"), "Assize demo"), "Retag")
+    reader.field(dialog, "default", exact=True).uncheck()
+    reader.field(dialog, "hall", exact=True).check()
+    with page.expect_navigation():
+        reader.press(dialog, "Retag this contest")
+
+    open_page(reader, page, "Jobs")
+    row_of(page, "hall-1").wait_for()
+    reader.picture("jobs", page.locator("#result_list"))
+
+
+def reap_job(reader, terminal, page):
+    until(lambda: "1 expired lease" in page.request.get("/admin/reaper/").text(), pause=0.5)
+    assert terminal.run(reader.code("sh")) == reader.code("console")
+    open_page(reader, page, "Reaper")
+    expect(row_of(page, "attempt 1")).to_contain_text("hall-1")
+    reader.picture("reaper", page.locator("#live"))
+
+
+def judge_again(reader, terminal, page):
+    runner = terminal.start(reader.code("sh"))
+    runner.wait_for("Accepted")
+    open_page(reader, page, "Leases")
+    expect(row_of(page, "lease 1")).to_contain_text("expired", ignore_case=True)
+    expect(row_of(page, "lease 2")).to_contain_text("reported")
+    reader.picture("leases", page.locator("#result_list"))
+    return runner
+
+
+def revoke_key(reader, page):
+    open_page(reader, page, "Runners")
+    page.locator("#result_list").get_by_role("link", name=reader.label("hall-1")).click()
+    dialog = reader.open_dialog(page, "Revoke")
+    reader.field(dialog, "Reason").fill("The machine is retired")
+    reader.field(dialog, "Your password").fill(PASSWORD)
+    reader.press(dialog, "Revoke this runner")
+
+
+@pytest.mark.timeout(900)
+def test_a_new_operator_approves_retags_reaps_and_revokes(terminal, open_window, pictures):
+    needs.programs("curl", install="curl")
+    reader = Reader("operate-runners.md", pictures=pictures)
+    page = open_window()
+
+    start_site(reader, terminal, page)
+    runner = approve_key(reader, terminal, page)
+    reserve_pool(reader, page)
+    find_waiting_work(reader, terminal, page)
+    retag_contest(reader, page)
+    runner.process.kill()
+    reap_job(reader, terminal, page)
+    runner = judge_again(reader, terminal, page)
+    revoke_key(reader, page)
+
+    assert runner.process.wait(120) == EXIT_REVOKED
+    assert reader.steps_left == []
