@@ -24,6 +24,8 @@ from tests.support.once import Once
 from tests.support.progress import Progress
 from tests.support.template_database import template
 
+pytest_plugins = ["tests.fixtures"]
+
 
 def _set_up() -> None:
     """Settle the environment, then load the settings: nothing may have read them before."""

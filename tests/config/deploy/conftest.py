@@ -2,10 +2,7 @@ from types import SimpleNamespace
 
 import pytest
 
-from tests.support.contests import contest
 from tests.support.deployment import free_ports, from_conda_forge, listening
-
-__all__ = ["contest"]
 
 
 @pytest.fixture

@@ -11,9 +11,6 @@ from django.conf import settings
 from contests.access import Role
 from tests.support.deployment import ProductionServer, nginx
 from tests.support.patience import until
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 pytestmark = pytest.mark.slow
 BOARD = "/contests/cup/scoreboard"

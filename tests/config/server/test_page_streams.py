@@ -25,10 +25,8 @@ from judging.errors import StorageUnavailable
 from tests.factories import ParticipantFactory, logged_in
 from tests.support.live_server import Server
 from tests.support.patience import SOON, until
-from tests.support.site import cup
 from tests.support.streams import OpenStream, stream_address
 
-__all__ = ["cup"]
 pytestmark = pytest.mark.slow
 
 

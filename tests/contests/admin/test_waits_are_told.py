@@ -21,10 +21,9 @@ from tests import factories
 from tests.support.dropping import archive, drop, problem
 from tests.support.queue import OPERATOR, report
 from tests.support.reading import elements, links, texts, words
-from tests.support.runs import ADD, connected, lesson
+from tests.support.runs import ADD, connected
 from tests.support.standard_packages import full, standard
 
-__all__ = ["lesson"]
 pytestmark = pytest.mark.slow
 OVERVIEW, HEALTH, TEAM = "/admin/contest/school/", "/admin/health/", "/contests/school"
 NOT_READY = "Queued: the problem is not ready yet"

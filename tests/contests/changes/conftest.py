@@ -7,9 +7,6 @@ from contests.models import Assignment
 from contests.problems import packages
 from tests.contests.changes.scene import echo_package
 from tests.support.classes import as_class
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 
 @pytest.fixture

@@ -1,4 +1,3 @@
-from tests.support.operators import admin, client, held, houses, judged, staff
-from tests.support.site import cup
+from tests.support.operators import client
 
-__all__ = ["admin", "client", "cup", "held", "houses", "judged", "staff"]
+__all__ = ["client"]

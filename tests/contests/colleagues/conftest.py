@@ -1,4 +1,4 @@
-from tests.support.operators import admin, client, houses
-from tests.support.site import cup, files_apart
+from tests.support.operators import client
+from tests.support.site import files_apart
 
-__all__ = ["admin", "client", "cup", "files_apart", "houses"]
+__all__ = ["client", "files_apart"]

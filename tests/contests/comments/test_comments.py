@@ -13,9 +13,9 @@ from judging import queue
 from judging.models import Submission
 from tests.factories import OrganizationFactory, StaffFactory, logged_in
 from tests.support.reading import attributes, elements, links, texts, words
-from tests.support.site import cup, files_apart
+from tests.support.site import files_apart
 
-__all__ = ["cup", "files_apart"]
+__all__ = ["files_apart"]
 
 NOTICE = "The jury has commented on your program for A."
 MARKUP = "<b>Why</b> {{ 1 }} & <script>?"

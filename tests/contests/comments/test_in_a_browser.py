@@ -6,11 +6,8 @@ from playwright.sync_api import expect
 from contests.models import ContestOptions
 from tests.support import browser
 from tests.support.browser import PHONE, contest
-from tests.support.chromium import chromium
-from tests.support.site import cup  # noqa: F401 - a fixture
-from tests.support.visiting import log_in, operator, shoot, visit
 
-__all__ = ["chromium", "contest", "log_in", "operator", "shoot", "visit"]
+__all__ = ["contest"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 PROGRAM = b"s = 0\n\ns += input()  # " + b"a long line " * 20 + b"\nprint(s)\n"

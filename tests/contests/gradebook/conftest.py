@@ -5,9 +5,9 @@ import pytest
 from contests.models.colleagues import Colleague
 from tests.factories import UserFactory, logged_in
 from tests.support.classes import as_class
-from tests.support.site import cup, files_apart
+from tests.support.site import files_apart
 
-__all__ = ["cup", "files_apart"]
+__all__ = ["files_apart"]
 
 
 @pytest.fixture

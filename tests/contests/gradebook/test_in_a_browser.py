@@ -8,10 +8,6 @@ from contests.schedule.prepare import ONLY_PART
 from tests.factories import ParticipantFactory
 from tests.support import browser
 from tests.support.browser import PASSWORD, PHONE
-from tests.support.chromium import chromium
-from tests.support.visiting import log_in, operator, shoot, visit
-
-__all__ = ["chromium", "log_in", "operator", "shoot", "visit"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 LAPTOP = {"width": 1366, "height": 768}

@@ -23,11 +23,11 @@ from judging.models import ProblemVersion, StoredFile
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.dropping import archive, confirm, drop, drop_from_page, problem, under
 from tests.support.foreign_problems import pairs, write_files
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.tasks import run_tasks, waiting_tasks
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = pytest.mark.django_db
 DESK = "/admin/contest/cup/"

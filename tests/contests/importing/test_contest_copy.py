@@ -20,11 +20,10 @@ from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, ParticipantFactory, RoundFactory, StaffFactory, logged_in
 from tests.support.classes import as_class
 from tests.support.dialogs import filled
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import words
-from tests.support.site import cup
 
-__all__ = ["admin", "client", "cup"]
+__all__ = ["client"]
 
 BERLIN = ZoneInfo("Europe/Berlin")
 WEEK = timedelta(days=7)

@@ -20,10 +20,10 @@ from contests.problems import packages as problem_packages
 from judging.models import Problem, StoredFile
 from tests import factories
 from tests.factories import ActivityFactory, UserFactory
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import attributes, words
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 START = (timezone.now() + timedelta(days=3)).replace(microsecond=0)

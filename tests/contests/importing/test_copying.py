@@ -6,10 +6,10 @@ from contests.models import Assignment
 from contests.pools import routing
 from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, UserFactory
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import told
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = pytest.mark.django_db
 

@@ -17,11 +17,11 @@ from judging.models import ProblemVersion
 from tests.factories import ActivityFactory, StaffFactory, logged_in
 from tests.support.dropping import archive, drop, problem, under
 from tests.support.foreign_problems import cms, dmoj, pairs, polygon, tps, write_files
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import attributes, elements, words
 from tests.support.statements import image
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = pytest.mark.django_db
 PAGE = "/admin/contest/cup/problems/"

@@ -9,9 +9,6 @@ from django.core.management import CommandError, call_command
 from django.test import Client
 
 from contests.visibility import organization_of
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 PASSWORD = "long and unusual 47"
 

@@ -9,12 +9,8 @@ from contests.models import Assignment
 from contests.schedule.kinds import KINDS
 from tests.factories import ActivityFactory
 from tests.support.browser import PHONE
-from tests.support.chromium import chromium
 from tests.support.dropping import archive, finish_import, problem, under
-from tests.support.visiting import log_in, operator, shoot, visit
 from tests.system.browser.asking import told
-
-__all__ = ["chromium", "log_in", "operator", "shoot", "visit"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 TESTS = {f"{number}.{ending}": f"{number}{ending}\n" for number in (1, 2, 3) for ending in ("in", "out")}

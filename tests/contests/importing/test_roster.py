@@ -11,10 +11,10 @@ from contests.errors import RosterMoved
 from contests.importing import participant_import
 from contests.models import Activity, Participant
 from tests.factories import ActivityFactory, ParticipantFactory, UserFactory
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import told, words
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 

@@ -10,10 +10,10 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 
 from contests.models import Participant
 from tests.factories import ActivityFactory, ParticipantFactory
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import elements, words
 
-__all__ = ["admin", "client"]
+__all__ = ["client"]
 
 pytestmark = pytest.mark.django_db
 TEAMS_TSV = "File_Version\t2\n7\t550123\t31\tKäuze\tÉcole du Port\tEP\tFRA\n"

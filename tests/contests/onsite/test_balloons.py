@@ -6,9 +6,6 @@ from contests.models import ContestOptions
 from contests.schedule import prepare
 from tests.factories import StaffFactory, logged_in
 from tests.support.reading import texts, words
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 PAGE = "/admin/contest/cup/balloons/"
 

@@ -10,9 +10,9 @@ from contests.models import Printout
 from contests.onsite import printing
 from tests.factories import StaffFactory, logged_in
 from tests.support.reading import elements, words
-from tests.support.site import cup, files_apart
+from tests.support.site import files_apart
 
-__all__ = ["cup", "files_apart"]
+__all__ = ["files_apart"]
 
 PAGE, LIST = "/contests/cup/printing", "/admin/contest/cup/balloons/"
 

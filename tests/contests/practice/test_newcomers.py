@@ -22,9 +22,9 @@ from tests.support.doors import site_addresses
 from tests.support.ledger import equal
 from tests.support.open_forms import OpenForm
 from tests.support.reading import texts, words
-from tests.support.site import PHASES, cup, files_apart
+from tests.support.site import PHASES, files_apart
 
-__all__ = ["cup", "files_apart"]
+__all__ = ["files_apart"]
 BEGIN = "/contests/cup/problems/A/practise"
 CODE = "ABCDE-FGHJK"
 COPY = "/contests/practice-spring-cup"

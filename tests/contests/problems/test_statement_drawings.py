@@ -12,9 +12,8 @@ from contests.problems.statements.converter.drawings import TooSlow, Undrawn
 from contests.problems.statements.converter.source import Source
 from tests.support import needs
 from tests.support.reading import attributes, words
-from tests.support.statements import PAGE, TEX, drop, image, pandoc, status
+from tests.support.statements import PAGE, TEX, image, status
 
-__all__ = ["drop", "pandoc"]
 pytestmark = [pytest.mark.slow, pytest.mark.box]
 
 STATEMENT = r"""\newcommand{\side}{4} \definecolor{lake}{RGB}{0,0,255} \tikzstyle{water}=[fill=lake]

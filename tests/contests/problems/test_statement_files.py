@@ -20,11 +20,10 @@ from runners.agent.packages.zip_reader import Archive
 from runners.conda_forge import Unavailable
 from tests.support.reading import attributes, elements, links, texts, words
 from tests.support.site import pdf
-from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
-from tests.support.tasks import as_server, run_tasks
+from tests.support.statements import MD, PAGE, SVG, TEX, image, status
+from tests.support.tasks import run_tasks
 
 pytestmark = pytest.mark.slow
-__all__ = ["as_server", "drop", "pandoc"]
 
 FOR_VALIDATOR = {"output_validator/v.py": "exit(42)\n", "data/sample/1.in": "adaptive 412\n", "data/sample/1.ans": "adaptive\n"}
 ILLUSTRATED = {MD: "A map ![](map.png)", "statement/map.png": image()}

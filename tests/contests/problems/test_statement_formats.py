@@ -14,10 +14,9 @@ from contests.errors import PackageRefused
 from judging.models import Problem
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.site import pdf
-from tests.support.statements import MD, PAGE, SVG, TEX, drop, image, pandoc, status
+from tests.support.statements import MD, PAGE, SVG, TEX, image, status
 
 pytestmark = pytest.mark.slow
-__all__ = ["drop", "pandoc"]
 
 KATTIS = r"""\problemname{Ferry}
 % spoiler one

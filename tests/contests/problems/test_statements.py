@@ -14,9 +14,6 @@ from tests import factories
 from tests.factories import ProblemFactory, ProblemVersionFactory, RoundFactory
 from tests.support.reading import links, texts, words
 from tests.support.site import Cup, pdf, with_statements
-from tests.support.tasks import forking
-
-__all__ = ["forking"]
 
 
 @pytest.fixture

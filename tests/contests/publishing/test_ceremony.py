@@ -7,11 +7,8 @@ import pytest
 from contests.access import Role
 from contests.models import Activity, Participant
 from contests.submissions.rulings import disqualify, set_verdict
-from tests.support.ceremony import CEREMONY, winning
+from tests.support.ceremony import CEREMONY
 from tests.support.reading import elements, links, texts
-from tests.support.site import cup
-
-__all__ = ["cup", "winning"]
 
 
 def script_in(page):

@@ -3,13 +3,8 @@
 import pytest
 
 from contests.access import Role
-from tests.support.ceremony import winning
-from tests.support.chromium import chromium
 from tests.support.reading import texts
-from tests.support.site import cup
-from tests.support.visiting import log_in, operator, shoot, visit
 
-__all__ = ["chromium", "cup", "log_in", "operator", "shoot", "visit", "winning"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 

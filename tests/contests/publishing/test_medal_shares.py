@@ -14,11 +14,10 @@ from contests.submissions import rulings
 from tests import factories
 from tests.support.checker import checked
 from tests.support.contest_api import Tool
-from tests.support.operators import admin, client, staff
+from tests.support.operators import client
 from tests.support.reading import attributes, texts, words
-from tests.support.site import cup
 
-__all__ = ["admin", "client", "cup", "staff"]
+__all__ = ["client"]
 
 SETTINGS = "/admin/contest/cup/settings/"
 FORM = {"title": "Cup", "scoring": "best", "penalty_minutes": 20, "time_zone": "UTC", "reason": "The rules say so."}

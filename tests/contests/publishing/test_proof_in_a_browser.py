@@ -9,11 +9,6 @@ import pytest
 from contests.models import Publication
 from tests.support.browser import PHONE
 from tests.support.checker import publish
-from tests.support.chromium import chromium
-from tests.support.site import cup  # noqa: F401 - a fixture
-from tests.support.visiting import log_in, operator, shoot, visit
-
-__all__ = ["chromium", "log_in", "operator", "shoot", "visit"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 DESKTOP = {"width": 1366, "height": 768}
@@ -23,7 +18,7 @@ def fits(page) -> bool:
     return page.evaluate("document.documentElement.scrollWidth <= innerWidth")
 
 
-def test_the_saved_files_have_the_names_that_the_command_uses(cup, clock, *, visit, log_in, shoot, tmp_path):  # noqa: F811
+def test_the_saved_files_have_the_names_that_the_command_uses(cup, clock, *, visit, log_in, shoot, tmp_path):
     cup.at("running")
     cup.judged(cup.ravens, "Accepted")
     clock.forward(hours=6)

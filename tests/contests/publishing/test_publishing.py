@@ -24,13 +24,13 @@ from judging.queue import NewSubmission, Report, exclude
 from judging.rejudging import Wanted
 from tests import factories
 from tests.factories import OperatorFactory, OrganizationFactory, UserFactory, logged_in
-from tests.support.contests import API, contest, operator_with, send
+from tests.support.contests import API, operator_with, send
 from tests.support.ledger import damage
-from tests.support.people import admin, student
+from tests.support.people import admin
 from tests.support.reading import words
 from tests.support.site import files_apart
 
-__all__ = ["admin", "contest", "files_apart", "student"]
+__all__ = ["admin", "files_apart"]
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONG_AGO, HOUR = datetime(2026, 1, 1, tzinfo=UTC), timedelta(hours=1)

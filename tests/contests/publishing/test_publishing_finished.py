@@ -17,12 +17,12 @@ from judging.ledger.audit import audit
 from judging.models import Job
 from judging.queue import Report, exclude
 from tests import factories
-from tests.support.contests import contest, participant, send
-from tests.support.people import admin, student
+from tests.support.contests import participant, send
+from tests.support.people import admin
 from tests.support.reading import told, words
 from tests.support.site import files_apart
 
-__all__ = ["admin", "contest", "files_apart", "student"]
+__all__ = ["admin", "files_apart"]
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 HOUR = timedelta(hours=1)

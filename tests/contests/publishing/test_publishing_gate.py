@@ -18,14 +18,13 @@ from judging.queue import Report
 from judging.queue.process_outcome import process
 from judging.rejudging import Wanted
 from tests import factories
-from tests.support.contests import contest, send
+from tests.support.contests import send
 from tests.support.meeting import in_threads
-from tests.support.people import student
 from tests.support.queue import token_of
 from tests.support.site import files_apart
 from tests.support.verb_scenes import OUTPUT
 
-__all__ = ["contest", "files_apart", "student"]
+__all__ = ["files_apart"]
 
 pytestmark = pytest.mark.django_db(transaction=True)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)

@@ -20,11 +20,10 @@ from contests.submissions import rulings
 from judging import queue, rejudging
 from judging.queue.run_rejudgings import work_off
 from tests.support.checker import checked, forged, publish
-from tests.support.operators import admin, client, staff
+from tests.support.operators import client
 from tests.support.reading import texts, words
-from tests.support.site import cup
 
-__all__ = ["admin", "client", "cup", "staff"]
+__all__ = ["client"]
 
 DESK = "/admin/contest/cup/"
 

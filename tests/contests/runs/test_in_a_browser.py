@@ -6,11 +6,6 @@ from playwright.sync_api import expect
 
 from contests.models import ContestOptions
 from tests.support.browser import PHONE
-from tests.support.chromium import chromium
-from tests.support.runs import lesson, workshop
-from tests.support.visiting import shoot, visit
-
-__all__ = ["chromium", "lesson", "shoot", "visit", "workshop"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.box]
 

@@ -9,9 +9,6 @@ from contests.access import Role
 from contests.pools.routing import assign
 from judging.models import Problem
 from tests.factories import ActivityFactory, RoundFactory
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 
 @pytest.fixture(autouse=True)

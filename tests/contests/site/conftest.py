@@ -1,5 +1,3 @@
-"""A public contest with one problem and two teams, seen through the pages."""
+from tests.support.site import files_apart
 
-from tests.support.site import cup, files_apart
-
-__all__ = ["cup", "files_apart"]
+__all__ = ["files_apart"]

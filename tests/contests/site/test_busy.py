@@ -8,9 +8,8 @@ from contests.clarifications import site as clarifications
 from contests.site import contest
 from judging.errors import StorageBusy, StorageUnavailable
 from tests.support.reading import texts, words
-from tests.support.runs import FETCH, lesson
+from tests.support.runs import FETCH
 
-__all__ = ["lesson"]
 BUSY = "The site is busy. Try again in a moment."
 PROGRAM = {"code": "print(17)", "problem": "A", "language": "python3", "key": "k"}
 

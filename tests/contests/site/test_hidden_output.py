@@ -17,9 +17,8 @@ from judging.models import present_version
 from tests import factories
 from tests.support import dropping
 from tests.support.reading import texts, words
-from tests.support.runs import ADD, SUM, lesson
+from tests.support.runs import ADD, SUM
 
-__all__ = ["lesson"]
 pytestmark = pytest.mark.slow
 SECRET = "the_graders_secret"
 WITH_GRADER = SUM | {"include/python3/grader.py": f"{SECRET} = 1\n", "include/c/grader.c": f"int {SECRET};\n"}

@@ -9,9 +9,7 @@ from judging.models import RejudgingItem
 from tests import factories
 from tests.support.dialogs import filled
 from tests.support.reading import attributes, elements, texts, words
-from tests.support.runs import ADD, SUM, lesson
-
-__all__ = ["lesson"]
+from tests.support.runs import ADD, SUM
 
 pytestmark = pytest.mark.django_db(transaction=True)
 SCHOOL = "/contests/school"

@@ -11,12 +11,12 @@ from contests.models import Override, Publication
 from contests.standings import __main__ as standings
 from judging.ledger.audit import audit
 from tests import factories
-from tests.support.contests import contest, participant, program  # noqa: F401
+from tests.support.contests import participant, program
 from tests.support.houses import House
 
 
 @pytest.mark.slow
-def test_the_manual_s_command_exports_one_contest_and_that_is_enough_to_check_it(contest, tmp_path, monkeypatch):  # noqa: F811
+def test_the_manual_s_command_exports_one_contest_and_that_is_enough_to_check_it(contest, tmp_path, monkeypatch):
     House("theirs", factories.box())
     assert participant(contest, "otters").post(contest.sending, **program()).status_code == 201
     audit()

@@ -20,18 +20,15 @@ from judging.ledger.audit import audit
 from judging.queue import Report
 from tests import factories
 from tests.factories import UserFactory
-from tests.support.contests import (
-    contest,  # noqa: F401 - a fixture
-    program,
-)
 from tests.support.contests import participant as client_of
+from tests.support.contests import program
 from tests.support.reading import texts
 
 WITHOUT_DJANGO = "import runpy, sys; sys.modules['django'] = None; runpy.run_module('contests.standings', run_name='__main__')"
 
 
 @pytest.fixture
-def published(contest, tmp_path):  # noqa: F811
+def published(contest, tmp_path):
     """Two teams, three verdicts, published; the files that everybody gets."""
     box = factories.box()
     for team, verdicts in {"otters": ["Wrong answer", "Accepted"], "ravens": ["Accepted"]}.items():
@@ -44,7 +41,7 @@ def published(contest, tmp_path):  # noqa: F811
     return write(contest, tmp_path / "results.json", tmp_path / "ledger.jsonl")
 
 
-def write(contest, results, ledger):  # noqa: F811
+def write(contest, results, ledger):
     """Publish and write the files."""
     audit()
     made = publishing.publish(contest.activity.id, by="user:1", reason="over", despite=[Override.OPEN])
@@ -75,12 +72,12 @@ def test_a_published_ranking_follows_from_the_ledger(published):
     assert [(row["place"], row["name"]) for row in document["standings"]] == [(1, "ravens"), (2, "otters")]
 
 
-def teams_on_board(jury, contest):  # noqa: F811
+def teams_on_board(jury, contest):
     return texts(jury.get(f"/admin/contest/{contest.activity.slug}/scoreboard/"), 'tbody a[href*="/teams/"]')
 
 
 @pytest.mark.slow
-def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):  # noqa: F811
+def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, published):
     Activity.objects.update(scoring=Scoring.POINTS_AND_TIME)
     jury = Client()
     jury.force_login(UserFactory(username="chief", superuser=True))
@@ -99,7 +96,7 @@ def test_minutes_that_the_jury_adds_count_where_points_and_time_decide(contest, 
 
 
 @pytest.mark.slow
-def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an_older_document(contest, published):  # noqa: F811
+def test_a_pass_fail_problem_is_published_with_its_points_and_cannot_pass_for_an_older_document(contest, published):
     Activity.objects.update(scoring=Scoring.BEST)
     write(contest, *published)
 

@@ -32,10 +32,9 @@ from judging.text import instant
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.contests import send
-from tests.support.ledger import altered, another, damage, diverged, equal, unconstrained
+from tests.support.ledger import altered, another, damage, diverged, equal
 from tests.support.queue import ACCEPTED
 
-__all__ = ["unconstrained"]
 pytestmark = pytest.mark.django_db(transaction=True)
 
 ALIASES = {

@@ -13,10 +13,9 @@ from contests.submissions import export_files
 from tests.factories import StaffFactory
 from tests.support.operating import run
 from tests.support.reading import words
-from tests.support.site import cup, logged_in
+from tests.support.site import logged_in
 from tests.support.tasks import run_tasks, waiting_tasks
 
-__all__ = ["cup"]
 pytestmark = pytest.mark.slow
 EVERYTHING = "/admin/contest/cup/everything.zip"
 

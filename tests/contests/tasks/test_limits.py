@@ -12,9 +12,7 @@ from contests.tasks import LimitExceeded, limited, limits, scratch, scratch_fold
 from contests.tasks.limits import Limits, within
 from judging.errors import NotFound
 from judging.models import Installation
-from tests.support.tasks import forking
 
-__all__ = ["forking"]
 pytestmark = pytest.mark.usefixtures("forking")
 
 

@@ -6,12 +6,7 @@ from playwright.sync_api import expect
 
 from contests.models import ContestOptions
 from tests.support.browser import PHONE
-from tests.support.chromium import chromium
-from tests.support.runs import lesson, workshop
-from tests.support.visiting import log_in, operator, shoot, visit
 from tests.system.browser.asking import told
-
-__all__ = ["chromium", "lesson", "log_in", "operator", "shoot", "visit", "workshop"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.box]
 LAPTOP = {"width": 1366, "height": 768}

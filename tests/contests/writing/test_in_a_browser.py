@@ -12,12 +12,8 @@ from judging.files import open_file
 from judging.models import ProblemVersion
 from tests.factories import ActivityFactory
 from tests.support.browser import PHONE
-from tests.support.chromium import chromium
-from tests.support.visiting import log_in, operator, shoot, visit
 from tests.support.writing import unzipped
 from tests.system.browser.asking import told
-
-__all__ = ["chromium", "log_in", "operator", "shoot", "visit"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 LARGE = b"7 " * 5000 + b"\n"

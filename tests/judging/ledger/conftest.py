@@ -5,10 +5,9 @@ from dataclasses import dataclass
 import pytest
 
 from judging.models import Job, Thread
-from tests.support.ledger import unconstrained
-from tests.support.queue import ACCEPTED, BROKEN, Hall, box_1, box_2, claimed, hall, release, renew, report
+from tests.support.queue import ACCEPTED, BROKEN, Hall, claimed, release, renew, report
 
-__all__ = ["Hall", "box_1", "box_2", "hall", "unconstrained"]
+__all__ = ["Hall"]
 
 
 @dataclass(frozen=True, slots=True)

@@ -12,11 +12,8 @@ from runners.agent.packages.standard_io.judge import Judge
 from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox.memfd import Blob
 from tests.support import needs
-from tests.support.box import isolated_box, toolchains
 from tests.support.judging import PLAIN, SUM, made_package, never, processes_named, ran
 from tests.support.patience import until
-
-__all__ = ["isolated_box", "toolchains"]
 
 
 @pytest.fixture

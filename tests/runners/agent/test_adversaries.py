@@ -17,9 +17,8 @@ import pytest
 
 from runners.agent.judging import compilation
 from runners.agent.sandbox import UNPRIVILEGED_UID
-from tests.support.other_user import anybody, needs_root, readable
+from tests.support.other_user import needs_root
 
-__all__ = ["anybody", "readable"]
 FOLDER = Path(__file__).parent / "adversaries"
 PROGRAMS = sorted(path for path in FOLDER.iterdir() if path.suffix in {".py", ".c", ".cpp"})
 LANGUAGES = {".py": "python3", ".c": "c", ".cpp": "cpp17"}

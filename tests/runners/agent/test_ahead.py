@@ -15,10 +15,9 @@ from runners.agent.sandbox import Command, Limits
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent import leftovers
 from tests.support.judging import never, ran
-from tests.support.other_user import anybody, needs_root, readable
+from tests.support.other_user import needs_root
 from tests.support.patience import until
 
-__all__ = ["anybody", "readable"]
 pytestmark = pytest.mark.box
 ROOT = Path(__file__).resolve().parents[3]
 ECHO = ("/bin/cat",)

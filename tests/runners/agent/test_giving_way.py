@@ -12,9 +12,7 @@ from runners.agent.worker import give_way
 from runners.agent.worker.job import Claim
 from tests import factories
 from tests.support.judging import never
-from tests.support.runs import ADD, lesson, workshop
-
-__all__ = ["lesson", "workshop"]
+from tests.support.runs import ADD
 
 
 def test_it_asks_only_after_some_work_and_until_nothing_is_left(monkeypatch):

@@ -18,10 +18,8 @@ from runners.agent.worker.agent import Settings
 from tests.runners.agent.icpc import legacy, written
 from tests.runners.agent.server import FakeServer
 from tests.support.judging import GROUPED, SUM, made_package, processes_named, zipped
-from tests.support.other_user import ROOT, anybody, needs_root, readable
+from tests.support.other_user import ROOT, needs_root
 from tests.support.patience import until
-
-__all__ = ["anybody", "readable"]
 
 ACCEPTED = b"print(sum(map(int, input().split())))"
 SLEEPS = b"import time\ntime.sleep(600)"

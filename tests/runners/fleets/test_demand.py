@@ -17,9 +17,8 @@ from runners.models import Runner
 from tests import factories
 from tests.factories import ActivityFactory, RoundFactory
 from tests.support.fleets import Fleet, demand, metric
-from tests.support.runs import connected, lesson
+from tests.support.runs import connected
 
-__all__ = ["lesson"]
 pytestmark = pytest.mark.usefixtures("transactional_db")
 
 

@@ -14,11 +14,10 @@ from tests import factories
 from tests.support import ledger
 from tests.support.channel import outcome_of
 from tests.support.fleets import Fleet, demand
-from tests.support.operators import admin, client
+from tests.support.operators import client
 from tests.support.reading import words
-from tests.support.runs import lesson
 
-__all__ = ["admin", "client", "lesson"]
+__all__ = ["client"]
 pytestmark = pytest.mark.usefixtures("transactional_db")
 
 LIST = "admin:runners_runner_changelist"

@@ -10,7 +10,6 @@ from tests.support.browser import (
     contest,  # noqa: F401 - a fixture
 )
 from tests.support.browser import log_in as log_in_team
-from tests.support.site import cup  # noqa: F401 - a fixture
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True), pytest.mark.timeout(600)]
 RULES = {

@@ -8,9 +8,8 @@ from contests.clarifications import questions as clarifications
 from contests.models import Activity, Participant
 from tests.support import browser
 from tests.support.browser import PHONE, contest
-from tests.support.site import cup
 
-__all__ = ["contest", "cup"]
+__all__ = ["contest"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 SIZES = [{"width": 1280, "height": 800}, PHONE]

@@ -4,9 +4,8 @@ import pytest
 from playwright.sync_api import expect
 
 from tests.support.browser import PHONE, contest, log_in
-from tests.support.site import cup
 
-__all__ = ["contest", "cup"]
+__all__ = ["contest"]
 pytestmark = pytest.mark.browser
 
 BUSY = {"status": 503, "headers": {"Retry-After": "5"}}

@@ -9,10 +9,8 @@ from contests.problems import packages
 from tests.contests.changes.scene import SETTINGS, echo_package, judged, points_of, problem
 from tests.support.browser import PHONE
 from tests.support.classes import as_class
-from tests.support.site import cup
 from tests.system.browser.asking import answer, asked, told
 
-__all__ = ["cup"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 

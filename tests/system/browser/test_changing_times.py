@@ -10,7 +10,6 @@ from contests.pools.routing import assign
 from tests.factories import RoundFactory
 from tests.support import browser
 from tests.support.browser import PHONE, contest
-from tests.support.site import cup  # noqa: F401 - a fixture
 from tests.system.browser.asking import told
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]

@@ -11,11 +11,10 @@ from tests.factories import ParticipantFactory
 from tests.support import needs
 from tests.support.browser import LAPTOP, log_in
 from tests.support.chromium import FLAGS
-from tests.support.classroom import HOST, classroom
+from tests.support.classroom import HOST
 from tests.support.patience import SOON, until
-from tests.support.runs import ADD, lesson
+from tests.support.runs import ADD
 
-__all__ = ["classroom", "lesson"]
 pytestmark = pytest.mark.browser
 
 CONTEST = "/contests/school"

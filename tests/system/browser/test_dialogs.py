@@ -3,9 +3,6 @@
 import pytest
 from playwright.sync_api import expect
 
-from tests.support.site import cup
-
-__all__ = ["cup"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 

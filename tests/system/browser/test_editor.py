@@ -6,7 +6,6 @@ from playwright.sync_api import expect
 from contests.models import Assignment, ContestOptions
 from judging.models import Submission
 from tests.support.browser import PASSWORD, PHONE, come_back_to, contest, log_in
-from tests.support.site import cup  # noqa: F401 - a fixture
 
 __all__ = ["contest"]
 

@@ -5,12 +5,8 @@ import pytest
 from judging.files import open_file
 from judging.models import Job, SubmissionFile
 from tests.support.browser import PASSWORD
-from tests.support.classroom import classroom
-from tests.support.firefox import firefox
 from tests.support.patience import until
-from tests.support.runs import lesson
 
-__all__ = ["classroom", "firefox", "lesson"]
 pytestmark = pytest.mark.slow
 
 PROGRAM = "print(sum(map(int, input().split())))"

@@ -7,9 +7,7 @@ import pytest
 from config.shared.database import database_now
 from contests.models import Activity, Participant
 from contests.standings import Scoring
-from tests.support.site import cup
 
-__all__ = ["cup"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 

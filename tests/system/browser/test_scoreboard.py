@@ -7,9 +7,6 @@ from contests.access import Role
 from contests.models import Activity, Assignment, Participant
 from contests.site import board_pages
 from tests.factories import ParticipantFactory
-from tests.support.site import cup
-
-__all__ = ["cup"]
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

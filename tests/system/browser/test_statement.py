@@ -2,11 +2,9 @@
 
 import pytest
 
-from tests.support.site import cup, pdf
-from tests.support.statements import MD, PAGE, SVG, drop, image, status
-from tests.support.tasks import as_server, run_tasks
-
-__all__ = ["as_server", "cup", "drop"]
+from tests.support.site import pdf
+from tests.support.statements import MD, PAGE, SVG, image, status
+from tests.support.tasks import run_tasks
 
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 

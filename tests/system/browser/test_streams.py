@@ -16,9 +16,7 @@ from tests import factories
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.live_server import Server
 from tests.support.patience import until
-from tests.support.site import cup
 
-__all__ = ["cup"]
 pytestmark = [pytest.mark.browser, pytest.mark.django_db(transaction=True)]
 
 # All that a reader sees of the live parts. The clock ticks, and a mark for a recent change fades.

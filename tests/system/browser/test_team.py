@@ -17,7 +17,6 @@ from judging.models import Submission
 from judging.queue import Report
 from tests import factories
 from tests.support.browser import LAPTOP, PASSWORD, PHONE, come_back_to, contest, log_in
-from tests.support.site import cup  # noqa: F401 - a fixture
 
 __all__ = ["contest"]
 

@@ -44,14 +44,13 @@ from tests.support.dropping import archive, drop_from_page, problem
 from tests.support.foreign_problems import dmoj_tests
 from tests.support.open_forms import form_with, posted, values_in
 from tests.support.reading import words
-from tests.support.site import cup, pdf
+from tests.support.site import pdf
 from tests.support.standard_packages import standard
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 from tests.system.jury.posts import SIMULATED, post_routes
 from tests.system.jury.session import PASSWORD
 
-__all__ = ["cup"]
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 PRETEST = dmoj_tests("pretest_test_cases: [{1, points: 20}]\ntest_cases: [{points: 100, batched: [{2}, {3}]}]")
 

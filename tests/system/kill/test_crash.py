@@ -25,10 +25,8 @@ from judging.queue import Report
 from tests import factories
 from tests.support.contest_api import Tool
 from tests.support.patience import until
-from tests.support.site import cup
 from tests.system.kill.standby import Server
 
-__all__ = ["cup"]
 pytestmark = pytest.mark.slow
 
 SITE_ROLE = """

@@ -21,12 +21,11 @@ from tests.support.dropping import drop
 from tests.support.ledger import equal
 from tests.support.patience import until
 from tests.support.reading import words
-from tests.support.runs import ADD, lesson
+from tests.support.runs import ADD
 from tests.support.soundness import assert_sound
 from tests.support.standard_packages import GENERATOR, standard
 from tests.support.tasks import run_tasks
 
-__all__ = ["lesson"]
 pytestmark = pytest.mark.slow
 
 # It asks at every pause, so that the test need not wait for that.

@@ -5,11 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.support.chromium import chromium
 from tests.system.tutorials.reader import PATIENCE_MS
 from tests.system.tutorials.terminal import new_terminal
 
-__all__ = ["chromium"]
 LAPTOP = {"viewport": {"width": 1280, "height": 1000}}
 PHONE = {"viewport": {"width": 390, "height": 844}, "is_mobile": True, "has_touch": True}
 
