@@ -16,9 +16,12 @@ FIRST = "03d1a3d"
 SECOND = "db2938c"
 THIRD = "7b254ac5"
 FOURTH = "d5d9b8d5"
-RELEASES = [FIRST, SECOND, THIRD, FOURTH]
+FIFTH = "b79bd7fa"
+RELEASES = [FIRST, SECOND, THIRD, FOURTH, FIFTH]
 THIRD_BACKUP = pytest.param(f"{THIRD}-backup", marks=pytest.mark.slow)
 FOURTH_BACKUP = pytest.param(f"{FOURTH}-backup", marks=pytest.mark.slow)
+FIFTH_BACKUP = pytest.param(f"{FIFTH}-backup", marks=pytest.mark.slow)
+BACKUPS = [THIRD_BACKUP, FOURTH_BACKUP, FIFTH_BACKUP]
 
 SCHEMA = """
 SELECT concat_ws(' ', c.relname, a.attname, format_type(a.atttypid, a.atttypmod), pg_get_expr(d.adbin, d.adrelid), a.attnotnull,

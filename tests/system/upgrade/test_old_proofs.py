@@ -12,7 +12,7 @@ from contests.standings import __main__ as standings
 from contests.submissions.erase import erase_participant
 from tests.support.checker import publish, seal_again
 from tests.support.contests import logged_in
-from tests.support.releases import FIRST, FOURTH
+from tests.support.releases import FIRST, THIRD
 
 pytestmark = pytest.mark.slow
 PARTLY_EQUAL = 3
@@ -33,7 +33,7 @@ def test_each_publication_is_equal_to_its_download_and_to_an_export_after_a_team
         said = capsys.readouterr()
         assert (said.out.startswith("equal: "), said.err) == (True, "")
         # Only the download has the reports that prove the points of subtasks. Results from 0.3.1 on demand them.
-        needs_reports = (release.name, publication.activity.slug) == (FOURTH, "olympiad")
+        needs_reports = publication.activity.slug == "olympiad" and release.name != THIRD
         assert standings.main([str(results), str(export)]) == (PARTLY_EQUAL if needs_reports else 0)
 
 

@@ -110,7 +110,8 @@ def test_published_results_count_until_they_change_and_can_be_published_again(re
     assert team.get(f"{API}/activities/final/publications/1").content == (release.folder / "results.json").read_bytes()
     assert publishing.superseded(old) == ""
 
-    queue.delete_submission(Submission.objects.get(excluded_at__isnull=False).id, by="user:1", reason="a copy")
+    excluded = Submission.objects.get(lane__problem__slug="final", excluded_at__isnull=False)
+    queue.delete_submission(excluded.id, by="user:1", reason="a copy")
     assert publishing.superseded(old) == "superseded by changes since"
     call_command("audit", export=tmp_path / "ledger")
     new = publishing.publish(old.activity_id, by="user:1", reason="corrected")

@@ -15,21 +15,26 @@ import django
 django.setup()
 
 # ruff: noqa: E402 - the models need Django set up
-from contests.api.icpc.keys import create_key
 from django.conf import settings
 from django.contrib.auth.models import Group, User
 from django.core.management import call_command
 from django.db import connection
 
-from contests import clarifications, publishing
+from config.shared.limit import Limit
+from contests import publishing
 from contests.access import Window
 from contests.accounts import openid
+from contests.clarifications.questions import announce
+from contests.colleagues import invitations
 from contests.comments import changes as comments
 from contests.comments.threads import Place
+from contests.contest_api.keys import create_key
+from contests.gradebook.grades import give_grade
 from contests.importing import participant_import
 from contests.importing.problems import drop
 from contests.models import Activity, Assignment, ContestOptions, ContestSubmission, Feedback, Round
 from contests.pools.routing import assign
+from contests.practice import copies
 from contests.runs.upkeep import prune_runs
 from contests.schedule import parts
 from contests.schedule.kinds import KINDS
@@ -42,6 +47,7 @@ from contests.submissions.erase import erase_participant
 from judging import queue, rejudging
 from judging.models import Lane, Problem, ProblemVersion
 from judging.queue.exclude import exclude
+from judging.transactions import one_transaction
 from runners.agent.judging.details import EVIDENCE_ROLE
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Pool
@@ -50,16 +56,23 @@ from tests.support import contests as people
 from tests.support import dropping, foreign_problems, other_systems, runs
 from tests.support import queue as verbs
 from tests.support.contest_api import Tool
+from tests.support.fleets import Fleet
 from tests.support.writing import Form
 
 BY = {"by": "user:1", "reason": "the jury's decision"}
 DECADES = settings.SESSION_COOKIE_AGE = int(settings.LIMITS.token.total_seconds())
-cursor = connection.cursor()
+
+
+def execute(statement):
+    """Use a new cursor each time: a request can close the connection."""
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+        return cursor.fetchone() if cursor.description else None
 
 
 def set_clock(day, **later):
     behind = (datetime.now(UTC) - march(day) - timedelta(**later)).total_seconds()
-    cursor.execute(CLOCK.replace("clock_timestamp()", f"clock_timestamp() - make_interval(secs => {behind})"))
+    execute(CLOCK.replace("clock_timestamp()", f"clock_timestamp() - make_interval(secs => {behind})"))
 
 
 def march(day):
@@ -160,9 +173,17 @@ def ran(team, where, source, *, output, own=None, language="python3"):
     return answer["Location"].partition("?")[0]
 
 
+def solved_warmest(account, activity):
+    """Send the right function, and let the fleet's member accept it."""
+    code = "def warmest(days):\n    return max(days)\n"
+    form = {"problem": "A", "language": "python3", "code": code, "key": account.username}
+    answer = factories.logged_in(account).post(f"/contests/{activity.slug}/submit", form)
+    assert answer.status_code == 302, answer.content
+    finish(member, {}, verdict="Accepted", score=100, maxScore=100)
+
+
 call_command("migrate", verbosity=0)
-cursor.execute("SELECT pg_get_functiondef('judge_now'::regproc)")
-[CLOCK] = cursor.fetchone()
+[CLOCK] = execute("SELECT pg_get_functiondef('judge_now'::regproc)")
 set_clock(1)
 people.account("director", is_staff=True).groups.add(Group.objects.get(name="administrator"))
 box = factories.box()
@@ -217,8 +238,8 @@ table = "login,name,password,group\n"
 for login, name in {"otters": "Otters", "Anna7": "Voles", "herons": "Herons", "crows": "Crows"}.items():
     table += f"{login},{name},{people.PASSWORD}-{name},Year 9\n"
 lines = participant_import.read(table)
-participant_import.check(olympiad.id, lines, only=school.id)
-participant_import.take_in(olympiad.id, lines, only=school.id)
+participant_import.check(olympiad.id, lines, only=Limit(school.id))
+participant_import.take_in(olympiad.id, lines, only=Limit(school.id))
 # Up to 0.3.0, two logins could differ only in case.
 User.objects.filter(username="herons").update(username="anna7")
 otters, voles, herons, crows = olympiad.participants.order_by("number")
@@ -230,7 +251,7 @@ scored(otters, ferry, 0, 60)
 scored(crows, ferry, 40, 60)
 rulings.set_verdict(scored(voles, ferry, 0, 0), verdict="Wrong answer", points=[0, 60], max_score=100, **BY)
 scored(herons, ferry, 40, 0)
-clarifications.announce(olympiad, "Both numbers are positive.", by="user:1")
+announce(olympiad, "Both numbers are positive.", by="user:1")
 set_clock(6, hours=1)
 parts.start_window(otters, position=2)
 parts.start_window(voles, position=2)
@@ -299,6 +320,38 @@ wrong = "int add(int a, int b) { return a - b; }\n"
 token_submission = handed_in(candidate, graded, wrong, name="add.cpp", language="cpp", output="abc123\n-1\n")
 token_run = ran(candidate, graded, wrong, language="cpp", output="abc123\n-1\n")
 
+# A class with a function exercise that a fleet judges. A colleague grades by hand.
+term = new_class("term", public=True, opens_at=march(16), closes_at=march(18))
+Round.objects.create(activity=term, title="Functions")
+exercise = Form(teachers_browser, "/admin/contest/term/problems/write")
+exercise.fill(title="Warmest day", text="Write `warmest`.", written="function")
+exercise.row(1, input="warmest([3, 8, 5])", output="8")
+exercise.row(2, input="warmest([-4, -2])", output="-2")
+exercise.save()
+warmest = Assignment.objects.get(round__activity=term)
+finn, gus, hana = (pupil(term, name.lower(), name) for name in ("Finn", "Gus", "Hana"))
+colleague = people.account("colleague")
+link = invitations.invite(term, name="Second teacher", by=teacher)
+with one_transaction():
+    invitations.accept(invitations.find(link), colleague)
+set_clock(16, hours=1)
+fleet = Fleet.add("cloud")
+member = fleet.join()
+solved_warmest(finn.user, term)
+grader = f"user:{colleague.id}"
+give_grade(gus.id, warmest.id, points=80.5, max_score=100, note="Shown on paper.", by=grader)
+give_grade(hana.id, warmest.id, points=None, max_score=100, note="Ill.", by=grader)
+set_clock(19)
+call_command("audit")
+term_results = publishing.publish(term.id, **BY)
+
+# Afterwards a newcomer practises in its copy.
+ContestOptions.objects.filter(activity=term).update(practice_for_all=True)
+newcomer = people.account("newt")
+practice = copies.enter(term, newcomer)
+member = fleet.join()
+solved_warmest(newcomer, practice)
+
 # A drop that waits for the worker.
 spring = new_class("spring", opens_at=exam.closes_at, closes_at=None)
 dropping.drop_from_page(teachers_browser, spring, {"waiting.zip": dropping.archive(dropping.problem("Waiting"))})
@@ -316,14 +369,20 @@ held = verbs.claimed(box.id, lease_seconds=DECADES)
 verbs.renew(held, DECADES)
 waiting = green.post(running.sending, **people.program(b"print(4)\n"), headers={"Idempotency-Key": "once"}).json()["id"]
 
+operators = {
+    account.username: factories.logged_in(account).cookies["sessionid"].value
+    for account in (User.objects.get(username="director"), colleague)
+}
+
 folder = settings.DATA_DIR
 call_command("audit", export=folder / "ledger.jsonl", write_anchor=folder / "anchor.jsonl")
-cursor.execute(CLOCK)
+execute(CLOCK)
 dump = subprocess.check_output(["pg_dump", "--no-owner", "--rows-per-insert=1000", settings.DATABASE_URL], text=True)
 (folder / "database.sql").write_text(re.sub(r"(?m)^\\(un)?restrict .*\n", "", dump))
 (folder / "results.json").write_text(published.document)
 (folder / "olympiad.json").write_text(awarded.document)
 (folder / "course.json").write_text(marked.document)
+(folder / "term.json").write_text(term_results.document)
 call_command("backup", folder / "backup.zip")
 facts = {
     "password": people.PASSWORD,
@@ -349,6 +408,10 @@ facts = {
     "withheld": withheld,
     "token_submission": token_submission,
     "token_run": token_run,
+    "operators_sessions": operators,
+    "fleet": fleet.id,
+    "fleet_token": fleet.token,
+    "practice": practice.slug,
 }
 (folder / "facts.json").write_text(json.dumps(facts, default=str, indent=2))
 shutil.make_archive(str(Path(__file__).with_name(sys.argv[1])), "zip", folder)
