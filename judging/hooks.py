@@ -2,6 +2,7 @@
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.registry import PERIODIC, Every, Periodic
+from config.shared.scratch_folders import tidy_data_folder
 from judging.health.fleets import time_starts
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
 from judging.queue import forget_gone, learn_abilities
@@ -17,3 +18,4 @@ MENU.add(MenuEntry(Group.ADVANCED, 200, "Maintenance", "build", Installation))
 PERIODIC.add(Periodic(Every.SWEEP, forget_gone))
 PERIODIC.add(Periodic(Every.SWEEP, learn_abilities))
 PERIODIC.add(Periodic(Every.SWEEP, time_starts))
+PERIODIC.add(Periodic(Every.DAY, tidy_data_folder))

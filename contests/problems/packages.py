@@ -16,6 +16,7 @@ from django.db import IntegrityError
 from django.db.models import F, ProtectedError, Value
 from django.db.models.functions import Concat
 
+from config.shared import scratch_folders
 from config.shared.database import database_now
 from contests.access import has_started
 from contests.errors import ContestHasBegun, PackageRefused, ProblemInUse
@@ -25,7 +26,6 @@ from contests.problems.sharing import free_slug, unshare
 from contests.problems.statements import oversized
 from contests.problems.statements.contents import extract
 from contests.problems.titles import title_from_name, title_in
-from contests.tasks import scratch_folders
 from judging.errors import NotFound
 from judging.files import problem_versions, store
 from judging.json_documents import read_object

@@ -13,11 +13,11 @@ import structlog
 from django.db import Error, connection, reset_queries
 from procrastinate.jobs import Job
 
+from config.shared.scratch_folders import tidy_data_folder
 from contests.tasks import attempts, status
 from contests.tasks.definition import Queue, task_named
 from contests.tasks.library import app, result_of, rows
 from contests.tasks.limits import Child, Killed, Limits
-from contests.tasks.scratch_folders import remove_abandoned_folders
 
 log = structlog.get_logger()
 
@@ -177,7 +177,7 @@ class Worker:
         self._next_tidying = time.monotonic() + TIDY_SECONDS
         result_of(app().job_manager.delete_old_jobs(FAILURES_KEPT_HOURS, include_failed=True))
         result_of(app().job_manager.prune_stalled_workers(3600))
-        remove_abandoned_folders()
+        tidy_data_folder()
 
 
 def _begin(job: Job) -> Attempt:

@@ -1,17 +1,15 @@
 """Store the facts of a problem's versions: when a version is made, or later from its stored package."""
 
-import tempfile
 from collections.abc import Iterable
-from pathlib import Path
 from typing import IO
 from uuid import UUID
 
 import structlog
-from django.conf import settings
 from django.core.files.storage import default_storage
 from django.db import transaction
 from django.db.models import QuerySet
 
+from config.shared.scratch_folders import scratch
 from judging.errors import StorageUnavailable
 from judging.files.blobs import blob_name, open_file, storage
 from judging.models import FactsSupplement, Problem, ProblemVersion, StoredFile, VersionFacts
@@ -31,10 +29,7 @@ def read_facts(content: IO[bytes], problem_type: str) -> PackageFacts | None:
     """Return the facts of a zipped package; None if it is invalid or of another runner's type. Raises OSError."""
     if problem_type not in KINDS:
         return None
-    # On the disk: the system's own temporary folder is often in memory.
-    Path(settings.FILE_UPLOAD_TEMP_DIR).mkdir(parents=True, exist_ok=True)
-    with tempfile.TemporaryDirectory(prefix="facts-", dir=settings.FILE_UPLOAD_TEMP_DIR) as name:
-        root = Path(name).resolve()
+    with scratch() as root:
         try:
             notes = unpacked(content, root)
             return facts_of_package(KINDS[problem_type].read(root, notes), content)

@@ -1,7 +1,6 @@
 """The outputs of runs: one document a job, in the file storage."""
 
 import os
-import tempfile
 from pathlib import Path
 from uuid import UUID
 
@@ -9,6 +8,7 @@ from django.core.files.base import ContentFile
 from django.core.files.storage import default_storage
 
 from judging.files.blobs import local_path, storage, sync_folder
+from judging.files.uploads import draft_file
 
 
 def folder_of(problem: UUID) -> str:
@@ -52,7 +52,7 @@ def remove(problem: UUID, job: UUID) -> None:
 def _replace(place: Path, document: bytes) -> None:
     """By a rename, so that no reader sees a part, nor a crash leaves one."""
     place.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile(dir=place.parent, prefix=".", delete=False) as draft:
+    with draft_file() as draft:
         try:
             draft.write(document)
             draft.flush()

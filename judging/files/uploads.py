@@ -9,7 +9,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from types import TracebackType
-from typing import Protocol, Self
+from typing import IO, Protocol, Self
 from uuid import UUID
 
 from django.conf import settings
@@ -50,9 +50,7 @@ class Draft:
         self._most = most_bytes
         self._hash = hashlib.sha256()
         with storage():
-            folder = drafts_folder()
-            folder.mkdir(parents=True, exist_ok=True)
-            self._file = tempfile.NamedTemporaryFile(dir=folder, delete=False)  # noqa: SIM115 - closed by __exit__
+            self._file = draft_file()
 
     def __enter__(self) -> Self:
         return self
@@ -204,6 +202,13 @@ def _chunks(content: Readable | Iterable[bytes]) -> Iterator[bytes]:
         return
     while chunk := read(BLOCK):
         yield chunk
+
+
+def draft_file() -> IO[bytes]:
+    """Open a file to be renamed into the storage. After a kill, `collect_unattached` removes it."""
+    folder = drafts_folder()
+    folder.mkdir(parents=True, exist_ok=True)
+    return tempfile.NamedTemporaryFile(dir=folder, delete=False)
 
 
 def drafts_folder() -> Path:

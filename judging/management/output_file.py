@@ -1,6 +1,8 @@
 """Write a file whose name the user gave to a command, without destroying what else that name may be."""
 
 import errno
+import fcntl
+import glob
 import os
 import secrets
 import stat
@@ -9,9 +11,12 @@ from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from typing import BinaryIO
 
+from config.shared.scratch_folders import remove_abandoned
 from judging.files.blobs import sync_folder
 
 _STANDARD_OUTPUTS = (1, 2)
+_OPEN_FILES = Path("/proc/self/fd")
+_MARK_BYTES = 4
 
 
 def output_file(name: Path, *, mode: int = 0o666) -> AbstractContextManager[BinaryIO]:
@@ -52,20 +57,41 @@ def _opened(name: Path, found: os.stat_result) -> BinaryIO:
     return os.fdopen(descriptor, "wb")
 
 
+def remove_drafts(folder: Path, pattern: str) -> None:
+    """Remove what killed commands left of the files whose names fit this pattern."""
+    mark = "[0-9a-f]" * (2 * _MARK_BYTES)
+    remove_abandoned(folder.glob(f"{pattern}.{mark}.part"))
+
+
 @contextmanager
 def _replacing(file: Path, mode: int) -> Iterator[BinaryIO]:
-    draft = file.with_name(f"{file.name}.{secrets.token_hex(4)}.part")
-    try:
-        descriptor = os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
-    except OSError as error:
-        raise OSError(f"Cannot write in {file.parent}: {error.strerror}.") from error
+    remove_drafts(file.parent, glob.escape(file.name))
+    draft = file.with_name(f"{file.name}.{secrets.token_hex(_MARK_BYTES)}.part")
+    descriptor = _open_draft(draft, mode)
     try:
         with os.fdopen(descriptor, "wb") as stream:
+            # A file system without locks refuses one to `remove_drafts` too.
+            with suppress(OSError):
+                fcntl.flock(descriptor, fcntl.LOCK_EX | fcntl.LOCK_NB)
             yield stream
             stream.flush()
             os.fsync(descriptor)
-        draft.replace(file)
+            if not draft.exists():
+                # The path is absolute. `src_dir_fd` only makes Python call linkat, which follows it.
+                os.link(_OPEN_FILES / str(descriptor), draft, src_dir_fd=descriptor)
+            draft.replace(file)
         with suppress(PermissionError):  # a folder for backups or anchors may be write-only
             sync_folder(file.parent)
     finally:
         draft.unlink(missing_ok=True)
+
+
+def _open_draft(draft: Path, mode: int) -> int:
+    """Open a file that has no name yet, so that a kill leaves nothing. NFS and FAT need the name."""
+    if hasattr(os, "O_TMPFILE") and _OPEN_FILES.is_dir():
+        with suppress(OSError):
+            return os.open(draft.parent, os.O_WRONLY | os.O_TMPFILE, mode)
+    try:
+        return os.open(draft, os.O_WRONLY | os.O_CREAT | os.O_EXCL, mode)
+    except OSError as error:
+        raise OSError(f"Cannot write in {draft.parent}: {error.strerror}.") from error

@@ -12,6 +12,7 @@ from uuid import UUID
 
 from django.conf import settings
 
+from config.shared.scratch_folders import scratch
 from judging.errors import FileRequired, NotFound, Refusal, StorageUnavailable
 from judging.files import open_file, store
 from judging.files.uploads import NAME_LENGTH
@@ -132,11 +133,13 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
     if version.package is None or version.problem.problem_type not in KINDS:
         raise PackageUnfit("There is no package of a type that the reference runner reads.")
     try:
-        # The system's own temporary folder is often in memory.
-        disk, over = Path(settings.FILE_UPLOAD_TEMP_DIR), json.loads(wanted.config or "{}")
-        disk.mkdir(parents=True, exist_ok=True)
+        over = json.loads(wanted.config or "{}")
         kind, available = version.problem.problem_type, _available(version, wanted)
-        with open_file(version.package) as package, opened(package, kind, over, scratch=disk, available=available) as promised:
+        with (
+            scratch() as folder,
+            open_file(version.package) as package,
+            opened(package, kind, over, scratch=folder, available=available) as promised,
+        ):
             if not promised and not wanted.tries_checker:
                 raise NothingPromised
             if len(promised) > MOST:

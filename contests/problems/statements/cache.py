@@ -7,7 +7,6 @@ import hashlib
 import io
 import os
 import shutil
-import tempfile
 from contextlib import suppress
 from dataclasses import dataclass
 from functools import cache
@@ -21,6 +20,7 @@ from django.core.files.storage import default_storage
 from django.utils import timezone
 
 from judging.files.blobs import local_path
+from judging.files.uploads import draft_file
 from runners.agent import packages
 
 T = TypeVar("T")
@@ -100,7 +100,7 @@ def _write(path: str, content: IO[bytes]) -> None:
         default_storage.save(path, File(content))
         return
     local.parent.mkdir(parents=True, exist_ok=True)
-    with tempfile.NamedTemporaryFile(dir=local.parent, prefix=".", delete=False) as draft:
+    with draft_file() as draft:
         try:
             shutil.copyfileobj(content, draft)
             draft.flush()

@@ -8,7 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from contests.tasks import LimitExceeded, limited, limits, scratch, scratch_folders
+from config.shared import scratch_folders
+from contests.tasks import LimitExceeded, limited, limits, scratch
 from contests.tasks.limits import Limits, within
 from judging.errors import NotFound
 from judging.models import Installation
@@ -83,6 +84,6 @@ def test_only_the_scratch_folder_of_a_dead_process_is_removed(settings, tmp_path
             limited(die)
         assert list(tmp_path.glob("*/left"))
 
-        scratch_folders.remove_abandoned_folders()
+        scratch_folders.tidy_data_folder()
 
         assert list(tmp_path.iterdir()) == [used]
