@@ -16,6 +16,7 @@ from config.server.busy import busy_answer
 from config.server.client_address import with_client_address
 from config.server.long_poll import Streamed
 from config.server.process import ServerProcess
+from config.server.refused import refused_answer
 from config.server.threads import RUNNER_PREFIXES
 from config.server.transfers import SHORT_BYTES, Body, NotAccepted, is_short
 from config.server.wsgi_request import Answer, CallerGone, Receive, Scope, Send, Wsgi, environ_of
@@ -85,7 +86,7 @@ class Application:
         except ServerBusy:
             await send_whole(busy_answer(scope), send)
         except Refusal as refusal:
-            await send_whole(Answer.refusing(refusal), send)
+            await send_whole(refused_answer(scope, refusal), send)
         except asyncio.CancelledError:
             # The process ends, and so has the time that uvicorn gives to requests under way.
             with suppress(RuntimeError):  # the answer had begun

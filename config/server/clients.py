@@ -41,7 +41,7 @@ def client_of(environ: Environ) -> Client | None:
         for uploader in UPLOADERS:
             if request.path_info.startswith(uploader.prefixes):
                 sender = uploader.identify(request)
-                return Client(*sender) if sender else None
+                return Client(*sender, uploader.advice) if sender else None
         return _account(request)
 
 

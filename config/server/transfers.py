@@ -41,6 +41,8 @@ class Client:
 
     name: str
     most_bytes: int
+    advice: str = ""
+    """What it can do with a longer one."""
 
 
 class NotAccepted(io.RawIOBase):
@@ -114,7 +116,8 @@ class Transfers:
             async with self.place_of(client):
                 await self.take(body, receive, most=client.most_bytes)
         if client is not None and not body.whole and scope["path"].startswith("/admin/"):
-            raise PayloadTooLarge(f"The form and its files have more than the limit of {client.most_bytes >> 20} MB.")
+            words = f"The form and its files have more than the limit of {client.most_bytes >> 20} MB."
+            raise PayloadTooLarge(f"{words} {client.advice}".strip())
 
     async def take(self, body: Body, receive: Receive, *, most: int) -> None:
         """Receive until the body is whole or longer than this. Raises CallerGone, StorageUnavailable."""

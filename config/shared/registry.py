@@ -69,6 +69,8 @@ class Uploader:
 
     prefixes: tuple[str, ...]
     identify: Callable[[HttpRequest], tuple[str, int] | None]
+    advice: str = ""
+    """What an operator reads after sending more than that."""
 
 
 UPLOADERS = Hook[Uploader]()
