@@ -12,13 +12,18 @@ NEARLY_FULL_BYTES = 200 * MIB
 
 def least_room(data: Path) -> tuple[int, Path]:
     """Return the free bytes and the folder with the fewest: the data folder, or a part of it that is on another disk."""
-    existing = next(folder for folder in (data, *data.parents) if os.path.isdir(folder))  # noqa: PTH112 - never raises
+    existing = nearest_folder(data)
     parts = [folder for folder in (data / "postgres", data / "files") if os.path.isdir(folder)]  # noqa: PTH112
-    return min(((_free_bytes(folder), folder) for folder in (existing, *parts)), key=lambda found: found[0])
+    return min(((free_bytes(folder), folder) for folder in (existing, *parts)), key=lambda found: found[0])
 
 
-def _free_bytes(folder: Path) -> int:
-    disk = os.statvfs(folder)
+def nearest_folder(path: Path) -> Path:
+    """Return this folder, or the one in which it would be made."""
+    return next(folder for folder in (path, *path.parents) if os.path.isdir(folder))  # noqa: PTH112 - never raises
+
+
+def free_bytes(folder: Path) -> int:
+    disk = os.statvfs(nearest_folder(folder))
     if not disk.f_blocks:
         return sys.maxsize  # this kind of file system does not count
     if disk.f_files and not disk.f_favail:

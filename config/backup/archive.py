@@ -13,6 +13,7 @@ from zipfile import ZipFile, ZipInfo
 import msgspec
 from django.core.management import CommandError
 
+from config.backup import room
 from runners.agent.packages.zip_reader import Archive, BadArchive, open_archive
 
 FORMAT = 1
@@ -79,13 +80,16 @@ class Backup:
 
 
 @contextmanager
-def verified(file: Path) -> Iterator[tuple[Backup, Manifest]]:
-    """Open a backup after reading all of it. Raises CommandError unless it is whole."""
+def verified(file: Path | IO[bytes]) -> Iterator[tuple[Backup, Manifest]]:
+    """Open a backup after reading all of it. Raises CommandError unless it is whole and fits here."""
     with ExitStack() as stack:
         try:
             # A site can have any number of files, and its backup must still open.
             backup = Backup(stack.enter_context(open_archive(file, max_entries=sys.maxsize)))
             manifest = _manifest(backup)
+            # Before anything is unpacked. The reader lets no entry exceed its stated size.
+            sizes = {name: backup.entry(FILES + name).file_size for name in manifest.files}
+            room.require_for_restore(dump=backup.entry(DATABASE).file_size, files=sizes)
             _compare(backup, manifest)
         except OSError as error:
             raise CommandError(f"Cannot read {file}: {error.strerror}. Name the ZIP file that `backup` wrote.") from error

@@ -1,16 +1,13 @@
 """The daily backups that `start` keeps in the data folder."""
 
 import re
-import shutil
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
 from django.conf import settings
 from django.contrib.auth.models import User
-from django.core.management import CommandError
 
-from config.disk import MIB, NEARLY_FULL_BYTES
 from judging.models import Problem
 
 KEPT = 3
@@ -42,15 +39,7 @@ def is_worth_making() -> bool:
 
 
 def prepare_folder() -> Path:
-    """Return the folder. Raises CommandError if another backup would leave the site too little room."""
     folder().mkdir(mode=0o700, exist_ok=True)
-    for draft in folder().glob("assize-*.part"):
-        draft.unlink()  # of a backup that was stopped
-
-    expected = max((backup.size for backup in kept()), default=0)
-    free = shutil.disk_usage(folder()).free
-    if free - expected < NEARLY_FULL_BYTES:
-        raise CommandError(f"No backup was written: only {free // MIB} MB are free in {folder()}.")
     return folder()
 
 

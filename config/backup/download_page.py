@@ -2,14 +2,17 @@
 
 import tempfile
 from collections.abc import Mapping
+from contextlib import ExitStack
 from datetime import UTC, datetime
-from pathlib import Path
-from typing import Any
+from typing import IO, Any
 
 from django import forms
 from django.conf import settings
 from django.contrib import admin, messages
+from django.contrib.admin.models import CHANGE, LogEntry
 from django.contrib.auth import authenticate
+from django.contrib.auth.models import User
+from django.contrib.contenttypes.models import ContentType
 from django.core.exceptions import PermissionDenied
 from django.core.management import CommandError
 from django.http import FileResponse, HttpRequest, HttpResponseBase
@@ -24,6 +27,8 @@ from config.backup.failures import explained, lost_files
 from config.backup.write import write_backup
 
 NEW = "new"
+DOWNLOADED = "Downloaded the backup"
+DOWNLOADS_SHOWN = 5
 
 
 class DownloadForm(forms.Form):
@@ -62,8 +67,10 @@ class DownloadForm(forms.Form):
 
 
 def may_download(request: HttpRequest) -> bool:
-    """A backup opens every account, so no role is enough."""
-    return bool(getattr(request.user, "is_superuser", False))
+    """Return True for an operator who can change every account, and so could take all rights."""
+    user: Any = request.user
+    site: Any = admin.site
+    return user.has_perm("auth.change_user") and site.limit(request) is None
 
 
 def page(request: HttpRequest) -> HttpResponseBase:
@@ -71,7 +78,7 @@ def page(request: HttpRequest) -> HttpResponseBase:
         raise PermissionDenied
     if request.headers.get("HX-Target") == "last-backup":
         # The whole page would use up the message about an incomplete backup.
-        return TemplateResponse(request, "backup/last.html", {"last": stored.last_backup_at()})
+        return TemplateResponse(request, "backup/last.html", _history())
 
     form = DownloadForm(request)
     if form.is_valid():
@@ -81,7 +88,7 @@ def page(request: HttpRequest) -> HttpResponseBase:
         except CommandError as failure:
             form.add_error(None, str(failure))
 
-    facts = {"title": "Backups", "form": form, "last": stored.last_backup_at(), "kept": daily.KEPT}
+    facts = {"title": "Backups", "form": form, "kept": daily.KEPT, **_history()}
     return TemplateResponse(request, "backup/download.html", admin.site.each_context(request) | facts)
 
 
@@ -95,22 +102,42 @@ def warning_facts(page: Context) -> Mapping[str, Any]:
     }
 
 
-def _download(request: HttpRequest, form: DownloadForm) -> FileResponse:
-    if chosen := form.daily.get(form.cleaned_data["backup"]):
-        return FileResponse(chosen.path.open("rb"), as_attachment=True)
+def _history() -> dict[str, Any]:
+    """Return the time of the last backup, and the newest downloads."""
+    of_accounts = LogEntry.objects.filter(content_type=ContentType.objects.get_for_model(User))
+    downloads = of_accounts.filter(change_message__startswith=DOWNLOADED).select_related("user")
+    return {"last": stored.last_backup_at(), "downloads": downloads[:DOWNLOADS_SHOWN]}
 
-    name = datetime.now(UTC).strftime(daily.NAME_FORMAT)
-    with tempfile.TemporaryDirectory(dir=settings.FILE_UPLOAD_TEMP_DIR) as folder:
-        file = Path(folder, name)
-        manifest, lost = write_backup(file)
-        if lost:
-            # The answer is a file, so its name must tell. The next page has the details.
-            name = f"INCOMPLETE-{name}"
-            messages.error(request, str(lost_files(lost, "The backup holds everything else. Keep your earlier backups.")))
+
+def _download(request: HttpRequest, form: DownloadForm) -> FileResponse:
+    file: IO[bytes]
+    with ExitStack() as on_failure:
+        if chosen := form.daily.get(form.cleaned_data["backup"]):
+            file = on_failure.enter_context(chosen.path.open("rb"))
+            name = chosen.path.name
         else:
-            stored.note_backup(manifest.made_at)
-        # An open file outlives its folder.
-        return FileResponse(file.open("rb"), as_attachment=True, filename=name)
+            # This file has no name, so it is gone after the answer, and after a kill.
+            file = on_failure.enter_context(tempfile.TemporaryFile(dir=settings.DATA_DIR))
+            name = _write_new(request, file)
+        account = User.objects.get(username=request.user.get_username())
+        LogEntry.objects.log_actions(account.pk, [account], CHANGE, f"{DOWNLOADED} {name}.")
+        # The response closes it.
+        on_failure.pop_all()
+    return FileResponse(file, as_attachment=True, filename=name)
+
+
+def _write_new(request: HttpRequest, file: IO[bytes]) -> str:
+    """Write a backup into the file, and return the name for its download."""
+    name = datetime.now(UTC).strftime(daily.NAME_FORMAT)
+    manifest, lost = write_backup(file, folder=settings.DATA_DIR)
+    file.seek(0)
+    if lost:
+        # The answer is a file, so its name must tell. The next page has the details.
+        remedy = "The backup holds everything else. Keep your earlier backups."
+        messages.error(request, str(lost_files(lost, remedy)))
+        return f"INCOMPLETE-{name}"
+    stored.note_backup(manifest.made_at)
+    return name
 
 
 def _label(backup: daily.DailyBackup) -> str:

@@ -10,8 +10,10 @@ import msgspec
 from django.conf import settings
 from django.contrib.auth.models import User
 
-from judging.management.output_file import output_file
+from judging.management.output_file import output_file, remove_drafts
 from judging.models import Problem, Submission
+
+TOO_LARGE = f"For a larger backup, run `{settings.COMMAND} restore FILE` with a new data folder."
 
 
 class Outcome(msgspec.Struct, frozen=True):
@@ -62,6 +64,7 @@ def forget() -> None:
     """Delete what an earlier `start` left."""
     for file in (_waiting_file(), _taken_file(), _outcome_file()):
         file.unlink(missing_ok=True)
+    remove_drafts(settings.DATA_DIR, _waiting_file().name)
 
 
 def _waiting_file() -> Path:

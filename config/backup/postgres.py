@@ -35,6 +35,10 @@ _SEQUENCES = """
 SELECT name, last_value, has_sequence_privilege(name, 'USAGE, SELECT')
 FROM (SELECT format('%I.%I', schemaname, sequencename), last_value FROM pg_sequences WHERE schemaname = current_schema()) found (name)
 """
+_TABLE_BYTES = """
+SELECT coalesce(sum(pg_table_size(oid)), 0)::bigint FROM pg_class
+WHERE relkind = 'r' AND relnamespace = quote_ident(current_schema())::regnamespace
+"""
 _DROPS = """
 SELECT format('DROP %s IF EXISTS %s CASCADE;', o.type, o.identity)
 FROM pg_depend d, pg_identify_object(d.classid, d.objid, 0) o
@@ -60,11 +64,18 @@ def schema_of(database: Session) -> str:
     return column(database, "SELECT quote_ident(current_schema())")[0]
 
 
+def table_bytes(database: Session) -> int:
+    """Return the size of the tables without their indexes. A compressed dump is usually smaller."""
+    return column(database, _TABLE_BYTES)[0]
+
+
 def dump(database: Session) -> Iterator[bytes]:
-    """Yield SQL that rebuilds what the session's open transaction sees. Raises CommandError."""
+    """Yield SQL that rebuilds what the open transaction sees, except logins. Raises CommandError."""
     [snapshot], sequences = column(database, "SELECT pg_export_snapshot()"), database.execute(_SEQUENCES).fetchall()
     options = [f"--snapshot={snapshot}", f"--schema={schema_of(database)}", "--encoding=UTF8", *_LOCAL_TO_A_SERVER]
     options += [f"--exclude-table-data={name}" for name, _, _ in sequences]
+    # The key of such a row is the cookie that logs a browser in.
+    options.append(f"--exclude-table-data={schema_of(database)}.django_session")
     with _running(_program("pg_dump", database), options, stdout=subprocess.PIPE) as process:
         yield from (line for line in cast("IO[bytes]", process.stdout) if not _LEFT_OUT.fullmatch(line))
     for name, value, readable in sequences:

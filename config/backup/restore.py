@@ -1,10 +1,13 @@
 """Restore a backup. Every refusal comes before the first change, and files are stored before the rows that name them."""
 
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from django.conf import settings
 from django.core.files import File
+from django.core.files.storage import default_storage
 from django.core.management import CommandError
 from django.db import connection
 
@@ -37,12 +40,26 @@ def restore_backup(file: Path, *, replace: bool) -> tuple[Manifest, list[str]]:
             # Content that does not match its name is damaged, as an interrupted restore leaves it.
             _refuse_overwriting(database, [name for name in needed if present[name] and name != blob_name(manifest.files[name])])
         _refuse_in_use(database)
-        for name in needed:
-            _store(archive, name, manifest.files[name])
-        with archive.open(DATABASE) as script:
-            postgres.load(database, chunks(script))
+        with _removed_on_failure([name for name in needed if not present[name]]):
+            for name in needed:
+                _store(archive, name, manifest.files[name])
+            with archive.open(DATABASE) as script:
+                postgres.load(database, chunks(script))
         others = {name: digest for name, digest in stored.blobs(database).items() if manifest.files.get(name) != digest}
     return manifest, sorted(name for name, digest in others.items() if stored.digest(name) != digest)
+
+
+@contextmanager
+def _removed_on_failure(new_files: list[str]) -> Iterator[None]:
+    """No row names these files until the dump is loaded, so nothing else would remove them."""
+    try:
+        yield
+    except Exception:  # not after Ctrl-C, when psql may have committed
+        # A storage that fails here too must not hide the first error.
+        with suppress(Exception):
+            for name in new_files:
+                default_storage.delete(name)
+        raise
 
 
 def _store(archive: Backup, name: str, digest: str) -> None:

@@ -1,9 +1,6 @@
 """The page on which an empty site takes a backup. It opens with the link that creates the first administrator."""
 
-import shutil
-import tempfile
 from http import HTTPStatus
-from pathlib import Path
 from typing import Any
 
 from django import forms
@@ -18,11 +15,11 @@ from django.views.decorators.cache import never_cache
 from unfold.widgets import UnfoldAdminFileFieldWidget
 
 from config.admin_site import first_administrator
-from config.backup import handover
+from config.backup import handover, room
 from config.backup.archive import verified
 
-COPIES = 4
-"""A backup is on the disk this many times before it is restored: received, parsed, checked and handed over."""
+COPIES = 3
+"""A backup is on the disk this many times before it is restored: received, parsed and handed over."""
 
 
 class RestoreForm(forms.Form):
@@ -35,21 +32,18 @@ class RestoreForm(forms.Form):
     def clean_file(self) -> UploadedFile:
         """Refuse a wrong file now, while the site still answers."""
         upload: UploadedFile = self.cleaned_data["file"]
-        with tempfile.NamedTemporaryFile(dir=settings.FILE_UPLOAD_TEMP_DIR) as copy:
-            copy.writelines(upload.chunks())
-            copy.flush()
-            try:
-                with verified(Path(copy.name)):
-                    return upload
-            except CommandError as refusal:
-                raise forms.ValidationError(str(refusal).replace(copy.name, str(upload.name))) from refusal
+        try:
+            with verified(upload):
+                return upload
+        except CommandError as refusal:
+            raise forms.ValidationError(str(refusal)) from refusal
 
 
 def sender(request: HttpRequest) -> tuple[str, int] | None:
     """Return the upload limit for a request with the setup link: as much as the disk can take."""
     if not first_administrator.is_valid(request.GET.get("token", "")):
         return None
-    return "restore", shutil.disk_usage(settings.DATA_DIR).free // COPIES
+    return "restore", room.spare_bytes(settings.DATA_DIR) // COPIES
 
 
 @never_cache

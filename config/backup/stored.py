@@ -18,6 +18,9 @@ from judging.files.blobs import blob_name, local_path
 
 LAST_BACKUP = "last-backup"
 BACKUP_LATE = timedelta(days=2)
+ENTRY_BYTES = 512
+"""A file's name and digest, in the ZIP's two headers and in the manifest."""
+_BLOB_SIZES = "SELECT max(size_bytes) FROM judging_storedfile GROUP BY sha256"
 
 
 def blobs(database: Session) -> dict[str, str]:
@@ -31,6 +34,15 @@ def outputs(database: Session) -> Iterator[str]:
         folder = run_outputs.folder_of(problem)
         with suppress(FileNotFoundError):
             yield from filter(STORED_NAME.fullmatch, (f"{folder}/{name}" for name in default_storage.listdir(folder)[1]))
+
+
+def total_bytes(database: Session) -> int:
+    """Return what the files take in a backup if none compresses. The large ones are ZIPs already."""
+    sizes: list[int] = column(database, _BLOB_SIZES)
+    for name in outputs(database):
+        with suppress(FileNotFoundError):
+            sizes.append(default_storage.size(name))
+    return sum(sizes) + ENTRY_BYTES * len(sizes)
 
 
 def digest(name: str) -> str | None:

@@ -12,7 +12,12 @@ from contests.demo.waiting import wait_until
 
 
 def restore_handed_over(log: Path, say: Say) -> None:
-    outcome = _restore(handover.take(), log, say)
+    try:
+        outcome = _restore(handover.take(), log, say)
+    except BaseException:
+        # After Ctrl-C, there may never be another `start` in this folder to delete the backup.
+        handover.forget()
+        raise
     handover.finish(outcome)
     say("The backup is restored." if outcome.is_whole else outcome.words)
 

@@ -8,11 +8,12 @@ from django.core.management.base import BaseCommand, CommandError
 from django.template.defaultfilters import filesizeformat
 from django.utils import timezone
 
-from config.backup import daily
+from config.backup import daily, leftovers
 from config.backup.failures import explained, lost_files
 from config.backup.stored import note_backup
 from config.backup.write import write_backup
 from config.launch import add_data_option
+from judging.management.output_file import output_file
 from judging.text import many
 
 
@@ -38,7 +39,11 @@ class Command(BaseCommand):
                 self.stdout.write("The site has no problem and no second account yet, so there is nothing to back up.")
                 return
             file = _new_file(str(daily.prepare_folder()) if is_daily else target)
-            manifest, lost = write_backup(file)
+            # The name can be a link to another disk.
+            folder = file.resolve().parent
+            leftovers.remove_from(folder)
+            with output_file(file, mode=0o600) as stream:
+                manifest, lost = write_backup(stream, folder=folder)
         if lost and is_daily:
             # `start` tries again every few minutes, which must neither fill the disk nor push out the whole ones.
             file = file.replace(file.with_name(daily.INCOMPLETE))

@@ -223,6 +223,22 @@ def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
 
 
 @pytest.mark.slow
+def test_a_restore_that_fails_takes_back_only_the_files_that_it_added(file, elsewhere, monkeypatch):
+    added = blob_name(StoredFile.objects.get().sha256)
+    present = blob_name(factories.stored_file(b"there before").sha256)
+    run("backup", file)
+    monkeypatch.setattr(restore, "chunks", lambda _script: [b"SELECT 1/0;\n"])
+
+    with elsewhere():
+        stored.put(present, ContentFile(b"there before"))
+        with pytest.raises(CommandError, match="division by zero"):
+            restored(file)
+
+        assert default_storage.exists(present)
+        assert not default_storage.exists(added)
+
+
+@pytest.mark.slow
 def test_a_restore_fails_when_the_audit_diverges(file, elsewhere):
     damage("UPDATE judging_result SET verdict = 'Forged'")
     run("backup", file)

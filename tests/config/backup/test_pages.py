@@ -15,6 +15,9 @@ from config.admin_site import first_administrator
 from config.backup import daily, handover, stored
 from config.backup.archive import verified
 from config.standalone.restoring import restore_handed_over
+from contests.colleagues.invitations import invite
+from contests.contest_api.keys import create_key
+from judging import queue
 from judging.files.blobs import blob_name
 from judging.models import StoredFile
 from tests import factories
@@ -66,14 +69,35 @@ def test_a_download_is_a_whole_backup_and_ends_the_warning(teacher, tmp_path):
     assert "The last backup is 3 days old" in " ".join(words(teacher.get("/admin/health/")).split())
 
 
+def test_a_download_holds_no_secret_that_opens_the_site(teacher, settings):
+    team = factories.ParticipantFactory()
+    secrets = {
+        "operator's session": teacher.session.session_key,
+        "team's session": factories.logged_in(team.user).session.session_key,
+        "password": PASSWORD,
+        "secret key": settings.SECRET_KEY,
+        "invitation": invite(team.activity, name="Second", by=User.objects.get(username="teacher")),
+        "key of the Contest API": create_key(team.activity, name="resolver", role="analyst"),
+        "runner's token": factories.box().token,
+        "fleet's token": queue.add_fleet("cloud")[1],
+        "channel key": queue.add_channel_runner("pod", problem_types=["standard-io@1"], tags=[])[1],
+    }
+
+    with zipfile.ZipFile(io.BytesIO(download(teacher).getvalue())) as archive:
+        content = b"".join(map(archive.read, archive.namelist()))
+
+    assert team.user.username.encode() in content
+    assert [name for name, secret in secrets.items() if secret.encode() in content] == []
+
+
 def test_only_an_administrator_with_the_password_gets_one(teacher):
     assert "This is not your password" in words(download(teacher, password="a guess"))
     assert "Choose another" not in words(teacher.get(PAGE))
     assert not download(teacher, backup="../secret").streaming
 
     operator = User.objects.create_user("operator", password=PASSWORD, is_staff=True)
-    operator.user_permissions.set(Permission.objects.all())
-    operator.groups.set(Group.objects.all())
+    operator.user_permissions.set(Permission.objects.exclude(codename="change_user"))
+    operator.groups.set(Group.objects.exclude(name="administrator"))
     teacher.force_login(operator)
     assert teacher.get(PAGE).status_code == download(teacher).status_code == 403
     assert "Open Backups" not in words(teacher.get("/admin/health/"))
