@@ -60,7 +60,7 @@ class DownloadForm(forms.Form):
         user = self._request.user
         password: str = self.cleaned_data["password"]
         if not user.has_usable_password():  # type: ignore[union-attr]
-            raise forms.ValidationError(f"Your account has no password. Run `{settings.COMMAND} backup` on the server.")
+            raise forms.ValidationError(f'Your account has no password. Run "{settings.COMMAND} backup" on the server.')
         if authenticate(self._request, username=user.get_username(), password=password) != user:
             raise forms.ValidationError("This is not your password.")
         return password

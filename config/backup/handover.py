@@ -13,7 +13,7 @@ from django.contrib.auth.models import User
 from judging.management.output_file import output_file, remove_drafts
 from judging.models import Problem, Submission
 
-TOO_LARGE = f"For a larger backup, run `{settings.COMMAND} restore FILE` with a new data folder."
+TOO_LARGE = f'For a larger backup, run "{settings.COMMAND} restore FILE" with a new data folder.'
 
 
 class Outcome(msgspec.Struct, frozen=True):

@@ -24,7 +24,7 @@ def require_for_backup(folder: Path, size: int) -> None:
     """Raise CommandError unless a backup of this size fits into the folder."""
     if size > spare_bytes(folder):
         shortage = _shortage(folder, size)
-        remedy = f"Make room, or run `{settings.COMMAND} backup FOLDER` for another disk."
+        remedy = f'Make room, or run "{settings.COMMAND} backup FOLDER" for another disk.'
         raise CommandError(f"No backup was written: {shortage}. {remedy}")
 
 
