@@ -106,7 +106,10 @@ def test_only_an_administrator_with_the_password_gets_one(teacher):
 def test_a_download_that_lacks_a_file_says_so(teacher):
     lose_a_file()
 
-    assert "INCOMPLETE" in download(teacher)["Content-Disposition"]
+    answer = download(teacher)
+
+    assert "INCOMPLETE" in answer["Content-Disposition"]
+    assert zipfile.is_zipfile(io.BytesIO(answer.getvalue()))
     assert "Missing or damaged in the storage: 1 file" in words(teacher.get(PAGE))
     assert stored.last_backup_at() is None
 
