@@ -1,6 +1,5 @@
 """Check the proxy's headers: call the site at its public address, and compare what arrives with what was sent."""
 
-import ssl
 from collections.abc import Iterator
 
 import httpx
@@ -10,6 +9,8 @@ from django.core import checks, signing
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.views.decorators.cache import never_cache
+
+from runners.agent.client import tls
 
 HEADER = "X-Assize-Doctor"
 CLAIMED_ADDRESS = "192.0.2.1"
@@ -44,7 +45,7 @@ def check_proxy() -> Iterator[checks.CheckMessage]:
         return
     headers = {HEADER: signing.dumps("", salt=HEADER), "X-Forwarded-For": CLAIMED_ADDRESS}
     try:
-        answer = httpx.get(url + reverse("doctor"), headers=headers, verify=ssl.create_default_context(), trust_env=False, timeout=15)
+        answer = httpx.get(url + reverse("doctor"), headers=headers, verify=tls.context(), trust_env=False, timeout=15)
     except (httpx.HTTPError, httpx.InvalidURL) as error:
         remedy = "Start the site and its proxy, or correct ASSIZE_PUBLIC_URL. SSL_CERT_FILE names a private certificate authority."
         yield checks.Error(f"Cannot reach {url}: {error}", remedy, id="assize.site")

@@ -1,4 +1,4 @@
-"""The certificates that the runner trusts, and the remedy for one that it refuses."""
+"""The certificates that the runner, `doctor` and `shadow` trust, and the remedy for a refused one."""
 
 import os
 import ssl
@@ -20,6 +20,10 @@ def context() -> ssl.SSLContext:
     trusted = httpx.create_ssl_context()
     if not (os.environ.get("SSL_CERT_FILE") or os.environ.get("SSL_CERT_DIR")):
         trusted.load_default_certs()
+    # Python 3.13 changes both flags. Set them as curl does, so that every Python accepts the same.
+    # Strict checks refuse an authority from a plain `openssl req -x509`, which names no key usage.
+    trusted.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    trusted.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     return trusted
 
 

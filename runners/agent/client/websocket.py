@@ -158,6 +158,7 @@ class ChannelApi(Api):
         try:
             opened = connect(
                 address,
+                ssl=tls.context() if address.startswith("wss:") else None,
                 additional_headers=headers,
                 user_agent_header=None,
                 compression=None,

@@ -18,6 +18,7 @@ from contests.shadow.errors import CannotFollow
 from contests.shadow.live import LivePrimary
 from contests.shadow.mirror import left_out, warnings_of
 from judging.text import many
+from runners.agent.client import tls
 from runners.agent.judging.language_table import find_language
 
 PASSWORD_VARIABLE = "ASSIZE_PRIMARY_PASSWORD"
@@ -56,7 +57,8 @@ class Command(BaseCommand):
 
     def _follow(self, contest: Activity, source: str, languages: dict[str, str], *, user: str | None, once: bool) -> None:
         if source.lower().startswith(("http://", "https://")):
-            with httpx.Client(auth=(user, _password()) if user else None) as client:
+            login = (user, _password()) if user else None
+            with httpx.Client(auth=login, verify=tls.context()) as client:
                 primary = LivePrimary(source, client)
                 shadow = follow.begin(contest, primary.address, languages)
                 self.stdout.write(f"Following {primary.address}. The jury's page is Shadow.")
