@@ -10,10 +10,10 @@ from contests.standings import anchored, members, since
 from contests.standings.anchored import Published
 from contests.standings.on_record import Fact, facts_of_contest, facts_of_versions, problem_of_lane, unproved_versions
 from contests.standings.personal import recorded_timetable
-from contests.standings.points import format_points
+from contests.standings.points import Adding, add_in_order, add_points, format_points
 from contests.standings.possible import require_possible_points
 from contests.standings.proved import Difference, Ledger, Proved, Reports
-from contests.standings.published import Document, awards_of, moment, problem_of, table_of
+from contests.standings.published import WITH_EXACT_TOTALS, Document, awards_of, moment, problem_of, table_of
 from contests.standings.reports import facts_of_subtasks, needed_reports
 from judging.rules.states import OPEN
 from judging.text import instant, many
@@ -38,9 +38,7 @@ def check(document: Document, ledger: Ledger, reports: Reports) -> Reservations:
     if document["version"] >= anchored.WITH_FACTS:
         _require(facts_of_versions(document, proved.rows, proved.facts))
     require_possible_points(document)
-    _require_places(document)
-    if document["version"] > 1:
-        _require_awards(document)
+    _require_ranking(document)
     members.require_members(document)
     if published.record:
         _require_circumstances(document, proved, published)
@@ -139,8 +137,23 @@ def _require_order(document: Document) -> None:
             raise Difference(f"{later['name']}'s submission {later['submission']} is listed twice or out of order")
 
 
-def _require_places(document: Document) -> None:
-    computed = table_of(document)
+def _require_ranking(document: Document) -> None:
+    """Raise Difference unless one way of adding gives all places and awards."""
+    add: Adding = add_points
+    try:
+        _require_places(document, add)
+    except Difference:
+        if document["version"] >= WITH_EXACT_TOTALS:
+            raise
+        # An older document has the totals of its server's Python, which it does not name.
+        add = add_in_order
+        _require_places(document, add)
+    if document["version"] > 1:
+        _require_awards(document, add)
+
+
+def _require_places(document: Document, add: Adding) -> None:
+    computed = table_of(document, add=add)
     for published, true in zip(document["standings"], computed, strict=False):
         if _rounded(published) != _rounded(true):
             words = f"{_spoken(published)}; by the rules it is {_spoken(true)}"
@@ -159,8 +172,8 @@ def _spoken(row: dict[str, Any]) -> str:
     return f"{row['name']} with {row['solved']} solved, {format_points(float(row['score']))} points and time {row['time']}"
 
 
-def _require_awards(document: Document) -> None:
-    for published, true in zip_longest(document["awards"], awards_of(document)):
+def _require_awards(document: Document, add: Adding) -> None:
+    for published, true in zip_longest(document["awards"], awards_of(document, add=add)):
         if published != true:
             raise Difference(f"an award is published as {published}; by the rules it is {true}")
 

@@ -11,7 +11,7 @@ from datetime import timedelta
 from enum import StrEnum
 
 from contests.standings.late import Lateness, LateWork
-from contests.standings.points import DIGITS, BestSubtasks
+from contests.standings.points import DIGITS, Adding, BestSubtasks, add_points
 from contests.standings.points import PASS_FAIL as PASS_FAIL  # noqa: PLC0414 - offered here too
 from contests.standings.points import Problem as Problem  # noqa: PLC0414 - offered here too
 
@@ -61,6 +61,7 @@ class Rules:
     Scores are compared after rounding to `digits`. `personal` holds, by team and problem, the clocks that differ from the contest's.
     With `first_by_points`, where points decide, the first to solve is who first had all points, and not who was first accepted.
     `late_work` has the problems at which work still counts after the deadline.
+    `add` makes a team's total. Only the checker of older results needs another one.
     """
 
     duration: timedelta | None = None
@@ -72,6 +73,7 @@ class Rules:
     personal: Mapping[tuple[str, str], TeamClock] = field(default_factory=dict, hash=False)
     first_by_points: bool = False
     late_work: Mapping[str, LateWork] = field(default_factory=dict, hash=False)
+    add: Adding = field(default=add_points, repr=False)
 
     def played(self, at: timedelta) -> timedelta:
         """Return the contest's time at a moment: the clock stands still in removed stretches."""
@@ -290,14 +292,14 @@ def can_be_first(sent: Submission, row: Row) -> bool:
 
 def possible_points(problems: Iterable[Problem], row: Row) -> float | None:
     """Return the most that a team can have for these problems. None if one that it must do has no highest score."""
-    total = 0.0
+    highest = []
     for problem in problems:
         if row.cells[problem.id].is_excused:
             continue
         if problem.worth is None:
             return None
-        total += problem.worth
-    return total
+        highest.append(problem.worth)
+    return add_points(highest)
 
 
 def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], until: timedelta | None) -> list[Submission]:
@@ -384,7 +386,7 @@ def row_from_cells(rules: Rules, team: Team, cells: Mapping[str, Cell]) -> Row:
     solved = [cell for cell in cells.values() if cell.solved]
     rejected = sum(cell.judged - 1 for cell in solved)
     last = max((cell.at for cell in cells.values() if cell.at is not None), default=None)
-    score = round(sum(cell.score for cell in cells.values()), rules.digits)
+    score = round(rules.add(cell.score for cell in cells.values()), rules.digits)
     if rules.scoring is Scoring.ICPC:
         minutes = sum((_minute(cell.at or NO_TIME) for cell in solved), NO_TIME)
         time = minutes + rules.penalty * rejected + team.penalty

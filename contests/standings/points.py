@@ -4,10 +4,11 @@ Standard library only: the site and the checker of results share it.
 """
 
 import math
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from typing import NamedTuple, Self
 
+Adding = Callable[[Iterable[float]], float]
 PASS_FAIL = 1
 """The maximum score that runners report for a problem without points of its own. Only facts tell it from one point."""
 DIGITS = 2
@@ -143,7 +144,7 @@ def identify_subtasks(scores: Sequence[float], score: float | None, *, version: 
 
     That is so if the `scores` do not add up to the `score`, or are not those of the subtasks of the `version` that judged.
     """
-    if score is None or not math.isclose(sum(scores), score, abs_tol=TOLERANCE):
+    if score is None or not math.isclose(add_points(scores), score, abs_tol=TOLERANCE):
         return {}
     if facts is None:
         # Only the position is known, and it means the same only within one version.
@@ -183,6 +184,24 @@ class BestSubtasks:
             score = math.fsum(self._best.get(subtask, 0.0) for subtask in subtasks)
             totals.append(self._problem.points_for(score, max_score, version=version))
         return max(totals)
+
+
+def add_points(points: Iterable[float]) -> float:
+    """Return the same sum on every Python. `sum` adds fractions differently since 3.12."""
+    terms = list(points)
+    try:
+        return math.fsum(terms)
+    except (OverflowError, ValueError):
+        # A runner can report huge numbers. Their sum is infinite, and must not stop the ranking.
+        return add_in_order(terms)
+
+
+def add_in_order(points: Iterable[float]) -> float:
+    """Return the sum as Python 3.11 computes it, which rounds after each step."""
+    total = 0.0
+    for term in points:
+        total += term
+    return total
 
 
 def format_points(points: float) -> str:

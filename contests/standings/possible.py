@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import Any
 
 from contests.standings.compute import Scoring
-from contests.standings.points import PASS_FAIL, TOLERANCE, format_points
+from contests.standings.points import PASS_FAIL, TOLERANCE, add_points, format_points
 from contests.standings.proved import Difference
 from contests.standings.published import Document, problem_of, problems_in, table_of
 
@@ -74,7 +74,7 @@ def _require_subtasks_that_add_up(document: Document) -> None:
 
 def _contradicts(document: Document, result: Document) -> bool:
     subtasks = document["subtasks"].get(result.get("job"))
-    return bool(subtasks) and not math.isclose(sum(subtasks), float(result["score"] or 0), abs_tol=TOLERANCE)
+    return bool(subtasks) and not math.isclose(add_points(subtasks), float(result["score"] or 0), abs_tol=TOLERANCE)
 
 
 def _as_a_whole(document: Document, result: Document) -> Document:

@@ -28,12 +28,12 @@ from contests.standings.compute import (
     standings,
 )
 from contests.standings.personal import published_clocks, published_late_work
-from contests.standings.points import PASS_FAIL, ReportedScore, Subtask, VersionPoints, identify_subtasks
+from contests.standings.points import PASS_FAIL, Adding, ReportedScore, Subtask, VersionPoints, add_points, identify_subtasks
 
 Document = Mapping[str, Any]
 Facts = Mapping[tuple[str, str], VersionPoints]
 """By the ids of a problem and of its version."""
-VERSION = 7
+VERSION = 8
 """Version 2 adds awards, affiliations, the jury's rulings and personal time, and gives a pass-fail problem its points.
 
 Version 3 adds the facts of the problems' versions, and follows `contests.standings.points`. Older documents keep their arithmetic.
@@ -45,17 +45,20 @@ Version 5 adds `salts`: those of the names and affiliations that it shows.
 Version 6 adds `onePoint` to the facts of a version whose highest score of 1 does not stand for pass-fail.
 
 Version 7 adds `grades` to a team that has grades by hand, and `grade` to their cells.
+
+Version 8 adds no member. Its totals are exact sums, which do not depend on the server's Python.
 """
+WITH_EXACT_TOTALS = 8
 
 
-def table_of(document: Document) -> list[dict[str, object]]:
+def table_of(document: Document, *, add: Adding = add_points) -> list[dict[str, object]]:
     """Return the standings that follow from the rules, problems, teams and results of a document."""
-    return [_line(row) for row in _standings(document).rows]
+    return [_line(row) for row in _standings(document, add).rows]
 
 
-def awards_of(document: Document) -> list[dict[str, object]]:
+def awards_of(document: Document, *, add: Adding = add_points) -> list[dict[str, object]]:
     """Return the awards that follow from the same, and from the document's numbers of medals."""
-    given = awards(_standings(document), medals_in(document), scoring=Scoring(document["rules"]["scoring"]))
+    given = awards(_standings(document, add), medals_in(document), scoring=Scoring(document["rules"]["scoring"]))
     return [{"kind": str(one.kind), "subject": one.subject, "teams": list(one.teams)} for one in given]
 
 
@@ -73,13 +76,14 @@ def subtasks_in(props: object) -> tuple[float, ...]:
     return tuple(numbers) if are_numbers else ()
 
 
-def _standings(document: Document) -> Standings:
+def _standings(document: Document, add: Adding) -> Standings:
     start = moment(document["rules"]["startsAt"])
     rules = replace(
         _rules(document["rules"], start),
         personal=published_clocks(document, start),
         first_by_points=document["version"] >= 3,
         late_work=published_late_work(document, start),
+        add=add,
     )
     if document["version"] >= 3:
         problems = problems_in(document)

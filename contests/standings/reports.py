@@ -5,7 +5,7 @@ import math
 from collections.abc import Iterator, Mapping, Sequence
 
 from contests.standings.on_record import Fact
-from contests.standings.points import TOLERANCE, VersionPoints, identify_subtasks
+from contests.standings.points import TOLERANCE, VersionPoints, add_points, identify_subtasks
 from contests.standings.published import Document, facts_in, problem_of, subtasks_in
 from judging.ledger.records import documents_digest
 from judging.ledger.replay import Judgement
@@ -37,7 +37,7 @@ def _is_only_split(points: Sequence[float], score: float, facts: VersionPoints |
         return False
     if len(bounds) == 1:
         return True
-    return None not in bounds and math.isclose(score, sum(filter(None, bounds)), abs_tol=TOLERANCE)
+    return None not in bounds and math.isclose(score, add_points(filter(None, bounds)), abs_tol=TOLERANCE)
 
 
 def facts_of_subtasks(document: Document, judgement: Judgement, report: Mapping[str, str]) -> Iterator[Fact]:

@@ -7,7 +7,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from typing import Any
 
-from contests.standings.points import TOLERANCE
+from contests.standings.points import TOLERANCE, add_points
 from judging.files import open_file
 from judging.json_documents import read_object
 from judging.models import Attachment, Job, StoredFile
@@ -79,7 +79,7 @@ def _has_points(name: str, group: dict[str, Any], *, adds_up: bool) -> bool:
 def _adds_up(groups: Iterable[dict[str, Any]], score: Any) -> bool:
     """Return True if the points of all groups together are the score."""
     with suppress(*UNREADABLE):
-        return math.isclose(sum(float(group["score"]) for group in groups), float(score), abs_tol=TOLERANCE)
+        return math.isclose(add_points(float(group["score"]) for group in groups), float(score), abs_tol=TOLERANCE)
     return False
 
 

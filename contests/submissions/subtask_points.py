@@ -5,7 +5,7 @@ from collections.abc import Sequence
 from dataclasses import replace
 
 from contests.models import ContestSubmission
-from contests.standings.points import TOLERANCE, Problem
+from contests.standings.points import TOLERANCE, Problem, add_points
 from contests.submissions.details import Subtask
 
 
@@ -18,7 +18,7 @@ def in_points(reported: Sequence[Subtask], sent: ContestSubmission, problem: Pro
     factor = 1.0
     if sent.max_score:
         factor = problem.points_for(sent.max_score, sent.max_score, by_hand=sent.by_hand, version=sent.version_id) / sent.max_score
-    if not math.isclose(sum(subtask.score for subtask in subtasks), points / (factor or 1), abs_tol=TOLERANCE):
+    if not math.isclose(add_points(subtask.score for subtask in subtasks), points / (factor or 1), abs_tol=TOLERANCE):
         return ()
     return tuple(_scaled(subtask, factor) for subtask in subtasks)
 

@@ -60,7 +60,7 @@ def _by_inputs(
     """Yield each subtask's position with the ids of the earlier ones that have its points and inputs, until it is among the `named`."""
 
     def key(subtask: Subtask) -> tuple[object, ...]:
-        return subtask.points, subtask.inputs, same_name and subtask.name
+        return _rounded_points(subtask), subtask.inputs, same_name and subtask.name
 
     known: dict[tuple[object, ...], list[str]] = {}
     for version in reversed(earlier):
@@ -116,7 +116,14 @@ def _interchangeable(pairs: Sequence[tuple[Subtask, Subtask]]) -> set[str]:
 
 
 def _outline(subtasks: Sequence[Subtask]) -> list[tuple[str, float | None]]:
-    return [(subtask.name, subtask.points) for subtask in subtasks]
+    return [(subtask.name, _rounded_points(subtask)) for subtask in subtasks]
+
+
+def _rounded_points(subtask: Subtask) -> float | None:
+    """Drop the last digits. In facts of releases up to 0.4.0, they depend on how Python added."""
+    if subtask.points is None:
+        return None
+    return float(f"{subtask.points:.12g}")
 
 
 def _new_ids(seed: str) -> Iterator[str]:

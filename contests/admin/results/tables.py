@@ -20,7 +20,7 @@ from contests.site.board_pages import group_of
 from contests.site.cells import clock
 from contests.site.viewer import Viewer
 from contests.standings.compute import MINUTE, Row, Scoring
-from contests.standings.points import format_points
+from contests.standings.points import add_points, format_points
 
 Column = tuple[str, list[str]]
 """A heading and the problems whose points it sums."""
@@ -110,7 +110,7 @@ def _numbers(row: Row, board: Board, columns: Sequence[Column]) -> list[object]:
     """Return the totals and the columns. By ICPC rules a solved problem is one point."""
     if board.scoring is Scoring.ICPC:
         return [row.solved, row.time // MINUTE, *(sum(row.cells[one].solved for one in problems) for _, problems in columns)]
-    points = [sum(row.cells[one].score for one in problems) for _, problems in columns]
+    points = [add_points(row.cells[one].score for one in problems) for _, problems in columns]
     return [as_number(row.score), *([] if board.has_points else [clock(row.time)]), *map(as_number, points)]
 
 

@@ -23,7 +23,7 @@ from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
 from contests.standings.compute import EMPTY, Cell, Row, Scoring, possible_points
 from contests.standings.late import Lateness
-from contests.standings.points import format_points
+from contests.standings.points import add_points, format_points
 from contests.visibility import JURY
 from judging.text import many
 
@@ -131,11 +131,11 @@ def _points(board: Board, cell: Cell) -> object:
 def _totals(board: Board, row: Row, lanes: Sequence[str]) -> list[float | None]:
     """Return the pupil's points for these problems, and the most that the pupil can have."""
     cells = [row.cells[lane] for lane in lanes]
-    total = sum(cell.solved if board.scoring is Scoring.ICPC else cell.score for cell in cells)
+    total = add_points(cell.solved if board.scoring is Scoring.ICPC else cell.score for cell in cells)
     if board.has_points:
         possible = possible_points([board.problems[lane] for lane in lanes], row)
     else:
-        possible = sum(_worth(board, lane) or 0 for lane in lanes)
+        possible = add_points(_worth(board, lane) or 0 for lane in lanes)
     return [as_number(total), None if possible is None else as_number(possible)]
 
 

@@ -12,6 +12,7 @@ from contests.importing.formats.problem import Checking, Group, Problem, Protoco
 from contests.importing.formats.programs import INCLUDES_TESTLIB, LINES_IGNORED, as_on_online_judge, mentions
 from contests.importing.formats.source import Source, Unconvertible, listed, number
 from contests.importing.formats.testlib import with_header
+from runners.agent.judging.sums import add_points
 
 UNITS = {"time_limit": {"s": 1, "ms": 1000}, "memory_limit": {"mb": 1, "kb": 1024}}
 """The divisor for each unit. The first unit is the default."""
@@ -124,7 +125,7 @@ def _groups(tests: dict[str, Test]) -> list[Group]:
     for name, test in tests.items():
         said = POINTS_IN_NAME.match(name)
         subtasks.setdefault(name.partition(".")[0], []).append(replace(test, points=int(said[1]) if said else DEFAULT_POINTS))
-    return [Group(str(at), own, sum(test.points for test in own)) for at, own in enumerate(subtasks.values(), start=1)]
+    return [Group(str(at), own, add_points(test.points for test in own)) for at, own in enumerate(subtasks.values(), start=1)]
 
 
 def _language(element: Element) -> str:

@@ -9,6 +9,7 @@ from typing import Any
 from contests.importing.formats.limits import by_family, family_called, note_default_time
 from contests.importing.formats.problem import Group, Limits, Test, TestLimits, in_order_of_needs, whole_shares
 from contests.importing.formats.source import Source, Unconvertible, listed, mapping, natural, number, sequence
+from runners.agent.judging.sums import add_points
 
 Settings = dict[str, Any]
 
@@ -163,7 +164,7 @@ def _answer_names(name: str) -> list[str]:
 def _divided(points: float, parts: list[Settings]) -> list[float]:
     """Return the points of each part. Those without a score, or with 0, share what the others leave."""
     stated = [number(part.get("score") or 0, "score") for part in parts]
-    shares = iter(whole_shares(max(points - sum(stated), 0), stated.count(0)))
+    shares = iter(whole_shares(max(points - add_points(stated), 0), stated.count(0)))
     return [score or next(shares) for score in stated]
 
 

@@ -7,6 +7,7 @@ from pathlib import Path
 from typing import Literal
 
 from contests.importing.formats.source import Unconvertible
+from runners.agent.judging.sums import add_points
 
 Files = dict[str, Path | str]
 """Files by their names in the package: an original, or a text."""
@@ -62,7 +63,7 @@ class Group:
 
     @property
     def total(self) -> float:
-        return sum(test.points for test in self.tests) if self.points is None else self.points
+        return add_points(test.points for test in self.tests) if self.points is None else self.points
 
 
 @dataclass(frozen=True, slots=True)
@@ -160,7 +161,7 @@ class Problem:
 
     @property
     def total(self) -> float:
-        return sum(group.total for group in self.groups)
+        return add_points(group.total for group in self.groups)
 
     @property
     def files(self) -> set[Path]:

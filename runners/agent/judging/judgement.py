@@ -9,6 +9,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from runners.agent.judging.hidden_code import HiddenCode
+from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import SKIPPED, Verdict
 
 if TYPE_CHECKING:  # the server reads judgements too, and must not import the sandbox
@@ -172,4 +173,4 @@ class Judgement:
 
     @property
     def score(self) -> float:
-        return sum(group.score for group in self.groups) if self.total is None else self.total
+        return add_points(group.score for group in self.groups) if self.total is None else self.total

@@ -3,6 +3,7 @@
 from collections.abc import Sequence
 
 from runners.agent.judging.judgement import Group, GroupScore, Judged
+from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import SKIPPED, Verdict
 
 
@@ -18,7 +19,7 @@ def score_group(group: Group, judged: Sequence[Judged]) -> GroupScore:
     status = Verdict.ACCEPTED if all(one.share >= 1 for one in mine) else Verdict.PARTIAL
     shares = tuple(each * one.share for one in mine)
     # Thirds do not add up in binary: a full group is worth its points exactly.
-    return GroupScore(group, status, group.points if status is Verdict.ACCEPTED else sum(shares), shares, each)
+    return GroupScore(group, status, group.points if status is Verdict.ACCEPTED else add_points(shares), shares, each)
 
 
 def overall(judged: Sequence[Judged]) -> Verdict:

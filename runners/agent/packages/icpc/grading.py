@@ -6,6 +6,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from runners.agent.judging.judgement import Judged
+from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.words import words
 from runners.agent.packages.validation import Reading
@@ -18,8 +19,8 @@ WORST_FIRST = (
     Verdict.WRONG_ANSWER,
 )
 AGGREGATES: Mapping[str, Callable[[Sequence[float]], float]] = {
-    "sum": sum,
-    "avg": lambda scores: sum(scores) / len(scores),
+    "sum": add_points,
+    "avg": lambda scores: add_points(scores) / len(scores),
     "min": min,
     "max": max,
 }

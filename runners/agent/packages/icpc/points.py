@@ -10,6 +10,7 @@ from collections.abc import Set as AbstractSet
 from dataclasses import dataclass, field
 
 from runners.agent.judging.judgement import Judged
+from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.data import SAMPLE, SECRET, Case
 from runners.agent.packages.icpc.grading import Grade
@@ -67,7 +68,7 @@ class Points:
         return self.shares[folder.name].most
 
     def points_of_own_tests(self, folder: Folder) -> float:
-        return sum(self.shares[folder.name].points_of(case) for case in folder.own_cases)
+        return add_points(self.shares[folder.name].points_of(case) for case in folder.own_cases)
 
 
 def share_out(root: Folder, plans: Mapping[str, Plan], reading: Reading, *, is_draft: bool, is_validated: bool) -> Points:
@@ -91,7 +92,7 @@ def _share(folder: Folder, most: float, shares: dict[str, Share], plans: Mapping
     how = plan.how or (SUM if folder.name == SECRET else PASS_FAIL)
     below = [item for item in folder.items if isinstance(item, Folder)]
     given = [said for item in folder.items if (said := plans[item.name].most if isinstance(item, Folder) else item.worth) is not None]
-    left = most if how == MIN and not is_draft else most - sum(given)
+    left = most if how == MIN and not is_draft else most - add_points(given)
     heirs = 1 if how == MIN else len(folder.items) - len(given)
     each = math.inf if math.isinf(most) else left / max(heirs, 1)
     shares[folder.name] = Share(plan, how, most, each)
@@ -171,7 +172,7 @@ class Tally:
     def _total(self, name: str, share: Share, scores: Sequence[float], *, passed: bool) -> float:
         if share.how == PASS_FAIL:
             return share.most if passed else 0
-        total = sum(scores) if share.how == SUM else min(scores, default=0)
+        total = add_points(scores) if share.how == SUM else min(scores, default=0)
         if total > share.most + EXACT:
             raise BadPoints(f"data/{name} got {total:g} points of {share.most:g}")
         return share.most if abs(total - share.most) <= EXACT else total
@@ -198,7 +199,7 @@ class Tally:
 
     def _note(self, folder: Folder, share: Share, own_scores: Sequence[float], total: float) -> None:
         """Keep the scores of a folder and of the tests that lie directly in it."""
-        self.folders[folder.name] = FolderScore(total, sum(own_scores))
+        self.folders[folder.name] = FolderScore(total, add_points(own_scores))
         for case, score in zip(folder.own_cases, own_scores, strict=True):
             # All or nothing: a test that passed has no points if another one failed.
             is_lost = share.how == PASS_FAIL and not total

@@ -11,6 +11,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from runners.agent.judging.judgement import Judged
+from runners.agent.judging.sums import add_points
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.icpc.data import Case
 from runners.agent.packages.icpc.grading import Grade, Grading
@@ -124,7 +125,7 @@ class Graders:
         return folder.bounds(by_validator=self.by_validator)[1]
 
     def points_of_own_tests(self, folder: Folder) -> float:
-        return sum(folder.bounds_of(case, by_validator=self.by_validator)[1] for case in folder.own_cases)
+        return add_points(folder.bounds_of(case, by_validator=self.by_validator)[1] for case in folder.own_cases)
 
     def _has_one_score(self, folder: Folder) -> bool:
         """Return True if all items but one are worth nothing, and that one is never below zero."""
@@ -185,7 +186,7 @@ class Round:
                 grades.append(grade)
                 ended = folder.grading.breaks and not grade.accepted
         grade = Grade(Verdict.ACCEPTED, 0) if over else self._graded(folder, grades)
-        of_own_tests = sum(self.test_scores[case.number][0] for case in folder.own_cases)
+        of_own_tests = add_points(self.test_scores[case.number][0] for case in folder.own_cases)
         self.folders[folder.name] = FolderScore(grade.score, of_own_tests)
         return grade
 

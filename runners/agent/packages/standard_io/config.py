@@ -9,6 +9,7 @@ from typing import Any
 from runners.agent.judging.judgement import Group, RunLimits
 from runners.agent.judging.languages import Language
 from runners.agent.judging.limits import MEMBERS, Allowance, read_allowance, read_limits
+from runners.agent.judging.sums import add_points
 from runners.agent.packages.standard_io import TYPE
 from runners.agent.packages.validation import Reading
 
@@ -57,7 +58,7 @@ class Config:
 
     @property
     def max_score(self) -> float:
-        return sum(group.points for group in self.groups)
+        return add_points(group.points for group in self.groups)
 
     def limits_for(self, group: Group | None, language: Language) -> RunLimits:
         """See Allowance.limits_of."""
