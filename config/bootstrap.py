@@ -1,7 +1,7 @@
 """Makes the environment this project runs in, with nothing but Python's standard library.
 
 `manage.py` calls `enter` before it imports anything else. An environment that has every pinned package is used as it
-is; otherwise `.venv` is made from `requirements.txt`, once, and the program starts again inside it. The quick tests need
+is; otherwise `.venv` is made from `pyproject.toml`, once, and the program starts again inside it. The quick tests need
 more packages than the other commands, and the long tests still more. Each start installs only what it needs.
 """
 
@@ -18,6 +18,8 @@ from dataclasses import dataclass
 from importlib import metadata
 from pathlib import Path
 from typing import IO
+
+from config import pins
 
 STAMP = "assize-requirements"  # in .venv: the pins that were installed there, written last
 MAKING = b"making"  # in the lock file while .venv is being made: found at a start, it tells of a killed one
@@ -37,14 +39,14 @@ class Workshop:
 
     @property
     def pins(self) -> list[str]:
-        """Return the pinned packages in the blocks of requirements.txt that this start needs."""
-        text = (self.project / "requirements.txt").read_text()
-        if not self.testing:
-            text = text.partition("# == test ==")[0]
-        if not self.long_tests:
-            text = text.partition("# == all ==")[0]
-        lines = (line.partition("#")[0].strip() for line in text.splitlines())
-        return [line for line in lines if line]
+        """Return the pinned packages that this start needs."""
+        groups = pins.groups(self.project)
+        needed = groups["run"] + groups["manual"]
+        if self.testing:
+            needed += groups["test"]
+        if self.testing and self.long_tests:
+            needed += groups["all"]
+        return needed
 
     @property
     def venv(self) -> Path:
