@@ -22,7 +22,7 @@ def main() -> None:
     # A choice of markers replaces "not slow".
     long_tests = testing and any(word.startswith(("--all", "-m", "--random-order")) for word in arguments)
     try:
-        bootstrap.enter(PROJECT, testing=testing, long_tests=long_tests)
+        bootstrap.enter(PROJECT, testing=testing, long_tests=long_tests, demo=command == ["demo"])
     except SystemExit as failure:
         if command != ["audit"]:
             raise

@@ -3,6 +3,8 @@
 `manage.py` calls `enter` before it imports anything else. An environment that has every pinned package is used as it
 is; otherwise `.venv` is made from `pyproject.toml`, once, and the program starts again inside it. The quick tests need
 more packages than the other commands, and the long tests still more. Each start installs only what it needs.
+
+uv installs them, because it is several times as fast. Wherever it fails, pip does the work.
 """
 
 import fcntl
@@ -19,7 +21,7 @@ from importlib import metadata
 from pathlib import Path
 from typing import IO
 
-from config import pins
+from config import pins, pip_settings
 
 STAMP = "assize-requirements"  # in .venv: the pins that were installed there, written last
 MAKING = b"making"  # in the lock file while .venv is being made: found at a start, it tells of a killed one
@@ -27,6 +29,11 @@ MAKING = b"making"  # in the lock file while .venv is being made: found at a sta
 PACKAGE = re.compile(r"(?:(?:Collecting|Requirement already satisfied:) (?=\S+==)|Processing \S*/)(\S+)")
 AGAIN = "ASSIZE_STARTED_AGAIN"
 TAIL_LINES = 15
+PIP_INSTALL = ("install", "--disable-pip-version-check", "--no-input", "--progress-bar=off")
+
+
+class WithoutUv(Exception):
+    """uv cannot install the packages here. The message says why."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -36,6 +43,7 @@ class Workshop:
     project: Path
     testing: bool
     long_tests: bool = False
+    demo: bool = False
 
     @property
     def pins(self) -> list[str]:
@@ -57,21 +65,29 @@ class Workshop:
         return self.venv / "bin" / "python"
 
     @property
+    def has_pip(self) -> bool:
+        return (self.venv / "bin" / "pip3").exists()
+
+    @property
     def ready(self) -> bool:
         """Return whether .venv holds every pin that is needed now, and its interpreter still exists."""
         stamp = self.venv / STAMP
         return os.access(self.python, os.X_OK) and stamp.is_file() and set(self.pins) <= set(stamp.read_text().split())
 
 
-def enter(project: Path, *, testing: bool, long_tests: bool = False) -> None:
+def enter(project: Path, *, testing: bool, long_tests: bool = False, demo: bool = False) -> None:
     """Return in an environment with every package of the project, after starting the program again if need be.
 
     `testing` adds the requirements of the quick tests, and `long_tests` all others too.
     Ends the program with a sentence when it cannot be done.
     """
-    shop = Workshop(project, testing, long_tests)
+    shop = Workshop(project, testing, long_tests, demo)
     started_again = os.environ.pop(AGAIN, None)  # not for programs that this one starts
-    if shop.ready if _inside(shop) else all(_installed(*pin.split("==")) for pin in shop.pins):
+    if _inside(shop):
+        if shop.ready:
+            _keep_bytecode()
+            return
+    elif all(_installed(*pin.split("==")) for pin in shop.pins):
         return
     if started_again:
         sys.exit(f"{sys.executable} does not see the packages in {shop.venv}. Unset PYTHONHOME, or delete that folder.")
@@ -103,6 +119,15 @@ def prepare(shop: Workshop) -> None:
 
 def _inside(shop: Workshop) -> bool:
     return shop.venv.is_dir() and shop.venv.samefile(sys.prefix)
+
+
+def _keep_bytecode() -> None:
+    """Let this process and its children store what they compile, also where a container forbids it.
+
+    The demo and the tests install without compiling, so every command would compile Django anew.
+    """
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
+    sys.dont_write_bytecode = False
 
 
 def _installed(name: str, version: str) -> bool:
@@ -148,25 +173,98 @@ def _make_venv(shop: Workshop) -> None:
         shutil.rmtree(shop.venv)
     # Not sys.executable: it may be the one in the folder just removed.
     python = getattr(sys, "_base_executable", sys.executable)
-    subprocess.run([python, "-m", "venv", str(shop.venv)], check=True)
+    # To add pip here takes about as long as uv needs for all packages.
+    subprocess.run([python, "-m", "venv", "--without-pip", str(shop.venv)], check=True)
+
+
+def _ensure_pip(shop: Workshop) -> None:
+    """Give .venv the pip that comes with Python, unless it has one."""
+    if not shop.has_pip:
+        command = [str(shop.python), "-I", "-m", "ensurepip", "--default-pip"]
+        subprocess.run(command, check=True, stdout=subprocess.DEVNULL)
+
+
+def _pip(shop: Workshop) -> list[str]:
+    """Return the command of a pip that works on .venv. This Python's own saves installing one."""
+    if not shop.has_pip and importlib.util.find_spec("pip"):
+        return [sys.executable, "-m", "pip", "--python", str(shop.python)]
+    _ensure_pip(shop)
+    return [str(shop.python), "-m", "pip"]
+
+
+def _pip_environment() -> dict[str, str]:
+    return {**os.environ, "PIP_USER": "0", "PYTHONUNBUFFERED": "1"}
 
 
 def _install(shop: Workshop) -> None:
+    print(f"Installing {len(shop.pins)} packages (once).", flush=True)
+    try:
+        _install_with_uv(shop)
+    except WithoutUv as reason:
+        print(f"Using pip, which takes a few minutes: {reason}.", flush=True)
+        _install_with_pip(shop)
+
+
+def _install_with_uv(shop: Workshop) -> None:
+    """Get uv and the packages from where the user's pip would take them. Raises WithoutUv."""
+    pip = _pip(shop)
+    settings = _read_pip_settings(shop, pip)
+    if unknown := pip_settings.only_for_pip(settings):
+        raise WithoutUv(f"uv would ignore pip's setting {', '.join(unknown)}")
+
+    groups = pins.groups(shop.project)
+    # Neither build uv nor wait long for it: the installation works without it.
+    at_once = ["--only-binary=:all:", "--retries=0", "--timeout=15"]
+    fetch = [*pip, *PIP_INSTALL, *at_once, *groups["uv"]]
+    _attempt(shop, fetch, _pip_environment(), failure="uv is not available")
+
+    uv = shop.venv / "bin" / "uv"
+    install = [str(uv), "pip", "install", "--python", str(shop.python), *shop.pins]
+    if not shop.has_pip:
+        install += groups["pip"]
+    if not (shop.demo or shop.testing):
+        # A site may run as a user who cannot write .venv. The others compile only what they import.
+        install.append("--compile-bytecode")
+    environment = pip_settings.uv_environment(settings)
+    _attempt(shop, install, environment, failure="uv could not install them")
+
+
+def _read_pip_settings(shop: Workshop, pip: list[str]) -> dict[str, str]:
+    """Ask pip, which knows where its files are. Raises WithoutUv."""
+    failure = "pip did not list its settings"
+    # A quiet pip lists nothing, which would pass for having no index of one's own.
+    environment = {**_pip_environment(), "PIP_QUIET": "0"}
+    listing = _attempt(shop, [*pip, "config", "list"], environment, failure=failure)
+    settings = pip_settings.read(listing)
+    if "quiet" not in settings:
+        # Even the setting above is missing, so this pip writes another format.
+        raise WithoutUv(failure)
+    return settings
+
+
+def _attempt(shop: Workshop, command: list[str], env: dict[str, str], *, failure: str) -> str:
+    """Run a step of the installation with uv, and return its output. Raises WithoutUv."""
+    try:
+        ended = subprocess.run(command, cwd=shop.project, env=env, capture_output=True, check=True)
+    except (OSError, subprocess.CalledProcessError) as error:
+        raise WithoutUv(failure) from error
+    return ended.stdout.decode(errors="replace")
+
+
+def _install_with_pip(shop: Workshop) -> None:
     """Run pip, showing a line a package; what else it says is shown only when it fails."""
-    total = len(shop.pins)
-    print(f"Installing {total} packages (once; a few minutes).", flush=True)
-    pip = [str(shop.python), "-m", "pip", "install", "--disable-pip-version-check", "--no-input", "--progress-bar=off"]
+    _ensure_pip(shop)
     process = subprocess.Popen(
-        [*pip, *shop.pins],
+        [*_pip(shop), *PIP_INSTALL, *shop.pins],
         cwd=shop.project,
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
         errors="replace",
-        env={**os.environ, "PIP_USER": "0", "PYTHONUNBUFFERED": "1"},
+        env=_pip_environment(),
     )
     assert process.stdout is not None
-    said = _show(process.stdout, total)
+    said = _show(process.stdout, len(shop.pins))
     if process.wait() != 0:
         sys.exit("pip could not install the packages. Its last words:\n" + "\n".join(said[-TAIL_LINES:]))
 
