@@ -19,7 +19,10 @@ from config import bootstrap
 from config.dev_postgres.lifetime import PROJECT
 from config.dev_postgres.os_user import Account
 
-PINS = "# == run ==\ntinything==1.0\n# == test ==\n"
+UV = """#!/bin/sh
+echo "$UV_INDEX_URL $*" > asked-of-uv
+cd .venv/lib/python*/site-packages && echo 'VERSION = "from uv"' > tinything.py
+"""
 START = """
 import sys
 from pathlib import Path
@@ -30,20 +33,38 @@ print("inside", tinything.VERSION, sys.argv[1:])
 """
 
 
+def pin(project: Path, *dependencies: str, **groups: list[str]) -> None:
+    """Write a project's pins."""
+    usual = {"run": [], "manual": [], "test": [], "all": [], "uv": ["uv==1.0"], "pip": ["pip==1.0"]}
+    lines = ["[project]", f"dependencies = {list(dependencies)}", "[dependency-groups]"]
+    lines += [f"{name} = {pins}" for name, pins in (usual | groups).items()]
+    (project / "pyproject.toml").write_text("\n".join(lines))
+
+
 def build_wheel(folder: Path, version: str) -> None:
     """Write a wheel of the package `tinything` that knows its version."""
-    info = f"tinything-{version}.dist-info"
+    write_wheel(folder, "tinything", version, {"tinything.py": f"VERSION = '{version}'\n"})
+
+
+def offer_uv(clone: Path, script: str) -> None:
+    write_wheel(clone / "wheels", "uv", "1.0", {"uv-1.0.data/scripts/uv": script})
+
+
+def write_wheel(folder: Path, package: str, version: str, content: dict[str, str]) -> None:
+    info = f"{package}-{version}.dist-info"
     files = {
-        "tinything.py": f"VERSION = '{version}'\n",
-        f"{info}/METADATA": f"Metadata-Version: 2.1\nName: tinything\nVersion: {version}\n",
+        **content,
+        f"{info}/METADATA": f"Metadata-Version: 2.1\nName: {package}\nVersion: {version}\n",
         f"{info}/WHEEL": "Wheel-Version: 1.0\nGenerator: by hand\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
     }
     digests = {name: base64.urlsafe_b64encode(hashlib.sha256(text.encode()).digest()).rstrip(b"=").decode() for name, text in files.items()}
     record = [f"{name},sha256={digests[name]},{len(text)}" for name, text in files.items()]
     files[f"{info}/RECORD"] = "\n".join([*record, f"{info}/RECORD,,"]) + "\n"
-    with zipfile.ZipFile(folder / f"tinything-{version}-py3-none-any.whl", "w") as wheel:
+    with zipfile.ZipFile(folder / f"{package}-{version}-py3-none-any.whl", "w") as wheel:
         for name, text in files.items():
-            wheel.writestr(name, text)
+            entry = zipfile.ZipInfo(name)
+            entry.external_attr = 0o100755 << 16
+            wheel.writestr(entry, text)
 
 
 @pytest.fixture
@@ -51,10 +72,12 @@ def clone(deep: Path) -> Path:
     """A project as fresh from git, in a deep path, that needs one package."""
     (deep / "config").mkdir()
     (deep / "wheels").mkdir()
-    shutil.copy(PROJECT / "config" / "bootstrap.py", deep / "config")
+    for module in ("bootstrap.py", "pins.py", "pip_settings.py"):
+        shutil.copy(PROJECT / "config" / module, deep / "config")
     (deep / "config" / "__init__.py").touch()
     (deep / "start.py").write_text(START)
-    (deep / "requirements.txt").write_text(PINS)
+    (deep / "pip.conf").write_text("[install]\nno-index = true\n")
+    pin(deep, "tinything==1.0")
     build_wheel(deep / "wheels", "1.0")
     return deep
 
@@ -65,7 +88,12 @@ def begin(clone: Path, *words: str, python: Path | None = None, account: Account
     return subprocess.Popen(
         [plain, "start.py", *words],
         cwd=clone,
-        env={"PATH": os.environ["PATH"], "PIP_NO_INDEX": "1", "PIP_FIND_LINKS": (clone / "wheels").as_uri()},
+        env={
+            "PATH": os.environ["PATH"],
+            "PIP_CONFIG_FILE": str(clone / "pip.conf"),
+            "PIP_FIND_LINKS": (clone / "wheels").as_uri(),
+            "PYTHONDONTWRITEBYTECODE": "1",
+        },
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -88,13 +116,14 @@ def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_
     first = run(clone, "a b", "-x")
     second = run(clone)
     build_wheel(clone / "wheels", "2.0")
-    (clone / "requirements.txt").write_text(PINS.replace("1.0", "2.0"))
+    pin(clone, "tinything==2.0")
     third = run(clone)
-    (clone / "requirements.txt").write_text(PINS.replace("1.0", "2.0") + "not-there==1.0\n")
+    pin(clone, "tinything==2.0", test=["not-there==1.0"])
     fourth = run(clone)
     tests, _ = begin(clone, "test").communicate(timeout=90)
 
     assert "Making" in first
+    assert "uv would ignore pip's setting" in first
     assert "[1/1] tinything" in first
     assert first.endswith("inside 1.0 ['a b', '-x']\n")
     assert second == "inside 1.0 []\n"
@@ -163,7 +192,7 @@ def test_a_folder_one_may_not_write_in_is_named(clone, nobody, python):
 
 @pytest.mark.slow
 def test_pip_that_fails_is_quoted(clone):
-    (clone / "requirements.txt").write_text("tinything==9.9\n")
+    pin(clone, "tinything==9.9")
     process = begin(clone)
 
     said, _ = process.communicate(timeout=90)
@@ -171,6 +200,55 @@ def test_pip_that_fails_is_quoted(clone):
     assert process.returncode != 0
     assert "No matching distribution found for tinything==9.9" in said
     assert "Traceback" not in said
+
+
+@pytest.fixture
+def own_index(clone: Path) -> str:
+    """An empty index that the user's pip.conf names."""
+    (clone / "index").mkdir()
+    address = (clone / "index").as_uri()
+    (clone / "pip.conf").write_text(f"[global]\nquiet = 1\n[install]\nindex-url = {address}\n")
+    return address
+
+
+@pytest.mark.slow
+@pytest.mark.server
+@pytest.mark.parametrize("command", ["migrate", "test"])
+def test_uv_installs_from_the_users_index_and_bytecode_is_kept(clone, own_index, command):
+    offer_uv(clone, UV)
+
+    said = run(clone, command)
+
+    assert "inside from uv" in said
+    asked = (clone / "asked-of-uv").read_text()
+    assert asked.startswith(f"{own_index} pip install")
+    assert ("--compile-bytecode" in asked) == (command == "migrate")
+    assert "pip==1.0" in asked or (clone / ".venv" / "bin" / "pip").exists()
+    assert list(clone.glob(".venv/lib/*/site-packages/__pycache__/tinything.*"))
+
+
+@pytest.mark.slow
+@pytest.mark.server
+@pytest.mark.parametrize(("uv", "reason"), [("", "is not available"), ("#!/bin/sh\nexit 2", "could not install")])
+def test_pip_installs_where_uv_is_missing_or_fails(clone, own_index, uv, reason):
+    if uv:
+        offer_uv(clone, uv)
+
+    said = run(clone)
+
+    assert f"uv {reason}" in said
+    assert said.endswith("inside 1.0 []\n")
+    assert (clone / ".venv" / "bin" / "pip").exists()
+
+
+def test_an_environment_that_pip_made_for_an_earlier_release_stays_valid(tmp_path):
+    pin(tmp_path, "Django==5.2", run=["typing_extensions==4.0"])
+    shop = bootstrap.Workshop(tmp_path, testing=False)
+    shop.python.parent.mkdir(parents=True)
+    shop.python.symlink_to(sys.executable)
+    (shop.venv / "assize-requirements").write_text("typing_extensions==4.0\nDjango==5.2")
+
+    assert shop.ready
 
 
 def test_an_audit_without_an_environment_does_not_exit_as_diverged(monkeypatch, capsys):
@@ -184,7 +262,7 @@ def test_an_audit_without_an_environment_does_not_exit_as_diverged(monkeypatch, 
 
 
 def test_an_environment_that_has_everything_is_used(tmp_path):
-    (tmp_path / "requirements.txt").write_text("# == run ==\npytest==0\n".replace("==0", f"=={pytest.__version__}"))
+    pin(tmp_path, f"pytest=={pytest.__version__}")
 
     bootstrap.enter(tmp_path, testing=True)
 
@@ -193,15 +271,15 @@ def test_an_environment_that_has_everything_is_used(tmp_path):
 
 def test_a_program_started_from_here_may_make_its_own_environment(tmp_path, monkeypatch):
     monkeypatch.setenv(bootstrap.AGAIN, "1")
-    (tmp_path / "requirements.txt").write_text("")
+    pin(tmp_path)
 
     bootstrap.enter(tmp_path, testing=False)
 
     assert bootstrap.AGAIN not in os.environ
 
 
-def test_each_kind_of_start_asks_only_for_its_blocks(tmp_path):
-    (tmp_path / "requirements.txt").write_text("# == run ==\na==1.0  # why\n# == test ==\nb==2.0\n# == all ==\nc==3.0\n")
+def test_each_kind_of_start_asks_only_for_its_groups(tmp_path):
+    pin(tmp_path, "a==1.0", test=["b==2.0"], all=["c==3.0"])
 
     assert bootstrap.Workshop(tmp_path, testing=False).pins == ["a==1.0"]
     assert bootstrap.Workshop(tmp_path, testing=True).pins == ["a==1.0", "b==2.0"]
@@ -216,7 +294,7 @@ def test_another_version_is_not_good_enough():
 def test_a_python_without_venv_is_told_what_to_install(tmp_path, monkeypatch):
     found = importlib.util.find_spec
     monkeypatch.setattr(importlib.util, "find_spec", lambda name: None if name == "ensurepip" else found(name))
-    (tmp_path / "requirements.txt").write_text("not-installed==1.0\n")
+    pin(tmp_path, "not-installed==1.0")
 
     with pytest.raises(SystemExit, match="apt-get install python3-venv"):
         bootstrap.enter(tmp_path, testing=False)
@@ -228,8 +306,9 @@ def test_an_old_python_can_read_as_far_as_its_refusal():
 
 def test_every_pin_of_the_agent_is_one_of_ours():
     agent = (PROJECT / "requirements-agent.txt").read_text().splitlines()
+    ours = {pin.lower() for pin in bootstrap.Workshop(PROJECT, testing=False).pins}
 
-    assert {line for line in agent if "==" in line} <= set(bootstrap.Workshop(PROJECT, testing=False).pins)
+    assert {line for line in agent if line and not line.startswith("#")} <= ours
 
 
 def test_every_requirement_is_an_exact_pin():

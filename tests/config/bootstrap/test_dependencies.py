@@ -13,6 +13,7 @@ from packaging.utils import canonicalize_name
 
 from config import bootstrap
 from config.launch import PROJECT
+from config.pins import generated_files
 
 SERVER = ("config", "contests", "db_backend", "judging", "runners")
 
@@ -51,6 +52,19 @@ def imported(path):
 def test_a_package_installs_what_its_lock_has(folder, lock):
     assert pins(declared(folder)).items() - locked(lock).items() == set()
     assert set(with_needs(declared(folder))) == set(locked(lock))
+
+
+def test_the_generated_files_agree_with_their_source():
+    stale = [file for file, text in generated_files(PROJECT).items() if file.read_text() != text]
+
+    assert stale == [], "run: python3 -m config.pins"
+
+
+def test_an_extra_has_the_versions_that_are_tested():
+    project = tomllib.loads((PROJECT / "pyproject.toml").read_text())["project"]
+    of_extras = {pin for extra in project["optional-dependencies"].values() for pin in extra}
+
+    assert of_extras <= set(bootstrap.Workshop(PROJECT, testing=True, long_tests=True).pins)
 
 
 def test_a_checkout_pins_all_that_the_manuals_generator_needs():
