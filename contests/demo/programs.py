@@ -1,6 +1,7 @@
 """The server and the runners of the demo: started, approved, killed, restarted, and all stopped at the end."""
 
 import fcntl
+import importlib.util
 import shutil
 import socket
 import sys
@@ -47,6 +48,20 @@ class Programs:
         self._server: Child | None = None
         self._runners: dict[str, Child] = {}
         self._unsafe = False
+
+    @contextmanager
+    def compiling_server(self) -> Iterator[None]:
+        """Meanwhile, let another processor compile the modules that only the server imports."""
+        if sys.dont_write_bytecode or _is_compiled("config.urls"):
+            yield
+            return
+        argv = [sys.executable, "-c", "import config.asgi, config.urls, config.server.worker"]
+        child = Child("The compiler", argv, log=self.folder / "server.log", env={})
+        try:
+            yield
+        finally:
+            # The server compiles what is left.
+            child.stop()
 
     def serve(self, *, short_leases: bool) -> None:
         """Start the server and wait until it answers. Raises Died."""
@@ -170,10 +185,17 @@ class Programs:
             self._server.stop()
 
 
+def _is_compiled(module: str) -> bool:
+    spec = importlib.util.find_spec(module)
+    return bool(spec and spec.cached and Path(spec.cached).exists())
+
+
 def answers(server: str) -> bool:
     """Return whether the server at this URL is up. One that is closed for maintenance is."""
+    # httpx would load all authorities for each try, also for plain HTTP.
+    uses_tls = server.startswith("https:")
     try:
-        httpx.get(f"{server}/api/v1/health", timeout=5, trust_env=False)
+        httpx.get(f"{server}/api/v1/health", timeout=5, trust_env=False, verify=uses_tls)
     except httpx.HTTPError:
         return False
     return True

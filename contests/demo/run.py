@@ -59,7 +59,8 @@ class Demo:
         """Say that the contest is made and can be visited."""
         self._output.say(BANNER, style="bold red")
         self._output.say("Preparing the database and the contest.")
-        call_command("migrate", verbosity=0, interactive=False)
+        with self._programs.compiling_server():
+            call_command("migrate", verbosity=0, interactive=False)
         seed.seed()
         self._contest = lakes.seed()
         left = seed.clear_left_over() if with_runners else 0
