@@ -1,6 +1,7 @@
 """Run background tasks in the test's own process."""
 
 import pickle
+import warnings
 
 import pytest
 
@@ -54,6 +55,9 @@ def run_here(function, _limits):
 def forking(monkeypatch):
     """Let `limited` really fork."""
     monkeypatch.setattr(limits, "_run_apart", _RUN_APART)
+    # Python 3.12 warns of every fork beside threads. This child is killed at its deadline if it hangs.
+    # pytest restores the filters after each test.
+    warnings.filterwarnings("ignore", ".* is multi-threaded", DeprecationWarning, limits.__name__)
 
 
 @pytest.fixture

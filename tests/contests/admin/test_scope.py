@@ -203,6 +203,8 @@ def test_files_of_theirs_are_not_found(houses):
     foreign = client.get(reverse("admin:judging_submission_file", args=[theirs.submission.id, theirs.source.id]))
 
     assert (own.status_code, foreign.status_code) == (200, 404)
+    # Reading the download to its end also closes its file.
+    assert len(own.getvalue()) == ours.source.size_bytes
 
 
 def test_what_is_made_belongs_to_us_and_uses_only_ours(houses):

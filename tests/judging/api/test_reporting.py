@@ -133,7 +133,8 @@ def test_a_report_that_is_not_as_it_should_be_leaves_the_lease(api, job, said, s
 
 def test_no_setting_allows_a_verdict_that_does_not_fit_its_column(api, job, settings, monkeypatch):
     monkeypatch.setenv("ASSIZE_VERDICT_LENGTH", "100")
-    settings.LIMITS = _limits()
+    with pytest.warns(UserWarning, match="ASSIZE_VERDICT_LENGTH is taken as 64"):
+        settings.LIMITS = _limits()
 
     refused(api.about(job, "report", verdict="x" * 65), 422, "result.verdict.tooLong")
 
