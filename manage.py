@@ -19,7 +19,7 @@ def main() -> None:
 
     command, arguments = sys.argv[1:2], sys.argv[2:]
     testing = command == ["test"]
-    # A choice of markers replaces "not slow".
+    # A choice of markers replaces that of the quick tests.
     long_tests = testing and any(word.startswith(("--all", "-m", "--random-order")) for word in arguments)
     try:
         bootstrap.enter(PROJECT, testing=testing, long_tests=long_tests, demo=command == ["demo"])

@@ -3,9 +3,7 @@
 import gc
 import logging
 import os
-import re
 from datetime import UTC, datetime, timedelta
-from pathlib import Path
 
 import django
 import django.conf
@@ -22,6 +20,7 @@ from tests.support import needs, own_site
 from tests.support.emptying import empty_tables
 from tests.support.once import Once
 from tests.support.progress import Progress
+from tests.support.selection import is_quick_run
 from tests.support.template_database import template
 
 pytest_plugins = ["tests.fixtures"]
@@ -80,7 +79,8 @@ def pytest_configure(config: pytest.Config) -> None:
         config.pluginmanager.register(Once(path, writes=not hasattr(config, "workerinput")))
     # Nothing is said of speed: the machine may be busy.
     slow = [hypothesis.HealthCheck.too_slow]
-    hypothesis.settings.register_profile("here", max_examples=20 if _is_quick(config) else 100, deadline=None, suppress_health_check=slow)
+    examples = 20 if is_quick_run(config) else 100
+    hypothesis.settings.register_profile("here", max_examples=examples, deadline=None, suppress_health_check=slow)
     hypothesis.settings.load_profile("here")
 
 
@@ -95,29 +95,9 @@ def pytest_collection():
         gc.enable()
 
 
-def pytest_terminal_summary(terminalreporter, exitstatus, config):
-    if exitstatus == pytest.ExitCode.NO_TESTS_COLLECTED and _is_quick(config):
-        terminalreporter.write_line("No quick test matches. Add --all to run the long ones too.")
-
-
 def pytest_unconfigure() -> None:
     """Silence threads that still ask for the stopped database: pytest has closed the output."""
     logging.raiseExceptions = False
-
-
-ALL_SLOW = re.compile(r"^pytestmark = (\[[^]]*)?pytest\.mark\.(slow|browser)\b", re.MULTILINE)
-
-
-def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
-    """Let a quick run skip the files that hold only slow tests. They may import packages that it has not installed."""
-    if _is_quick(config) and collection_path.match("test_*.py") and ALL_SLOW.search(collection_path.read_text()):
-        return True
-    return None
-
-
-def pytest_itemcollected(item: pytest.Item) -> None:
-    if item.get_closest_marker("browser"):
-        item.add_marker("slow")
 
 
 LONGEST_FIRST = (
@@ -127,6 +107,8 @@ LONGEST_FIRST = (
     "tests/system/kill/",
     "tests/benchmarks/",
     "tests/system/jury/",
+    "tests/system/features/",
+    "tests/contract/",
 )
 
 
@@ -134,10 +116,6 @@ LONGEST_FIRST = (
 def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
     """Begin with the files that take minutes. At the end of a run, the other processes would wait for them."""
     items.sort(key=lambda test: not (test.nodeid.startswith(LONGEST_FIRST) or test.get_closest_marker("browser")))
-
-
-def _is_quick(config: pytest.Config) -> bool:
-    return config.option.markexpr == "not slow"
 
 
 @pytest.fixture(scope="session")

@@ -49,6 +49,8 @@ def databases_left(pid):
         return count
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_an_old_name_runs_its_successor_which_loses_no_work_and_leaves_no_database(tmp_path):
     done = bench("retag", "--small", "--json", str(tmp_path / "figures.json"))
@@ -65,6 +67,8 @@ def test_an_old_name_runs_its_successor_which_loses_no_work_and_leaves_no_databa
     assert databases_left(done.pid) == 0
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
     done = bench("last-hour", "--small", "--json", str(tmp_path / "figures.json"))
@@ -75,6 +79,8 @@ def test_in_the_last_hour_every_verdict_reaches_the_scoreboard(tmp_path):
     assert hour["wrong answers and lost streams"]["ratio"] == hour["verdicts that an open scoreboard lacks"]["ratio"] == 0
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 @pytest.mark.timeout(600)
 def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
     done = bench("imports", "--small", "--json", str(tmp_path / "figures.json"))
@@ -85,6 +91,7 @@ def test_every_problem_of_the_measured_drops_is_imported(tmp_path):
     assert [figure["most"] for figure in figures] == [2, 2, 1, 12, 1.5]
 
 
+@pytest.mark.exhaustive
 def test_a_benchmark_that_fails_leaves_nothing_either():
     failing = (
         "import django; django.setup()\n"
@@ -99,6 +106,7 @@ def test_a_benchmark_that_fails_leaves_nothing_either():
     assert databases_left(done.pid) == 0
 
 
+@pytest.mark.exhaustive
 @pytest.mark.languages("python3")
 def test_judging_is_measured_against_bare_with_its_parts(monkeypatch):
     monkeypatch.setattr(verdicts, "WORKLOADS", [work for work in verdicts.WORKLOADS if work.language == "python3"])
@@ -110,6 +118,7 @@ def test_judging_is_measured_against_bare_with_its_parts(monkeypatch):
     assert all(part in figure.note for part in ("compiling", "runs", "the runner itself", "bare compiling"))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.slow
 @pytest.mark.languages("python3")
 def test_the_mix_weighs_the_times_by_their_shares(monkeypatch):
@@ -122,6 +131,8 @@ def test_the_mix_weighs_the_times_by_their_shares(monkeypatch):
     assert mix.ratio == pytest.approx((rare.ours.median + 3 * usual.ours.median) / (rare.floor.median + 3 * usual.floor.median))
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 def test_a_role_that_may_not_create_a_database_is_told_so_in_a_line():
     with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
         server.execute("CREATE ROLE bench_guest LOGIN")
@@ -134,6 +145,8 @@ def test_a_role_that_may_not_create_a_database_is_told_so_in_a_line():
     assert done.stderr.strip() == "CommandError: claims could not be measured: permission denied to create database"
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 def test_an_unknown_scenario_is_named_and_refused():
     done = bench("speed")
 

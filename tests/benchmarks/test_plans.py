@@ -22,7 +22,7 @@ LARGE = ["judging_thread", "judging_job", "judging_submission", "judging_submiss
 # Plans are made for these calls of a connection, and kept from then on.
 PLANNED = 8
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def run(statement, *values):
@@ -128,7 +128,7 @@ def test_a_whole_claim_and_its_report_scan_no_table_that_grows():
     assert counted("seq_scan") == before
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst():
     truncate_tables()
     into, runner = library(lanes=1), machines(1)[0].id
@@ -155,7 +155,7 @@ def test_plans_that_were_made_on_a_new_site_read_few_rows_of_its_first_burst():
     assert max(read.values()) < burst, read
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("case", CASES.values(), ids=CASES)
 def test_a_claim_scans_no_large_table_and_what_it_reads_does_not_grow_with_the_queue(case):
     runner = queued(3_000, **case)
@@ -167,6 +167,6 @@ def test_a_claim_scans_no_large_table_and_what_it_reads_does_not_grow_with_the_q
     assert many <= few + MOST_GROWTH
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 def test_a_claim_steps_over_all_jobs_in_a_language_that_the_runner_lacks():
     assert buffers(queued(10_000, foreign=FOREIGN, lacking=True)) <= MOST_BUFFERS

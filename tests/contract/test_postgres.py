@@ -19,6 +19,7 @@ class TestPostgres(QueueContract):
         _is_explained()
 
 
+@pytest.mark.slow
 class TestPostgresOnTheChannel(ChannelContract):
     """The second part."""
 
@@ -28,6 +29,7 @@ class TestPostgresOnTheChannel(ChannelContract):
         _is_explained()
 
 
+@pytest.mark.slow
 class TestPostgresWithNeeds(NeedsContract):
     """The third part."""
 

@@ -20,11 +20,9 @@ from runners.agent.packages.formats import KINDS, unpacked
 from runners.agent.packages.judges import judge_for
 from runners.agent.sandbox.memfd import Blob
 from tests import factories
-from tests.support.box import isolated_box, toolchains
 from tests.support.judging import never
 from tests.support.statements import zipped
 
-__all__ = ["isolated_box", "really_judged", "toolchains"]
 TYPE = "icpc@1"
 SUM_OF_NUMBERS = {
     "data/sample/1.in": "2\n3 4\n",

@@ -11,7 +11,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from tests.factories import UserFactory
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 WHO = {"username": "root", "password": "secret"}
 with_2fa = override_settings(OPERATOR_2FA=True)
@@ -36,6 +36,7 @@ def code_now(device):
     return f"{totp.token():06d}"
 
 
+@pytest.mark.quick
 def test_a_password_is_enough_where_the_setting_is_off(admin):
     client = Client()
 

@@ -27,7 +27,7 @@ from tests.support.operating import run, store_in
 from tests.support.queue import report
 from tests.support.releases import new_database, rows, schema, using
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 @pytest.fixture
@@ -67,6 +67,7 @@ def write(file, content):
             archive.writestr(name, data)
 
 
+@pytest.mark.quick
 def test_a_backup_by_the_sites_role_brings_back_every_row_and_file(file, elsewhere, monkeypatch):
     factories.UserFactory(first_name="Żółć\\.\n\\q\n", last_name="\nCREATE SCHEMA public;\n")
     job = Job.objects.get()
@@ -89,7 +90,6 @@ def test_a_backup_by_the_sites_role_brings_back_every_row_and_file(file, elsewhe
         equal()
 
 
-@pytest.mark.slow
 def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewhere, monkeypatch):
     unused, listed = factories.stored_file(b"unused"), stored.blobs
     sources = iter([b"before the last snapshot", b"after it"])
@@ -110,7 +110,6 @@ def test_files_that_come_and_go_during_a_backup_leave_it_consistent(file, elsewh
         assert not default_storage.exists(blob_name(unused.sha256))
 
 
-@pytest.mark.slow
 def test_data_is_replaced_only_when_asked_and_not_under_a_running_site(file, elsewhere, monkeypatch):
     run("backup", file)
     with elsewhere():
@@ -161,7 +160,6 @@ def test_the_names_of_uploads_outputs_and_backups_reach_the_disk(file, monkeypat
     assert {path.parent.stat().st_ino for path in (upload, output, file)} <= synced
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
     def interrupted():
@@ -177,7 +175,6 @@ def test_a_load_that_fails_or_is_interrupted_changes_nothing(elsewhere):
         assert connection.introspection.table_names() == ["kept"]
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_damaged_or_newer_backup_is_refused_before_any_change(file, elsewhere):
     run("backup", file)
@@ -206,7 +203,6 @@ def test_a_damaged_or_newer_backup_is_refused_before_any_change(file, elsewhere)
         assert default_storage.listdir("") == ([], [])
 
 
-@pytest.mark.slow
 def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
     missing, damaged = sorted(blob_name(factories.stored_file(content).sha256) for content in (b"one", b"two"))
     default_storage.delete(missing)
@@ -222,7 +218,6 @@ def test_lost_files_fail_both_commands_but_the_rest_is_saved(file, elsewhere):
         assert Submission.objects.count() == 1
 
 
-@pytest.mark.slow
 def test_a_restore_that_fails_takes_back_only_the_files_that_it_added(file, elsewhere, monkeypatch):
     added = blob_name(StoredFile.objects.get().sha256)
     present = blob_name(factories.stored_file(b"there before").sha256)
@@ -238,7 +233,6 @@ def test_a_restore_that_fails_takes_back_only_the_files_that_it_added(file, else
         assert not default_storage.exists(added)
 
 
-@pytest.mark.slow
 def test_a_restore_fails_when_the_audit_diverges(file, elsewhere):
     damage("UPDATE judging_result SET verdict = 'Forged'")
     run("backup", file)
@@ -256,7 +250,6 @@ def test_a_backup_neither_overwrites_a_file_nor_leaves_half_of_one(tmp_path, els
     assert list(tmp_path.iterdir()) == [tmp_path / "old.zip"]
 
 
-@pytest.mark.slow
 def test_a_restored_fleet_admits_with_its_token_and_forgets_its_old_members(file, elsewhere):
     fleet = Fleet.add(tags=["exam"])
     fleet.join()

@@ -110,6 +110,7 @@ def run(clone: Path, *words: str) -> str:
     return said
 
 
+@pytest.mark.server
 @pytest.mark.slow
 # One test for four behaviours: an environment takes seconds to make.
 def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_only_tests_want_theirs(clone):
@@ -133,6 +134,7 @@ def test_the_first_start_installs_the_next_only_runs_changed_pins_are_added_and_
     assert "No matching distribution found for not-there==1.0" in tests
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_start_killed_halfway_is_made_good(clone):
     killed = begin(clone)
@@ -147,6 +149,7 @@ def test_a_start_killed_halfway_is_made_good(clone):
     assert again.endswith("inside 1.0 []\n")
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_an_environment_whose_interpreter_is_gone_is_made_anew(clone):
     (clone / ".venv" / "bin").mkdir(parents=True)
@@ -155,6 +158,7 @@ def test_an_environment_whose_interpreter_is_gone_is_made_anew(clone):
     assert run(clone).endswith("inside 1.0 []\n")
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_of_two_starts_at_once_one_installs_and_both_run(clone):
     both = [begin(clone), begin(clone)]
@@ -165,6 +169,7 @@ def test_of_two_starts_at_once_one_installs_and_both_run(clone):
     assert sum("Making" in text for text in said) == 1
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_an_ordinary_user_can_start_it(clone, nobody, python):
     os.chown(clone, nobody.uid, nobody.gid)
@@ -174,6 +179,7 @@ def test_an_ordinary_user_can_start_it(clone, nobody, python):
     assert said.endswith("inside 1.0 []\n")
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_what_one_user_installed_another_may_run_without_writing_anything(clone, nobody, python):
     begin(clone, python=python).communicate(timeout=90)
@@ -183,6 +189,7 @@ def test_what_one_user_installed_another_may_run_without_writing_anything(clone,
     assert said == "inside 1.0 []\n"
 
 
+@pytest.mark.server
 def test_a_folder_one_may_not_write_in_is_named(clone, nobody, python):
     said, _ = begin(clone, python=python, account=nobody).communicate(timeout=90)
 
@@ -190,6 +197,7 @@ def test_a_folder_one_may_not_write_in_is_named(clone, nobody, python):
     assert "Permission denied" in said
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_pip_that_fails_is_quoted(clone):
     pin(clone, "tinything==9.9")

@@ -101,10 +101,12 @@ def _keepers(home: Path) -> list[str]:
     return found
 
 
+@pytest.mark.server
 def test_it_is_up_when_ensure_returns(home):
     assert str(ask(dev_postgres.ensure(home, durable=False), "SHOW server_version_num")) >= "150000"
 
 
+@pytest.mark.server
 def test_it_sorts_by_bytes_and_stores_unicode(home):
     url = dev_postgres.ensure(home, durable=False)
 
@@ -112,20 +114,24 @@ def test_it_sorts_by_bytes_and_stores_unicode(home):
     assert ask(url, "SHOW server_encoding") == "UTF8"
 
 
+@pytest.mark.server
 def test_it_opens_no_network_port(home):
     assert ask(dev_postgres.ensure(home, durable=False), "SHOW listen_addresses") == ""
 
 
+@pytest.mark.server
 def test_only_a_test_may_lose_what_it_wrote(home):
     assert ask(dev_postgres.ensure(home), "SHOW fsync") == "on"
 
 
+@pytest.mark.server
 def test_nobody_else_on_the_machine_gets_in(home):
     dev_postgres.ensure(home, durable=False)
 
     assert reach(home).folder.stat().st_mode & 0o077 == 0
 
 
+@pytest.mark.server
 def test_a_path_too_long_for_a_socket_is_fine(deep):
     home = deep / "postgres"
     try:
@@ -140,6 +146,7 @@ def test_a_path_too_long_for_a_socket_is_fine(deep):
     assert not socket_folder.exists()
 
 
+@pytest.mark.server
 def test_the_last_to_leave_stops_it_and_leaves_no_process(home):
     dev_postgres.ensure(home, durable=False)
     pid = postmaster(home)
@@ -150,12 +157,14 @@ def test_the_last_to_leave_stops_it_and_leaves_no_process(home):
     assert _keepers(home) == []
 
 
+@pytest.mark.server
 def test_two_that_start_at_once_share_one(home, start):
     first, second = start(), start()
 
     assert url_from(first) == url_from(second) == reach(home).url
 
 
+@pytest.mark.server
 def test_one_that_ends_does_not_cut_off_another(home, start):
     first, second = start(), start()
     url_from(first), url_from(second)
@@ -167,6 +176,7 @@ def test_one_that_ends_does_not_cut_off_another(home, start):
     assert postmaster(home) == pid
 
 
+@pytest.mark.server
 def test_a_killed_holder_leaves_no_server(home, start):
     holder = start()
     url_from(holder)
@@ -176,6 +186,7 @@ def test_a_killed_holder_leaves_no_server(home, start):
     assert eventually(lambda: not dev_postgres.running(home) and not _keepers(home))
 
 
+@pytest.mark.server
 def test_a_killed_server_is_started_again_with_what_it_held(home, start):
     url = dev_postgres.ensure(home)
     ask(url, "CREATE TABLE kept AS SELECT 7 AS number")
@@ -186,6 +197,7 @@ def test_a_killed_server_is_started_again_with_what_it_held(home, start):
     assert ask(url, "SELECT number FROM kept") == 7
 
 
+@pytest.mark.server
 def test_a_pid_file_that_names_another_program_is_not_believed(home):
     dev_postgres.ensure(home, durable=False)
     cluster = next(reach(home).folder.glob("pg*"))
@@ -199,6 +211,7 @@ def test_a_pid_file_that_names_another_program_is_not_believed(home):
             other.kill()
 
 
+@pytest.mark.server
 def test_a_start_killed_while_making_its_files_is_made_good(home):
     dev_postgres.ensure(home, durable=False)
     dev_postgres.release(home)
@@ -209,6 +222,7 @@ def test_a_start_killed_while_making_its_files_is_made_good(home):
     assert ask(dev_postgres.ensure(home, durable=False), "SELECT 1") == 1
 
 
+@pytest.mark.server
 def test_a_database_in_use_is_not_deleted(home, start):
     url_from(start())
 
@@ -224,6 +238,7 @@ def linked(folder: Path) -> Path:
     return folder
 
 
+@pytest.mark.server
 @pytest.mark.parametrize("named", ["link/postgres", "real/../link/postgres", "real/../real/postgres"])
 def test_a_home_named_by_a_detour_is_the_same_home(linked, named):
     home = linked / "real" / "postgres"
@@ -246,6 +261,7 @@ def test_a_home_named_by_a_detour_is_the_same_home(linked, named):
     assert not home.exists()
 
 
+@pytest.mark.server
 def test_files_are_not_deleted_under_a_server_that_answers(home):
     url = dev_postgres.ensure(home, durable=False)
     file = next(reach(home).folder.glob("pg*/postmaster.pid"))
@@ -262,6 +278,7 @@ def test_files_are_not_deleted_under_a_server_that_answers(home):
         file.write_bytes(noted)
 
 
+@pytest.mark.server
 def test_a_demo_below_a_link_stops_its_database_at_ctrl_c_and_starts_again(linked):
     named = Path("..") / linked.name / "link"
     home = linked / "real" / "postgres"
@@ -281,6 +298,7 @@ def test_a_demo_below_a_link_stops_its_database_at_ctrl_c_and_starts_again(linke
         assert not dev_postgres.running(home)
 
 
+@pytest.mark.server
 def test_a_forked_child_does_not_let_go_for_its_parent(home):
     url = dev_postgres.ensure(home, durable=False)
     child = os.fork()
@@ -293,6 +311,7 @@ def test_a_forked_child_does_not_let_go_for_its_parent(home):
     assert ask(url, "SELECT 1") == 1
 
 
+@pytest.mark.server
 def test_root_finds_another_place_when_the_database_user_cannot_reach_this_one(folder, nobody):
     closed = folder / "closed"
     closed.mkdir(mode=0o700)
@@ -306,6 +325,7 @@ def test_root_finds_another_place_when_the_database_user_cannot_reach_this_one(f
     assert not elsewhere.exists()
 
 
+@pytest.mark.server
 def test_a_deleted_data_folder_starts_anew_even_where_root_put_it_elsewhere(folder, nobody):
     closed = folder / "closed"
     closed.mkdir(mode=0o700)
@@ -320,6 +340,7 @@ def test_a_deleted_data_folder_starts_anew_even_where_root_put_it_elsewhere(fold
         dev_postgres.destroy(home)
 
 
+@pytest.mark.server
 def test_a_machine_without_postgresql_downloads_one(folder, nobody, monkeypatch, capsys):
     monkeypatch.setattr(conda_forge, "folders", lambda: [folder])
     monkeypatch.setattr(binaries, "_installed", list)
@@ -349,6 +370,7 @@ def test_a_machine_without_postgresql_and_without_network_is_told_what_to_do(fol
         binaries.find(account_for(folder))
 
 
+@pytest.mark.server
 def test_an_ordinary_user_gets_one_too(folder, nobody, python):
     os.chown(folder, nobody.uid, nobody.gid)
     program = binaries.find(nobody)
@@ -370,6 +392,7 @@ def test_an_ordinary_user_gets_one_too(folder, nobody, python):
     assert not dev_postgres.running(folder / "postgres")
 
 
+@pytest.mark.server
 def test_a_user_without_a_name_is_told_what_to_do(folder, nobody, python):
     folder.chmod(0o777)
     nameless = Account(54321, 54321, "nameless")

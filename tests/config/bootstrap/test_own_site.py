@@ -121,6 +121,7 @@ def test_every_test_has_an_id_of_its_own(request):
     assert [name for name, count in ids.items() if count > 1] == []
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_real_contest_in_the_checkout_is_the_same_after_the_tests(checkout, request):
     request.addfinalizer(lambda: shutil.rmtree(checkout / ".data"))
@@ -142,6 +143,7 @@ def test_a_real_contest_in_the_checkout_is_the_same_after_the_tests(checkout, re
     assert [path.name for path in checkout.glob(".data*")] == [".data"]
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_the_variables_of_a_site_lead_no_test_to_it(checkout):
     data = checkout.parent / "site"
@@ -170,6 +172,7 @@ def test_the_variables_of_a_site_lead_no_test_to_it(checkout):
     assert list(checkout.glob(".data*")) == []
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_run_removes_the_remains_of_a_killed_one_and_spares_a_living_one(checkout):
     living_report, killed_report = checkout.parent / "living", checkout.parent / "killed"
@@ -189,6 +192,7 @@ def test_a_run_removes_the_remains_of_a_killed_one_and_spares_a_living_one(check
     assert remains(living_report) == []
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_server_of_ones_own_is_left_as_it_was(checkout):
     report = checkout.parent / "waiting"

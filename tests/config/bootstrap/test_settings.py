@@ -71,6 +71,7 @@ def test_the_pool_is_there_in_production_and_its_size_a_variable():
     assert tell(f"{pool}['reconnect_timeout'] < {pool}['timeout']", PRODUCTION) == "True", "a request outlasts a pause of the pool"
 
 
+@pytest.mark.server
 @pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "typed", "refusal"),

@@ -135,6 +135,7 @@ def test_each_job_runs_when_it_is_due_and_a_failure_is_said(monkeypatch, tmp_pat
     assert (tmp_path / "audit-since-mark.log").exists()
 
 
+@pytest.mark.server
 @pytest.mark.slow
 @pytest.mark.each_user
 def test_without_a_sandbox_nothing_is_judged_and_the_remedy_is_said(db, monkeypatch, tmp_path):

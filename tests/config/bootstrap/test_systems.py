@@ -39,6 +39,7 @@ def run(tmp_path):
     return changed
 
 
+@pytest.mark.server
 @pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
@@ -52,6 +53,7 @@ def test_another_system_gets_one_sentence(run, system, command):
     assert "WSL" in sentence
 
 
+@pytest.mark.server
 @pytest.mark.parametrize("command", [MANAGE, AGENT], ids=["server", "runner"])
 def test_an_old_python_gets_one_sentence(run, command):
     (sentence,) = run("import sys; sys.version_info = (3, 10, 0)", *command).stderr.splitlines()
@@ -59,6 +61,7 @@ def test_an_old_python_gets_one_sentence(run, command):
     assert "Python 3.11 or newer" in sentence
 
 
+@pytest.mark.server
 @pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("command", [MANAGE, ("config/gunicorn.py",)], ids=["check", "gunicorn"])
@@ -83,6 +86,7 @@ def test_time_zones_are_known_without_the_systems_files(run):
     assert done.stdout == "Europe/Madrid\n"
 
 
+@pytest.mark.server
 @pytest.mark.slow
 @pytest.mark.each_user
 def test_a_kernel_without_process_descriptors_gets_a_reason_and_a_remedy(run):

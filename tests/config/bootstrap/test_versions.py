@@ -38,12 +38,14 @@ def home(folder, monkeypatch):
     return folder / "postgres"
 
 
+@pytest.mark.server
 def test_data_keeps_its_version_when_a_newer_one_is_installed(home):
     cluster(home, 15)
 
     assert server.programs_for(reach(home)).major == 15
 
 
+@pytest.mark.server
 def test_the_version_of_the_data_is_downloaded(home, folder, monkeypatch):
     cluster(home, 18)
     monkeypatch.setattr(conda_forge, "obtain", lambda package: programs(folder, package.version.split(".")[0]))
@@ -51,6 +53,7 @@ def test_the_version_of_the_data_is_downloaded(home, folder, monkeypatch):
     assert server.programs_for(reach(home)).major == 18
 
 
+@pytest.mark.server
 @pytest.mark.parametrize("major", [16, 99])
 def test_a_version_that_cannot_be_had_is_named_and_nothing_is_made(home, major):
     cluster(home, major)
@@ -60,6 +63,7 @@ def test_a_version_that_cannot_be_had_is_named_and_nothing_is_made(home, major):
     assert [path.name for path in home.iterdir()] == [f"pg{major}"]
 
 
+@pytest.mark.server
 def test_chosen_programs_of_another_version_are_refused(home, folder, monkeypatch):
     cluster(home, 15)
     monkeypatch.setenv("ASSIZE_PG_BIN", str(folder / "bin17"))
@@ -68,6 +72,7 @@ def test_chosen_programs_of_another_version_are_refused(home, folder, monkeypatc
         dev_postgres.ensure(home)
 
 
+@pytest.mark.server
 def test_an_empty_cluster_beside_the_data_is_passed_over(home):
     cluster(home, 15)
     cluster(home, 17, tables=False)
@@ -75,6 +80,7 @@ def test_an_empty_cluster_beside_the_data_is_passed_over(home):
     assert server.programs_for(reach(home)).major == 15
 
 
+@pytest.mark.server
 def test_of_two_filled_clusters_the_operator_chooses(home, folder, monkeypatch):
     cluster(home, 15)
     cluster(home, 17)

@@ -14,6 +14,8 @@ from judging.models import AuditResult, Job, StoredFile
 from judging.queue.lock import lock_free_jobs
 from tests import factories
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture(autouse=True)
 def storage(settings, tmp_path):
@@ -28,6 +30,7 @@ def reap() -> str:
     return said.getvalue()
 
 
+@pytest.mark.quick
 def test_an_idle_sweep_says_so(transactional_db):
     assert reap() == "Nothing to do\n"
 

@@ -9,6 +9,8 @@ import pytest
 from config import launch
 from tests.support.front import empty_database
 
+pytestmark = pytest.mark.server
+
 PRODUCTION = {
     "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",
     "ASSIZE_HOSTS": "judge.example",

@@ -43,6 +43,7 @@ def test_a_machine_without_an_account_downloads_the_whole_runner(client, transac
     assert packed == {str(file.relative_to(folder)): file.read_bytes() for file in sources}
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_the_runner_trusts_the_systems_authorities_and_names_the_remedy_for_others(tmp_path, monkeypatch):
     monkeypatch.delenv("SSL_CERT_FILE", raising=False)

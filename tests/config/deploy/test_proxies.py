@@ -20,7 +20,7 @@ from tests.support.contests import PASSWORD, PYTHON, account, participant
 from tests.support.deployment import ProductionServer, caddy, nginx
 from tests.support.patience import until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.server]
 TEAMS, EACH = 6, 8
 
 

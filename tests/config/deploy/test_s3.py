@@ -26,6 +26,7 @@ def keep(content):
     return files.store([content], name="package.zip", most_bytes=len(content))
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_large_package_is_read_in_parts(s3, transactional_db):
     packed = io.BytesIO()
@@ -46,6 +47,7 @@ def test_a_large_package_is_read_in_parts(s3, transactional_db):
         tracemalloc.stop()
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db):
     in_transaction = []
@@ -59,6 +61,7 @@ def test_content_is_uploaded_once_and_outside_a_transaction(s3, transactional_db
     assert (s3.bucket / files.blob_name(row.sha256)).read_bytes() == b"abc"
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, transactional_db):
     with files.open_file(keep(b"abc" * 100)) as stream:
@@ -71,6 +74,7 @@ def test_an_outage_is_not_taken_for_a_damaged_file_and_nothing_is_accepted(s3, t
     assert StoredFile.objects.count() == 1
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_health_notices_a_wrong_bucket_or_key(s3):
     assert files.storage_trouble(within=60) is None

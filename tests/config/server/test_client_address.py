@@ -2,6 +2,8 @@
 
 import pytest
 
+pytestmark = pytest.mark.slow
+
 CLIENT, OUTER, FORGED = "203.0.113.9", "198.51.100.7", "192.0.2.66"
 HERE = "127.0.0.1"
 """The last proxy's address, or the client's own where there is no proxy: that of the connection."""
@@ -20,7 +22,6 @@ def client_of(site):
     ask(0)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("proxies", "forwarded", "client"),
     [

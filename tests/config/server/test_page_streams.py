@@ -48,6 +48,7 @@ def follow(server, client, door, **how):
     return stream
 
 
+@pytest.mark.server
 def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
     foxes = ParticipantFactory(activity=cup.activity, user__username="foxes", name="Foxes")
     visitor, ravens, otters, jury = cup.browser(Role.PUBLIC), cup.browser(Role.TEAM), logged_in(cup.otters.user), cup.browser(Role.JURY)
@@ -77,6 +78,7 @@ def test_streams_carry_changes_and_end_with_their_readers_right(cup, server):
         assert httpx.get(f"http://127.0.0.1:{server.port}/contests/{slug}/events?kind=scoreboard").status_code == 204
 
 
+@pytest.mark.server
 def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server):
     site = f"http://127.0.0.1:{server.port}"
     with ExitStack() as closing:
@@ -98,6 +100,7 @@ def test_in_a_crowd_verdicts_arrive_and_a_hidden_contest_disappears(cup, server)
         until(lambda: board.has_ended and httpx.get(f"{site}/contests/cup/scoreboard").status_code != 200, SOON)
 
 
+@pytest.mark.server
 def test_a_teams_streams_are_limited_and_one_that_is_not_read_does_not_delay_the_end(cup, server):
     team = cup.browser(Role.TEAM)
     address = stream_address(team.get("/contests/cup/clarifications"))
@@ -162,6 +165,7 @@ def test_streams_end_when_polls_fail_even_if_the_task_wakes_between_them(monkeyp
     assert asyncio.run(is_ended())
 
 
+@pytest.mark.server
 def test_a_brief_stream_ends_after_the_whole_page(cup, server):
     team = cup.browser(Role.TEAM)
     address = stream_address(team.get("/contests/cup/scoreboard"))

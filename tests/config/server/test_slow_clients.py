@@ -256,6 +256,7 @@ def test_a_stream_may_ask_the_database_for_each_piece(site):
     assert site.get("/pieces", n=50).text == "".join(str(number) for number in range(50))
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_requests_cut_off_at_the_end_are_told_so():
     upload = head("POST", FILES, length=MEGABYTE, Authorization="a") + bytes(1000)

@@ -8,6 +8,8 @@ import pytest
 
 from tests.support.patience import SOON, until
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def submission(site):
@@ -77,7 +79,6 @@ def test_a_waiter_that_is_woken_for_nothing_keeps_waiting(site):
     assert told.status == 200
 
 
-@pytest.mark.slow
 def test_an_empty_wait_ends_within_its_last_sixteenth(site):
     told = [site.telling(site.claim, waitSeconds=1.6) for _ in range(8)]
 
@@ -128,7 +129,6 @@ def test_the_verdict_wakes_all_who_await_it(site, submission):
     assert [each.response.json()["judged"] for each in told if each.status == 200] == [True] * 3
 
 
-@pytest.mark.slow
 def test_an_unjudged_submission_is_answered_as_it_is_when_the_time_is_up(site, submission):
     began = time.time()
     told = awaiting(site, submission, 1.6)
@@ -147,12 +147,10 @@ def test_a_broad_change_is_obeyed_at_once(site):
     assert [told.status for told in waiting] == [403] * 3
 
 
-@pytest.mark.slow
 def test_a_token_that_expires_during_the_wait_is_refused_then(site):
     assert site.telling(site.claim, waitSeconds=60, ends_at=time.time() + 1).status == 401
 
 
-@pytest.mark.slow
 def test_each_look_is_the_whole_request_again(site):
     told = site.claiming(note="kept")
 

@@ -11,7 +11,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 from config.shared.accounts import guessing, passwords
 from tests.support.contests import API, PASSWORD, account
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 HALL, HOME = "203.0.113.9", "198.51.100.7"
 
@@ -44,7 +44,6 @@ def guess(address=HALL, *, name="ada", begin=0):
     return [log_in(browser(address), f"guess {number}", name) for number in range(begin, begin + guessing.MOST_WRONG)]
 
 
-@pytest.mark.slow
 def test_a_thousand_guesses_do_not_keep_the_owner_out():
     account("ada")
     known = browser()
@@ -58,6 +57,7 @@ def test_a_thousand_guesses_do_not_keep_the_owner_out():
         assert set(answers) == ({401} if hundred == 0 else {429})
 
 
+@pytest.mark.quick
 def test_who_guesses_is_slowed_down_even_when_he_is_right(few):
     account("ada")
     guess()

@@ -19,7 +19,7 @@ from tests.factories import ActivityFactory, ParticipantFactory, UserFactory, lo
 from tests.support.contests import participant, send
 from tests.support.reading import attributes, texts, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"
 SPELLINGS = [
@@ -69,7 +69,6 @@ def add_teams(client, contest, table):
     return words(client.post(address, {"reason": "list", "table": table, "sure": "on"}))
 
 
-@pytest.mark.slow
 @each_spelling
 def test_every_way_of_logging_in_takes_another_spelling(stored, typed):
     account = UserFactory(username=stored, password=PASSWORD)
@@ -87,7 +86,6 @@ def test_an_accent_makes_another_login():
     assert not by_page("jurgen")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("names", [("anna", "Anna"), ("strauß", "strauss"), ("jürgen", "ju\u0308rgen")])
 def test_older_accounts_with_the_same_login_each_keep_their_own_password(names):
     first, second = (UserFactory(username=name, password=f"password of {place}") for place, name in enumerate(names))
@@ -110,7 +108,6 @@ def test_a_phone_is_told_to_leave_the_login_as_it_is_typed():
         assert attributes(Client().get(address), "[name=username]", "autocapitalize") == ["none"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("exists", [True, False])
 def test_guesses_under_all_spellings_count_together(monkeypatch, exists):
     monkeypatch.setattr(guessing, "MOST_WRONG", 3)

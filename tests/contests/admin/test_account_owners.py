@@ -33,7 +33,7 @@ from tests.support.contests import API, program
 from tests.support.dropping import archive
 from tests.support.reading import texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"
 HERON = {"name": "Heron", "username": "heron", "password1": PASSWORD, "password2": PASSWORD}
@@ -110,7 +110,6 @@ def as_an_operator():
     StaffFactory(username="heron", password=PASSWORD)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("login", ["heron", "HERON"])
 @pytest.mark.parametrize(
     "make", [by_openid, by_registering, by_an_administrator, by_another_organizer_who_deleted_the_team, as_an_operator]
@@ -218,7 +217,6 @@ def test_accounts_that_an_administrator_imports_belong_to_the_contest_s_organize
     assert opens(x.new_passwords()) == {"team1"}
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_new_password_does_not_open_programs_that_were_sent_to_another_organizer(x, y):
     x.add("heron,Heron")
@@ -248,7 +246,6 @@ def ask_a_question(heron, contest):
     clarifications.ask(ParticipantFactory(activity=contest, user=User.objects.get(username="heron")), "Is n even?", about=None)
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("act", [join_by_code, enrol_by_api, ask_a_question])
 def test_a_new_password_does_not_open_a_contest_that_the_account_uses_by_its_own_choice(x, y, act):

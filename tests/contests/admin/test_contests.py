@@ -10,7 +10,7 @@ from tests import factories
 from tests.factories import ActivityFactory, ParticipantFactory, PoolFactory, RoundFactory
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 ACTIVITIES, ROUNDS, ASSIGNMENTS = "/admin/contests/activity/", "/admin/contests/round/", "/admin/contests/assignment/"
 
 
@@ -30,6 +30,7 @@ def no_rounds(**more):
     return {"rounds-TOTAL_FORMS": 0, "rounds-INITIAL_FORMS": 0} | more
 
 
+@pytest.mark.quick
 def test_a_new_contest_needs_a_name_and_a_time_and_can_be_given_machine_groups_until_it_has_problems(client):
     made = client.post(f"{ACTIVITIES}add/", {"title": "Finals", "opens_at": "2027-01-02T10:00", "length": "5:00", "freeze": "60"})
     contest = Activity.objects.get()
@@ -237,7 +238,6 @@ def test_renaming_to_a_name_in_use_merges_the_two(contest):
     assert Runner.objects.get(id=box.id).tags == ["hall-b"]
 
 
-@pytest.mark.slow
 def test_a_pool_is_not_renamed_to_nothing(client):
     pool = PoolFactory(name="hall-a")
 

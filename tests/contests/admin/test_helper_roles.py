@@ -14,7 +14,7 @@ from tests.factories import StaffFactory, logged_in
 from tests.support.houses import OWNED
 from tests.support.reading import texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 TITLE = "ours sum"
 
@@ -71,7 +71,6 @@ def addresses(ours):
     yield "/admin/search/?s=ours&extended=1"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ["clarifications", "balloons"])
 def test_no_address_gives_a_helper_the_problem_or_a_program(ours, role):
     client = logged_in(StaffFactory(role=role))

@@ -11,7 +11,7 @@ from judging.queue import Report
 from tests import factories
 from tests.support.reading import attributes, texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 LISTED = "/admin/judging/submission/rejudge-listed/"
 SUBMISSIONS = "/admin/judging/submission/"
 SAID = {"reason": "the tests were wrong", "mode": "ordinary", "repeats": "1"}
@@ -46,6 +46,7 @@ def page_of(client, batch):
     return client.get(reverse("admin:judging_rejudging_change", args=[batch.id]))
 
 
+@pytest.mark.quick
 def test_the_preview_counts_and_changes_nothing(client, box):
     judged(box, "Accepted", "Wrong answer")
     factories.submission()
@@ -81,7 +82,6 @@ def test_a_filter_that_finds_others_by_now_asks_again(client, box):
     assert not Rejudging.objects.exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("query", ["verdict=nothing", "unknown=1", "state=%00", "lane__problem__id__exact=zzz"])
 def test_a_filter_that_finds_nothing_or_is_not_understood_begins_nothing(client, box, query):
     judged(box, "Accepted")
@@ -120,7 +120,6 @@ def test_one_submission_is_rejudged_in_the_class_that_was_chosen(client, box):
     assert Job.objects.get(attempt=2).priority == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "bad", [{"reason": ""}, {"repeats": "0"}, {"repeats": "1000"}, {"mode": "now"}, {"priority": "0"}, {"priority": "x"}]
 )
@@ -148,7 +147,6 @@ def test_progress_matrix_and_scores_are_shown(client, box):
     assert any(str(first) in address for address in attributes(page, "a[href]", "href"))
 
 
-@pytest.mark.slow
 def test_results_on_hold_are_applied_and_put_on_hold_again(client, box):
     [submission] = judged(box, "Wrong answer")
     begin(client, aside="on")
@@ -211,7 +209,6 @@ def test_who_may_not_apply_applies_nothing(staff, client, box):
     assert judge_only.post(f"/admin/judging/rejudging/{Rejudging.objects.get().id}/apply/", {"reason": "x"}).status_code == 403
 
 
-@pytest.mark.slow
 def test_a_rejudging_s_page_asks_no_more_of_many_than_of_few(client, box):
     judged(box, "Accepted")
     begin(client)
@@ -261,7 +258,6 @@ def test_what_given_up_jobs_were_attempts_at_is_rejudged_from_their_list(client,
     assert set(Job.objects.filter(attempt=2).values_list("submission", flat=True)) == {receipt.submission for receipt in given_up}
 
 
-@pytest.mark.slow
 def test_nothing_of_a_discarded_rejudging_is_called_on_hold(client, box):
     [submission] = judged(box, "Accepted")
     begin(client, aside="on")

@@ -10,7 +10,7 @@ from tests import factories
 from tests.factories import StaffFactory, logged_in
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
 SEEN_BY_ALL = ["judging_job", "judging_submission", "judging_lane", "judging_delivery", "judging_ledgerrecord", "runners_runner"]
 FOR_ADMINISTRATORS = ["auth_user", "auth_group", "otp_totp_totpdevice"]
@@ -24,7 +24,6 @@ def lists(names):
     return [reverse(f"admin:{name}_changelist") for name in names]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ["administrator", "contest operator", "judge", "observer"])
 def test_every_role_sees_the_dashboard_and_judging(role):
     client = hired(role)
@@ -39,7 +38,6 @@ def test_accounts_and_second_factors_are_the_administrators(role):
     assert {client.get(address).status_code for address in lists(FOR_ADMINISTRATORS)} == {403}
 
 
-@pytest.mark.slow
 def test_an_administrator_sees_every_page():
     client = hired("administrator")
     every = lists(f"{model._meta.app_label}_{model._meta.model_name}" for model in django_admin.site._registry)
@@ -47,7 +45,6 @@ def test_an_administrator_sees_every_page():
     assert {client.get(address).status_code for address in every} == {200}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("role", "reads"), [("observer", False), ("judge", True), ("contest operator", True)])
 def test_sources_are_shown_to_those_who_read_sources(role, reads):
     receipt = factories.submission(source=factories.stored_file(b"let secret = 42"))

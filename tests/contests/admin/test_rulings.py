@@ -16,6 +16,8 @@ from tests.support.contests import program
 from tests.support.ledger import equal
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.slow
+
 DESK = "/admin/contest/cup/"
 API = "/api/v1/activities/cup/"
 
@@ -86,7 +88,6 @@ def test_a_verdict_by_hand_is_marked_everywhere_and_outlasts_a_rejudge(cup, clie
     assert team.get(f"{API}submissions/{sent.id}").json()["verdict"] == "Runtime error"
 
 
-@pytest.mark.slow
 def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tmp_path):
     cup.activity.scoring = Scoring.SUBTASKS
     cup.at("running")
@@ -105,7 +106,6 @@ def test_points_by_hand_combine_with_other_tries_only_by_subtask(cup, client, tm
         assert checked(document, tmp_path).endswith("equal: 2 teams, 2 submissions\n")
 
 
-@pytest.mark.slow
 def test_the_freeze_hides_a_verdict_by_hand_and_a_team_with_rulings_can_be_erased(cup, client):
     cup.at("frozen")
     sent, public = cup.judged(cup.ravens, "Wrong answer"), cup.browser(Role.PUBLIC)

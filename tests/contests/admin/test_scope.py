@@ -18,7 +18,7 @@ from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, l
 from tests.support.houses import OWNED, ROLES, route
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 SHARED = ["runners.Runner", "runners.Pool", "judging.LedgerRecord", "judging.Installation", "auth.User", "auth.Group", "contests.Operator"]
 
 
@@ -27,7 +27,6 @@ def mark(row: Any) -> str:
     return reverse("jury_overview", args=[row.slug]) if isinstance(row, Activity) else str(row.pk)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_lists_and_pages_show_ours_and_nothing_of_theirs(houses, role):
     client = houses[0].account(role)
@@ -50,7 +49,6 @@ def test_lists_and_pages_show_ours_and_nothing_of_theirs(houses, role):
         client.cookies.pop("messages", None)  # what the next page would say of this one
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_what_all_share_is_closed(houses, role):
     client = houses[0].account(role)
@@ -64,7 +62,6 @@ def test_what_all_share_is_closed(houses, role):
     assert "Runners" not in words(client.get("/admin/health/"))
 
 
-@pytest.mark.slow
 def test_every_page_of_the_site_is_either_owned_or_closed(houses):
     client = houses[0].account("administrator")
 
@@ -77,7 +74,6 @@ def test_every_page_of_the_site_is_either_owned_or_closed(houses):
     assert shown == set(OWNED)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_no_act_reaches_theirs(houses, role):
     ours, theirs = houses
@@ -131,7 +127,6 @@ FILTERS = {
 }
 
 
-@pytest.mark.slow
 def test_a_filter_is_no_oracle(houses):
     ours, theirs = houses
     client = ours.account("contest operator")
@@ -144,7 +139,6 @@ def test_a_filter_is_no_oracle(houses):
         assert mark(getattr(ours, OWNED[next(label for label in OWNED if label.lower() == path.replace("/", "."))])) in of_ours, name
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "question", ["participant=theirs", "verdict=theirs verdict", "props__icontains=theirs", "q={submission}", "q={author}"]
 )
@@ -185,7 +179,6 @@ AUTOCOMPLETES = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_an_autocomplete_offers_nothing_of_theirs(houses, role):
     client = houses[0].account(role)
@@ -235,7 +228,6 @@ def test_what_is_made_belongs_to_us_and_uses_only_ours(houses):
     assert "theirs" not in words(foreign)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("act", ["retag", "reserve", "give-back"])
 def test_machines_are_not_for_an_operator_of_one_organization(houses, act):
     ours, _ = houses
@@ -282,7 +274,6 @@ ASKED = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_another_s_activity_is_answered_as_one_that_is_not_there(houses, role):
     client = houses[0].account(role)
@@ -306,7 +297,6 @@ def test_what_an_operator_takes_part_in_elsewhere_stays_open(houses):
     assert answers[1].json()["submissions"] == []
 
 
-@pytest.mark.slow
 def test_another_s_page_is_answered_as_one_that_is_not_there(houses):
     client = houses[0].account("contest operator")
 
@@ -355,7 +345,6 @@ def test_a_bad_password_is_a_fault_whether_there_is_an_account_or_not(houses):
     assert known == unknown
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", ROLES)
 def test_the_interface_for_programs_keeps_to_ours(houses, role):
     ours, theirs = houses

@@ -17,7 +17,7 @@ from judging.models import Attachment, Job, StoredFile, Submission
 from tests import factories
 from tests.support.reading import texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 SUBMISSIONS = "/admin/judging/submission/"
 
 
@@ -27,11 +27,11 @@ def page_with(client, source, *, file_name="main.py"):
     return client.get(reverse("admin:judging_submission_change", args=[receipt.submission]))
 
 
-@pytest.mark.slow
 def test_a_judging_without_a_result_shows_no_score(client):
     assert texts(page_with(client, b"print(1)"), ".az-judging p.az-faint") == ["problem version 1 · job 1"]
 
 
+@pytest.mark.quick
 def test_markup_in_a_source_is_text(client):
     answer = page_with(client, b"<script>alert(1)</script>", file_name="<img src=x onerror=alert(2)>.py")
     page = answer.content.decode()
@@ -57,7 +57,6 @@ def test_bytes_that_are_no_text_are_shown_as_far_as_they_go(client):
     assert "\x1b" not in page.content.decode()
 
 
-@pytest.mark.slow
 def test_a_large_source_is_cut_with_the_whole_to_download(client):
     page = page_with(client, b"x = 1\n" * 100_000)
 
@@ -195,7 +194,6 @@ def test_details_are_shown_as_a_table_that_cannot_act(client, held):
     assert "\u202e" not in page.content.decode()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("content", [b"[1]", b"no json <i>", b'{"tests":[1]}', b'{"tests":' + b"[" * 50_000, b"\xff\xfe"])
 def test_details_in_another_form_are_shown_as_text(client, held, content):
     page = left_details(client, held, content)

@@ -11,7 +11,7 @@ from contests.pools.routing import assign
 from tests.factories import ActivityFactory, RoundFactory, logged_in
 from tests.support.contests import API, account, at_once, operator_with
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 @pytest.fixture
@@ -24,7 +24,6 @@ def test_nobody_sees_anything_without_a_login(contest):
     assert {Client().get(f"{API}/{path}").status_code for path in ("activities", "activities/SPRING", "identity/me")} == {401}
 
 
-@pytest.mark.slow
 def test_a_visitor_is_shown_what_may_be_joined_and_no_problems(contest, visitor):
     ActivityFactory()
 

@@ -15,7 +15,7 @@ from tests.factories import logged_in
 from tests.support.contests import API, PASSWORD, account
 
 LOGIN = f"{API}/identity/login?useSessionCookies=true"
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def login(client, name="student", password=PASSWORD, **more):

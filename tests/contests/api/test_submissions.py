@@ -22,7 +22,7 @@ from tests import factories
 from tests.factories import ActivityFactory, ProblemVersionFactory, RoundFactory, UserFactory, logged_in
 from tests.support.contests import API, PYTHON, account, at_once, multipart, operator_with, participant, program, send
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def judged(box, verdict="Accepted", **more):
@@ -40,7 +40,6 @@ def stored(receipt) -> bytes:
 # Sending in.
 
 
-@pytest.mark.slow
 def test_a_program_may_have_several_files_of_different_names(contest, student):
     main, helper = ("file", "import add", "sum.py"), ("file", "x = 3", "add.py")
 
@@ -49,6 +48,7 @@ def test_a_program_may_have_several_files_of_different_names(contest, student):
     assert list(SubmissionFile.objects.values_list("name", "file_name")) == [("source", "sum.py"), ("beside-1", "add.py")]
 
 
+@pytest.mark.quick
 def test_what_is_sent_in_is_queued_and_found_at_the_place_named(contest, student):
     answer = student.post(contest.sending, **program())
     receipt = answer.json()
@@ -71,7 +71,6 @@ def test_a_runner_is_handed_what_was_sent(contest, student):
     assert (file["name"], file["fileName"], file["sha256"]) == ("source", "five.py", hashlib.sha256(b"print(5)\n").hexdigest())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "source", [b"/* \xc4\xe3 */ int main(){}", b"int x;\x00", b"\r\n\r\n--\r\n", bytes(range(256)), "é\n".encode("utf-16")]
 )
@@ -85,13 +84,11 @@ def test_every_byte_of_a_source_is_kept(contest, student, source, field):
     assert stored(answer.json()) == source
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ["решение.cpp", "a b.py", "n" * 252 + ".py", "'; DROP TABLE x; --.c", "&#47;.c", "💯.java", "a.b.c.py"])
 def test_any_name_without_separators_is_kept(contest, student, name):
     assert send(student, contest, name=name)["fileName"] == name
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "rule"),
     [
@@ -121,7 +118,6 @@ def test_pasted_code_needs_a_name(contest, student):
     assert (answer.status_code, answer.json()["code"]) == (422, "submission.fileName")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("fields", "code"),
     [
@@ -240,7 +236,6 @@ def test_an_assignment_that_lists_its_languages_refuses_others_at_the_door(conte
     assert not StoredFile.objects.filter(name="main.py").exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("config", "language"),
     [
@@ -281,7 +276,6 @@ def test_what_a_list_means_in_a_foreign_type_is_its_runners_to_say(contest, stud
     assert student.post(contest.sending, **in_language("python3")).status_code == 201
 
 
-@pytest.mark.slow
 def test_a_retry_is_answered_whatever_languages_are_taken_since(contest, student):
     said = {**in_language("python3"), "headers": {"Idempotency-Key": "k"}}
     first = student.post(contest.sending, **said)
@@ -469,7 +463,6 @@ def test_operators_see_a_lost_lease_and_who_lost_it(contest, student, admin, clo
     ]
 
 
-@pytest.mark.slow
 def test_foreign_unknown_and_deleted_submissions_are_one_answer(contest, student, rival):
     receipt, deleted = send(student, contest), send(rival, contest)
     queue.delete_submission(UUID(deleted["id"]), by="user:1", reason="mistake")
@@ -494,7 +487,6 @@ def test_what_is_no_id_is_not_found(contest, student, path):
     assert student.get(f"{contest.url}/submissions/{path}").status_code == 404
 
 
-@pytest.mark.slow
 def test_a_list_holds_mine_and_for_operators_everybodys_newest_first(contest, student, rival, admin):
     mine, theirs = send(student, contest), send(rival, contest)
 
@@ -530,7 +522,6 @@ def test_a_page_before_nothing_is_none(contest, student, before, status):
     assert student.get(f"{contest.url}/submissions", {"before": before}).status_code == status
 
 
-@pytest.mark.slow
 def test_a_list_costs_the_same_however_long(contest, student, admin, django_assert_max_num_queries):
     box = factories.box()
     for _ in range(6):
@@ -564,7 +555,6 @@ def test_who_would_wait_is_parked_until_it_is_judged(contest, student):
     assert finished.found_nothing is False
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("asked", "wait"), [("9e99", 300), ("inf", 300), ("1.5", 1.5), ("-1", -1), ("0", 0)])
 def test_odd_waits_are_clamped(contest, student, asked, wait):
     receipt = send(student, contest)
@@ -574,7 +564,6 @@ def test_odd_waits_are_clamped(contest, student, asked, wait):
     assert (answer.status_code, poll.wait_seconds, poll.found_nothing) == (200, wait, wait > 0)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("asked", ["nan", "", "soon", "\x00"])
 def test_a_wait_that_is_no_number_is_refused(contest, student, asked):
     answer, poll = look_at(student, f"{contest.url}/submissions/{send(student, contest)['id']}", waitSeconds=asked)

@@ -20,13 +20,14 @@ from tests.support.reading import attributes, texts, told
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def set_options(**values):
     ContestOptions.objects.update(**values)
 
 
+@pytest.mark.quick
 def test_new_points_are_named_first_and_the_question_leaves_no_trace(lesson, teacher):
     judged(lesson, lesson.otters)
     records = LedgerRecord.objects.count()
@@ -73,7 +74,6 @@ def test_a_harmless_change_gets_no_question_and_computes_no_ranking(lesson, teac
     assert OpenForm(teacher, dialog(lesson.activity, "add-part")).send(title="Week 2")
 
 
-@pytest.mark.slow
 def test_the_ranking_is_computed_after_the_rollback_without_any_lock(lesson, teacher, monkeypatch):
     sent = judged(lesson, lesson.otters)
     in_transaction, board_of = [], points.board_of
@@ -117,7 +117,6 @@ def test_late_work_that_lowers_a_grade_is_named_in_the_one_question(lesson, teac
     assert points_of(lesson.otters) == 0
 
 
-@pytest.mark.slow
 def test_icpc_minutes_are_results_too(lesson, teacher):
     Activity.objects.update(scoring="icpc")
     judged(lesson, lesson.otters, "Wrong answer")
@@ -128,7 +127,6 @@ def test_icpc_minutes_are_results_too(lesson, teacher):
     assert form.effects[1:] == ["Otters: A from solved in 20 minutes to solved in 5 minutes."]
 
 
-@pytest.mark.slow
 def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
     judged(lesson, lesson.otters)
     form = OpenForm(operator_with("contests.view_assignment", "contests.change_assignment"), dialog(problem(), "adjust"))
@@ -137,7 +135,6 @@ def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
     assert form.effects == ["1 pupil loses points."]
 
 
-@pytest.mark.slow
 def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
     judged(lesson, lesson.otters)
     voiding = OpenForm(teacher, dialog(Job.objects.get(), "void"))
@@ -176,7 +173,6 @@ def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
         ({}, {"public": "on"}, ["Everybody can then see problem A."]),
     ],
 )
-@pytest.mark.slow
 def test_settings_name_the_secrets_that_they_show(lesson, teacher, options, sent, effects):
     set_options(**options)
     judged(lesson, lesson.otters, "Wrong answer")
@@ -187,14 +183,12 @@ def test_settings_name_the_secrets_that_they_show(lesson, teacher, options, sent
     assert form.send()
 
 
-@pytest.mark.slow
 def test_without_submissions_no_result_is_a_secret(lesson, teacher):
     set_options(feedback="exam")
 
     assert OpenForm(teacher, SETTINGS).send(feedback="failed test", scoreboard_hidden=False)
 
 
-@pytest.mark.slow
 def test_showing_output_is_named(lesson, teacher):
     hidden_output.mark(problem())
     judged(lesson, lesson.otters)
@@ -203,7 +197,6 @@ def test_showing_output_is_named(lesson, teacher):
     assert hidden_output.is_marked(problem().id)
 
 
-@pytest.mark.slow
 def test_an_edit_that_makes_a_secret_test_a_sample_asks(lesson, teacher):
     form = Form(teacher, "/admin/contest/cup/problems/A/edit").row(2, sample="on")
 
@@ -229,7 +222,6 @@ def confirm_zip(teacher, **more):
     run_tasks()
 
 
-@pytest.mark.slow
 def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, teacher):
     judged(lesson, lesson.otters)
 
@@ -246,7 +238,6 @@ def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, te
     assert not DropCandidate.objects.exclude(effects=[]).exists()
 
 
-@pytest.mark.slow
 def test_a_waiting_question_keeps_no_erased_name(lesson, teacher):
     judged(lesson, lesson.otters)
     judged(lesson, lesson.ravens)
@@ -259,7 +250,6 @@ def test_a_waiting_question_keeps_no_erased_name(lesson, teacher):
     assert asked_about_zip(teacher)[1:] == ["Ravens: A from 100 points to 60 points."]
 
 
-@pytest.mark.slow
 def test_a_new_version_in_the_library_asks_about_typed_work(lesson, teacher):
     Form(teacher, "/admin/contest/cup/problems/A/edit").fill(text="Print it again.").save()
     form = OpenForm(teacher, dialog(problem().problem, "publish"))
@@ -268,7 +258,6 @@ def test_a_new_version_in_the_library_asks_about_typed_work(lesson, teacher):
     assert form.effects == ["Problem A was written or edited on this site. Its text and tests are replaced."]
 
 
-@pytest.mark.slow
 def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsys):
     judged(lesson, lesson.otters)
     (tmp_path / "echo.zip").write_bytes(echo_package(points=60))
@@ -279,7 +268,6 @@ def test_the_command_asks_nothing_and_prints_the_effects(lesson, tmp_path, capsy
     assert points_of(lesson.otters) == 60
 
 
-@pytest.mark.slow
 def test_a_zip_has_one_question_for_typed_work_and_points(lesson, teacher):
     Form(teacher, "/admin/contest/cup/problems/A/edit").fill(text="Print it again.").save()
     judged(lesson, lesson.otters)
@@ -292,7 +280,6 @@ def test_a_zip_has_one_question_for_typed_work_and_points(lesson, teacher):
     assert points_of(lesson.otters) == 60
 
 
-@pytest.mark.slow
 def test_hiding_a_problem_says_that_its_points_are_hidden_too(lesson, teacher):
     judged(lesson, lesson.otters)
     later = RoundFactory(activity=lesson.activity, position=2, opens_at=database_now() + HOUR)
@@ -302,7 +289,6 @@ def test_hiding_a_problem_says_that_its_points_are_hidden_too(lesson, teacher):
     assert "The results of 1 submission are hidden too." in form.form.get_text()
 
 
-@pytest.mark.slow
 def test_a_verdict_under_another_time_limit_is_marked_as_old(lesson, teacher):
     def marked():
         table = teacher.get("/admin/contest/cup/results.csv").content.decode().splitlines()

@@ -9,7 +9,7 @@ from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem
 from tests.factories import StaffFactory
 from tests.support.open_forms import OpenForm
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def test_an_old_tab_does_not_end_an_exam(lesson, teacher):
@@ -37,7 +37,6 @@ def test_two_changes_of_one_field_are_told_and_the_typing_is_kept(lesson, teache
     assert (ContestOptions.objects.get().feedback, Activity.objects.get().printing) == ("verdict", True)
 
 
-@pytest.mark.slow
 def test_the_same_change_twice_is_no_clash(lesson, teacher):
     first, second = OpenForm(teacher, dialog(problem(), "adjust")), OpenForm(teacher, dialog(problem(), "adjust"))
 
@@ -46,7 +45,6 @@ def test_the_same_change_twice_is_no_clash(lesson, teacher):
     assert not OpenForm(teacher, first.address).send(seconds="sNaN")
 
 
-@pytest.mark.slow
 def test_dialogs_of_teams_problems_parts_and_times_keep_what_others_changed(lesson, teacher):
     soon = typed(database_now() + 5 * HOUR)
     changes = {
@@ -69,7 +67,6 @@ def test_dialogs_of_teams_problems_parts_and_times_keep_what_others_changed(less
     assert problem().color == ""
 
 
-@pytest.mark.slow
 def test_an_old_list_of_parts_keeps_a_new_name(lesson, teacher):
     old = OpenForm(teacher, dialog(lesson.activity, "change"))
     OpenForm(teacher, dialog(week(), "adjust")).save(title="Week 1")
@@ -85,7 +82,6 @@ def test_an_old_list_of_parts_keeps_a_new_name(lesson, teacher):
     assert week().title == "Two"
 
 
-@pytest.mark.slow
 def test_lists_of_rows_are_merged_too(teacher):
     user = StaffFactory()
     first, second = (OpenForm(teacher, dialog(user, "change")) for _ in range(2))
@@ -95,7 +91,6 @@ def test_lists_of_rows_are_merged_too(teacher):
     assert user.user_permissions.count() == 1
 
 
-@pytest.mark.slow
 def test_a_field_that_has_gone_is_not_dropped_in_silence(lesson, teacher):
     Activity.objects.update(scoring="icpc")
     old = OpenForm(teacher, dialog(lesson.otters, "adjust"))
@@ -108,7 +103,6 @@ def test_a_field_that_has_gone_is_not_dropped_in_silence(lesson, teacher):
     assert Participant.objects.values_list("seat", "penalty_minutes").get(id=lesson.otters.id) == ("3", 0)
 
 
-@pytest.mark.slow
 def test_a_token_that_cannot_be_read_saves_nothing(lesson, teacher):
     form = OpenForm(teacher, SETTINGS)
 

@@ -95,6 +95,7 @@ def test_no_address_of_another_class_answers_her(scene):
     assert not wrong, "\n".join(map(str, wrong.items()))
 
 
+@pytest.mark.quick
 def test_a_rejudging_of_both_classes_is_not_hers_and_the_apis_keep_her_limit(scene):
     ours, theirs, colleague = scene.ours, scene.theirs, scene.colleague
     for house in (ours, theirs):

@@ -37,6 +37,7 @@ def press(teacher, label):
     OpenForm(teacher, address).save()
 
 
+@pytest.mark.quick
 def test_a_link_works_once_and_is_kept_nowhere(lesson, client):
     link = invite(client, lesson)
     token = link.rpartition("/")[2]

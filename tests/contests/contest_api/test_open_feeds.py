@@ -10,6 +10,8 @@ from contests.models import ApiKey
 from tests.support.contest_api import Tool, changes
 from tests.support.live_server import Server
 
+pytestmark = pytest.mark.server
+
 MORE_THAN_THREADS = 30
 
 

@@ -14,6 +14,8 @@ from tests.factories import ParticipantFactory, logged_in
 from tests.support.contest_api import Tool, refusal
 from tests.support.contests import multipart
 
+pytestmark = pytest.mark.slow
+
 
 def packed(files):
     content = io.BytesIO()
@@ -30,6 +32,7 @@ def after(**span):
     return abstime(database_now() + timedelta(**span))
 
 
+@pytest.mark.quick
 def test_a_team_submits_in_both_forms(cup):
     cup.at("running")
     team = Tool.of_team(cup.ravens)
@@ -55,7 +58,6 @@ def test_the_link_that_the_submit_client_prints_leads_only_its_team_to_the_resul
     assert team.get(link + "9" * 30).status_code == 404
 
 
-@pytest.mark.slow
 def test_a_bad_submission_is_refused_and_nothing_is_kept(cup, settings):
     cup.at("running")
     team = Tool.of_team(cup.ravens)

@@ -18,6 +18,8 @@ from runners.agent.packages.yaml_documents import parse_yaml
 from tests.factories import ActivityFactory, logged_in
 from tests.support.contests import account, program
 
+pytestmark = pytest.mark.slow
+
 API = "/api/v1"
 
 
@@ -30,6 +32,7 @@ def login(name, password):
     return client
 
 
+@pytest.mark.quick
 def test_the_contest_is_open_and_nothing_has_been_sent_in(seeded):
     assert (seeded.slug, seeded.enrolment_open, seeded.demo, seeded.opens_at, seeded.closes_at) == ("DEV-2026", True, True, None, None)
     assert Round.objects.count() == 2
@@ -37,7 +40,6 @@ def test_the_contest_is_open_and_nothing_has_been_sent_in(seeded):
     assert Submission.objects.count() == 0
 
 
-@pytest.mark.slow
 def test_the_published_passwords_open_it(seeded):
     operator = login("admin", "admin-development-only")
 

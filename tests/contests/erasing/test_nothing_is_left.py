@@ -246,6 +246,7 @@ def test_another_team_keeps_the_same_program(lesson):
     equal()
 
 
+@pytest.mark.quick
 def test_the_account_goes_only_if_it_was_asked_for_and_nothing_else_needs_it(lesson, teacher):
     ParticipantFactory(user=lesson.bob.user)
     assert "Also delete the account ada" in words(teacher.get(dialog(lesson.ada)))
@@ -296,6 +297,7 @@ def test_an_erased_run_expires_too(lesson, clock):
     equal()
 
 
+@pytest.mark.quick
 def test_resetting_a_trial_run_erases_its_programs(lesson, data):
     submit(lesson.browser)
     judge(lesson)

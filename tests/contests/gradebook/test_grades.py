@@ -76,6 +76,7 @@ def test_a_grade_outlasts_a_new_submission_and_a_rejudging_until_it_is_taken_bac
     assert "have changed since" in checked(document, tmp_path)
 
 
+@pytest.mark.quick
 def test_an_excused_problem_leaves_the_possible_points_and_nobody_with_a_grade_is_stuck(course, teacher):
     course.judged(course.ravens, "Wrong answer")
     grade(teacher, course.ravens, excused="on", note="=Ill.")
@@ -179,6 +180,7 @@ def add_problem(week, letter):
     return assign(week, problem, slug=letter, position=ord(letter))
 
 
+@pytest.mark.quick
 def test_the_export_has_the_chosen_week_and_counts_none_that_has_not_opened(course, teacher):
     later = factories.RoundFactory(activity=course.activity, position=2, opens_at=database_now() + timedelta(hours=1))
     coming = add_problem(later, "B")

@@ -15,6 +15,8 @@ from tests.support.foreign_problems import ADD, PDF, cms, converted, dmoj_tests,
 from tests.support.other_systems import boca, fps, hydro, sinol, uoj
 from tests.support.recipes import CMS, RIME, TPS
 
+pytestmark = pytest.mark.slow
+
 THEMIS = '<ExamInformation Name="sum" UseStdIn="true" UseStdOut="true" TimeLimit="1" MemoryLimit="256"/>'
 ICPC = {"problem.yaml": "name: Sum\nlimits: {time_limit: 1}\n"} | pairs("data/secret/{}.in", "data/secret/{}.ans")
 OWN = {"config.yml": "limits: {timeMs: 1000, memoryBytes: 268435456}\ngroups: [{group: 1, points: 1}]\n"}

@@ -29,7 +29,7 @@ from tests.support.tasks import run_tasks, waiting_tasks
 
 __all__ = ["client"]
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 DESK = "/admin/contest/cup/"
 PAGE = f"{DESK}problems/"
 OAK, ELM, ASH = problem("Oak"), problem("Elm"), problem("Ash")
@@ -67,7 +67,6 @@ def raising(error):
     return action
 
 
-@pytest.mark.slow
 def test_a_drop_is_answered_before_it_is_read_and_each_problem_appears_by_itself(client, contest, monkeypatch):
     colleague = logged_in(UserFactory(superuser=True))
     midway = []
@@ -87,7 +86,6 @@ def test_a_drop_is_answered_before_it_is_read_and_each_problem_appears_by_itself
     assert sorted(LogEntry.objects.values_list("change_message", flat=True))[0] == "Problem A from p1"
 
 
-@pytest.mark.slow
 def test_drops_get_their_letters_in_order_also_if_a_program_waits_for_the_last(client, contest):
     drop_from_page(client, contest, {"oak.zip": archive(OAK)})
     drop_from_page(client, contest, {"elm.zip": archive(ELM)})
@@ -99,7 +97,6 @@ def test_drops_get_their_letters_in_order_also_if_a_program_waits_for_the_last(c
     assert ProblemVersion.objects.count() == 3
 
 
-@pytest.mark.slow
 def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, monkeypatch):
     page = drop_from_page(client, contest, {"cup.zip": archive(THREE)})
     (cancel,) = attributes(page, "form[action$=cancel]", "action")
@@ -115,7 +112,6 @@ def test_cancelling_keeps_what_was_added_and_names_the_rest(client, contest, mon
     assert "cup.zip" not in words(client.post(attributes(page, "form[action$=hide]", "action")[0], follow=True))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("error", "reason"),
     [(LimitExceeded("This needs more than 2048 MB of memory."), "This needs more than 2048 MB"), (KeyError("x"), "Its import failed.")],
@@ -147,7 +143,6 @@ CHANGES = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("reason", CHANGES)
 def test_what_the_request_checked_is_checked_again_when_a_problem_is_added(client, contest, monkeypatch, reason):
     drop(client, contest, oak=OAK)
@@ -162,7 +157,6 @@ def test_what_the_request_checked_is_checked_again_when_a_problem_is_added(clien
     assert reason in words(client.get(PAGE))
 
 
-@pytest.mark.slow
 def test_a_later_problem_costs_no_more_queries_than_an_earlier_one(client, contest, monkeypatch):
     files = {}
     for number in range(6):
@@ -190,7 +184,6 @@ def test_an_upload_is_kept_while_it_is_needed_and_goes_with_its_contest(client, 
     assert collect_unattached() == 1
 
 
-@pytest.mark.slow
 def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, contest):
     page = drop(client, contest, cup=TWO_READINGS | under("oak", OAK))
 
@@ -207,7 +200,6 @@ def test_a_guess_waits_for_one_click_and_a_recognised_package_does_not(client, c
     assert not StoredFile.objects.filter(name="cup.zip").exists()
 
 
-@pytest.mark.slow
 def test_another_reading_can_be_chosen_once_but_never_both(client, contest):
     page = drop(client, contest, cup=under("gate/data", ALL_TESTS) | {"gate/gate_easy.zip": archive(OAK)})
     (address,) = attributes(page, "[data-guesses]", "action")
@@ -228,7 +220,6 @@ def test_another_reading_can_be_chosen_once_but_never_both(client, contest):
     assert "Left out: gate/gate_easy.zip." in words(client.get(PAGE))
 
 
-@pytest.mark.slow
 def test_a_question_goes_when_its_file_is_dropped_again_or_after_a_month(client, contest):
     for _ in range(2):
         page = drop(client, contest, cup=TWO_READINGS)
@@ -242,7 +233,6 @@ def test_a_question_goes_when_its_file_is_dropped_again_or_after_a_month(client,
     assert not StoredFile.objects.exists()
 
 
-@pytest.mark.slow
 def test_the_command_prints_a_guess_and_imports_it_only_with_its_flag(contest, tmp_path):
     write_files(tmp_path / "cup", TWO_READINGS)
 
@@ -256,7 +246,6 @@ def test_the_command_prints_a_guess_and_imports_it_only_with_its_flag(contest, t
     assert letters() == ["A tree"]
 
 
-@pytest.mark.slow
 def test_loose_files_become_one_problem_and_replace_only_a_namesake(client, contest):
     def drop_files(files):
         drop_from_page(client, contest, {name: text.encode() for name, text in files.items()})
@@ -272,7 +261,6 @@ def test_loose_files_become_one_problem_and_replace_only_a_namesake(client, cont
     assert letters() == ["A Problem 1", "B Problem 2", "C sum"]
 
 
-@pytest.mark.slow
 def test_a_bare_fps_file_is_imported(client, contest):
     item = "<item><title>{}</title><time_limit>1</time_limit><test_input>{}</test_input><test_output>3</test_output></item>"
     document = f'<?xml version="1.0"?><fps version="1.2">{item.format("Oak", "1 2")}{item.format("Elm", "2 1")}</fps>'
@@ -284,7 +272,6 @@ def test_a_bare_fps_file_is_imported(client, contest):
     assert letters() == ["A Oak", "B Elm"]
 
 
-@pytest.mark.slow
 def test_replace_zip_answers_at_once_and_shows_a_guess_on_the_problem_s_page(client, contest):
     drop(client, contest, oak=OAK)
 
@@ -305,7 +292,6 @@ def test_replace_zip_answers_at_once_and_shows_a_guess_on_the_problem_s_page(cli
     assert letters() == ["A tree"]
 
 
-@pytest.mark.slow
 def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(client, contest, monkeypatch):
     files = TWO_READINGS | {"contest.yaml": "name: Forest Cup", "teams.json": '[{"id": "t1", "name": "Owls"}]'}
     address = f"/admin/contests/activity/{contest.id}/import-package/"
@@ -329,7 +315,6 @@ def test_a_contest_package_is_read_by_a_task_once_and_its_guesses_are_shown(clie
     assert not StoredFile.objects.filter(name__in=["forest.zip", "contest.json"]).exists(), "they may hold passwords"
 
 
-@pytest.mark.slow
 def test_a_task_finishes_what_a_killed_request_was_to_import(client, contest, monkeypatch):
     with monkeypatch.context() as killed:
         killed.setattr("contests.importing.admin.dropping.import_now", lambda drop: None)
@@ -342,7 +327,6 @@ def test_a_task_finishes_what_a_killed_request_was_to_import(client, contest, mo
     assert letters() == ["A Elm", "B Oak"]
 
 
-@pytest.mark.slow
 def test_a_list_that_lacks_the_last_problem_goes_on_refreshing(client, contest, monkeypatch):
     drop_from_page(client, contest, {"oak.zip": archive(OAK)})
 
@@ -355,7 +339,6 @@ def test_a_list_that_lacks_the_last_problem_goes_on_refreshing(client, contest, 
     assert elements(client.get(f"{PAGE}polled"), "#problem-list[hx-get]")
 
 
-@pytest.mark.slow
 def test_a_drop_that_was_corrected_while_it_waited_asks_nothing(client, contest):
     drop_from_page(client, contest, {"tree.zip": archive(TWO_READINGS)})
     drop_from_page(client, contest, {"tree.zip": archive(OAK)})
@@ -367,7 +350,6 @@ def test_a_drop_that_was_corrected_while_it_waited_asks_nothing(client, contest)
     assert not elements(client.get(PAGE), "[data-guesses]")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("hours", "is_kept"), [(23, True), (24, False)])
 def test_an_unanswered_drop_with_a_contest_s_lists_is_kept_for_a_day(client, contest, hours, is_kept):
     drop(client, contest, cup=TWO_READINGS | {"accounts.yaml": "[]"})
@@ -378,7 +360,6 @@ def test_an_unanswered_drop_with_a_contest_s_lists_is_kept_for_a_day(client, con
     assert StoredFile.objects.exists() is is_kept
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("password", ["@x9Secret", "*x9Secret", "!x9Secret"])
 def test_a_refusal_of_a_contest_s_list_quotes_no_password(client, contest, password):
     files = {"contest.yaml": "name: Cup", "accounts.yaml": f"- username: owls\n  password: {password}\n"}
@@ -401,7 +382,6 @@ def test_problems_can_be_copied_into_a_running_contest_of_one_part(client, conte
     assert links(page, "Download an example problem")
 
 
-@pytest.mark.slow
 def test_the_overview_of_a_running_contest_names_a_drop_that_waits(client):
     contest = ActivityFactory(slug="cup", opens_at=timezone.now() - timedelta(hours=1))
     ParticipantFactory(activity=contest)

@@ -23,7 +23,7 @@ from tests.support.statements import image
 
 __all__ = ["client"]
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
 OAK, ELM = problem("Oak"), problem("Elm")
 
@@ -77,7 +77,6 @@ REFUSED = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", SHOWN)
 def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     files, shown = SHOWN[kind]
@@ -86,7 +85,6 @@ def test_a_problem_is_taken_as_people_have_it(client, contest, kind):
     assert len(letters()) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("kind", REFUSED)
 def test_a_refusal_names_its_cause(client, contest, kind):
     files, cause = REFUSED[kind]
@@ -97,7 +95,6 @@ def test_a_refusal_names_its_cause(client, contest, kind):
     assert letters() == []
 
 
-@pytest.mark.slow
 def test_a_repository_gives_all_its_usable_problems(client, contest):
     files = under("task10", OAK) | {"task2.zip": archive(ELM), "task10.zip": archive(OAK), "slides/talk.tex": "x"}
 
@@ -109,7 +106,6 @@ def test_a_repository_gives_all_its_usable_problems(client, contest):
     assert "cannot be used" not in words(drop(client, contest, task3=OAK))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("files", "warning"),
     [
@@ -124,6 +120,7 @@ def test_the_list_warns_of_lost_tests(client, contest, files, warning):
     assert warning in shown.text
 
 
+@pytest.mark.quick
 def test_folders_of_one_name_are_two_problems(client, contest):
     drop(client, contest, cup=under("day1/tree", OAK) | under("day2/tree", ELM))
 
@@ -141,7 +138,6 @@ def test_a_contest_s_list_gives_letters_colours_and_limits(client, contest):
         assert shown in page
 
 
-@pytest.mark.slow
 def test_beside_a_list_stray_examples_are_no_problem(client, contest):
     files = under("doc", pairs("{}.in", "{}.out")) | {"extra.zip": archive(ELM)} | under("set/oak", OAK)
 
@@ -152,7 +148,6 @@ def test_beside_a_list_stray_examples_are_no_problem(client, contest):
     assert "input validator" not in words(client.get(f"{PAGE}A/preview/"))
 
 
-@pytest.mark.slow
 def test_polygon_s_contest_gives_the_letters_and_a_new_revision_replaces(client, contest):
     listed = '<contest><problems><problem index="c" url="p/jury/sum"/></problems></contest>'
     drop(client, contest, cup=under("problems/sum", polygon()) | {"contest.xml": listed})
@@ -162,7 +157,6 @@ def test_polygon_s_contest_gives_the_letters_and_a_new_revision_replaces(client,
     assert "Replaced: C Sum." in words(page)
 
 
-@pytest.mark.slow
 def test_files_named_by_letters_keep_them(client, contest):
     drop(client, contest, A={"x": "1"}, B=OAK, C=ELM)
     assert letters() == ["B Oak", "C Elm"]
@@ -170,7 +164,6 @@ def test_files_named_by_letters_keep_them(client, contest):
     assert letters() == ["A Ash", "B Oak", "C Elm"]
 
 
-@pytest.mark.slow
 def test_the_same_files_make_no_new_version_however_they_are_zipped(client, contest):
     drop(client, contest, oak=OAK, sum=polygon())
     Activity.objects.update(opens_at=timezone.now())
@@ -191,7 +184,6 @@ def test_links_reach_the_repository_and_nothing_outside(client, contest, tmp_pat
     assert "elm cannot be used: data/secret/1.in is a link" in words(page)
 
 
-@pytest.mark.slow
 def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(client, contest):
     drop(client, contest, sum=OAK)
     original = archive(polygon() | {"ideas.txt": "later"})
@@ -207,7 +199,6 @@ def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(clie
     assert logged_in(StaffFactory(role="judge")).get(f"{PAGE}A/versions/2/original").status_code == 403
 
 
-@pytest.mark.slow
 def test_ready_needs_a_readable_statement_also_after_the_start(client, contest):
     Activity.objects.update(opens_at=timezone.now())
     pdf = "problem_statement/problem.en.pdf"
@@ -231,7 +222,6 @@ def test_sizes_are_bounded_by_the_limits_for_packages_in_megabytes(client, conte
         assert limit in page
 
 
-@pytest.mark.slow
 def test_the_command_updates_a_contest_from_a_folder(contest, tmp_path):
     def run(*flags):
         call_command("import_problems", "cup", str(tmp_path / "jury"), *flags, stdout=(out := io.StringIO()))
@@ -257,7 +247,6 @@ def test_a_whole_contest_says_where_its_times_and_teams_go(client, contest, tmp_
     assert "choose Import contest package" in out.getvalue()
 
 
-@pytest.mark.slow
 def test_a_dropped_contest_is_imported_without_a_second_upload(client, contest):
     lists = {"contest.yaml": "name: Forest Cup", "teams.json": '[{"id": "t1", "name": "Owls"}]', "problems.yaml": "- {id: oak, label: K}"}
     zips = {"problems/oak/package.zip": archive(OAK), "submissions/1/files.zip": archive({"a.py": "1"}), "submissions.json": "[]"}
@@ -277,7 +266,6 @@ def test_a_dropped_contest_is_imported_without_a_second_upload(client, contest):
     assert "Choose a ZIP file." in words(client.get(address))
 
 
-@pytest.mark.slow
 def test_listed_limits_change_without_a_new_version_until_the_start(client, contest):
     def drop_with(seconds):
         listed = f"[{{id: oak, time_limit: {seconds}, memory_limit: 64}}]"
@@ -315,7 +303,6 @@ def test_a_folder_of_tests_may_keep_an_old_package_elsewhere(client, contest):
     assert "cannot be used" not in words(page)
 
 
-@pytest.mark.slow
 def test_documentation_beside_problems_is_no_problem(client, contest):
     tests = pairs("{}.in", "{}.out")
     files = under("docs", tests) | under("sample_files/validator", tests) | under("week1", tests) | under("examples/sum", dmoj())

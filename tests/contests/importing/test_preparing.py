@@ -13,7 +13,7 @@ from runners.agent.packages.zip_reader import Archive
 from tests.support.dropping import archive, problem, under
 from tests.support.foreign_problems import pairs
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 TEX = "problem_statement/problem.en.tex"
 OAK = problem("Oak")
 
@@ -119,7 +119,6 @@ def test_two_shared_files_of_one_name_get_a_warning():
     assert "warning: The statement shows another file of the same name in place of right/fig.svg" in package.notes[-1]
 
 
-@pytest.mark.slow
 def test_the_notes_on_a_plain_folder_name_its_guesses_but_no_conversion():
     [(package, _)] = prepared(under("sum", pairs("{}.in", "{}.out")))
 

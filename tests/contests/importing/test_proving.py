@@ -26,7 +26,7 @@ from tests.support.queue import report
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 PAGE = "/admin/contest/cup/problems/"
 TASK = cms() | {"statement/statement.pdf": None, "statement/statement.md": "Add."}
 

@@ -16,6 +16,8 @@ from tests.support.foreign_problems import polygon, write_files
 from tests.support.other_systems import hydro
 from tests.support.repositories import PDF, numbered, rime, themis
 
+pytestmark = pytest.mark.slow
+
 SUM, MAX = numbered("sum"), numbered("max")
 SAMPLES = numbered("sum", count=1)
 
@@ -260,7 +262,6 @@ def test_a_dropped_folder_is_not_changed_and_its_links_stay_inside(tmp_path):
     assert sorted(folder.rglob("*")) == before
 
 
-@pytest.mark.slow
 def test_ten_times_the_problems_need_ten_times_the_look_ups_and_no_test_is_read(tmp_path, monkeypatch):
     def look_ups(count):
         folder = tmp_path / str(count)

@@ -15,7 +15,7 @@ from tests.support.reading import elements, words
 
 __all__ = ["client"]
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 TEAMS_TSV = "File_Version\t2\n7\t550123\t31\tKäuze\tÉcole du Port\tEP\tFRA\n"
 ACCOUNTS_TSV = "accounts\t1\nteam\tKäuze\tteam-007\t tide  and-wind\njudge\tJury\tjury1\tanother-long-one\n"
 GROUPS_TSV = "groups\t1\n31\tCoast\n"
@@ -61,7 +61,6 @@ FORMS = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", FORMS)
 def test_every_form_gives_the_same_team(client, contest, name):
     confirm(client, choose(client, contest, {name: FORMS[name]}))
@@ -69,6 +68,7 @@ def test_every_form_gives_the_same_team(client, contest, name):
     assert list(Participant.objects.values_list("number", "name", "affiliation")) == [(7, "Käuze", "École du Port")]
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("name", "note"),
     [

@@ -17,6 +17,8 @@ from tests.support.foreign_problems import ADD, PDF, TESTS, cms, pairs, write_fi
 from tests.support.other_systems import sinol
 from tests.support.recipes import RIME
 
+pytestmark = pytest.mark.slow
+
 SUM = pairs("{}.in", "{}.out")
 OTHER = {"1.in": "7\n", "1.out": "8\n"}
 

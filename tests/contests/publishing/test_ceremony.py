@@ -10,6 +10,8 @@ from contests.submissions.rulings import disqualify, set_verdict
 from tests.support.ceremony import CEREMONY
 from tests.support.reading import elements, links, texts
 
+pytestmark = pytest.mark.slow
+
 
 def script_in(page):
     return json.loads(elements(page, "#script")[0].string)
@@ -40,7 +42,6 @@ def test_only_the_jury_sees_the_ceremony_and_looking_reveals_nothing(cup, winnin
     assert Activity.objects.get().thaw_at is None
 
 
-@pytest.mark.slow
 def test_after_a_ruling_only_a_reloaded_ceremony_reveals(cup, winning):
     jury = cup.browser(Role.JURY)
     old = jury.get(CEREMONY)
@@ -55,7 +56,6 @@ def test_after_a_ruling_only_a_reloaded_ceremony_reveals(cup, winning):
     assert [reveal(jury, new).status_code for _ in range(2)] == [200, 409]
 
 
-@pytest.mark.slow
 def test_a_rehearsal_warns_and_cannot_reveal(cup):
     cup.at("frozen")
     jury = cup.browser(Role.JURY)

@@ -32,7 +32,7 @@ from tests.support.site import files_apart
 
 __all__ = ["admin", "files_apart"]
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 LONG_AGO, HOUR = datetime(2026, 1, 1, tzinfo=UTC), timedelta(hours=1)
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)
 
@@ -71,6 +71,7 @@ def listed(client, contest):
     return client.get(f"{contest.url}/publications").json()["publications"]
 
 
+@pytest.mark.quick
 def test_nothing_is_published_while_anything_is_open(contest, student, judged):
     send(student, contest)
     audit()
@@ -190,7 +191,6 @@ def test_an_exclusion_supersedes_it_until_it_counts_again(contest, judged):
     assert (excluded, publishing.superseded(made)) == ("superseded by changes since", "")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "change",
     [
@@ -238,7 +238,6 @@ def test_participants_read_it_byte_for_byte_and_nobody_else_does(contest, studen
     assert student.get(f"{API}/activities/nothing/publications").status_code == 404
 
 
-@pytest.mark.slow
 def test_an_operator_publishes_in_the_admin_and_downloads_it(contest, admin, judged):
     dialog = words(admin.get(f"/admin/contests/activity/{contest.activity.id}/publish/"))
     post(admin, contest)
@@ -262,7 +261,6 @@ def test_an_operator_publishes_nothing_of_a_ledger_that_diverges(contest, admin,
     assert not Publication.objects.exists()
 
 
-@pytest.mark.slow
 def test_results_that_changed_since_they_were_shown_are_not_published(contest, admin, judged):
     audit()
     dialog = f"/admin/contests/activity/{contest.activity.id}/publish/"

@@ -26,7 +26,7 @@ from tests.support.verb_scenes import OUTPUT
 
 __all__ = ["files_apart"]
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 RIGHT = Report(verdict="Accepted", score=1.0, max_score=1.0)
 WRONG = Report(verdict="Wrong answer", score=0.0, max_score=1.0)
 BROKEN = Report(infrastructure_failure=True, failure_reason="no disk")
@@ -65,7 +65,6 @@ def pruned(contest, clock):
     return queue.prune(before=clock.now(), lanes=[contest.assignment.lane_id])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("aside", [False, True], ids=["counts as it comes", "kept aside"])
 def test_nothing_is_published_while_a_rejudging_is_half_opened_unless_it_is_kept_aside(contest, student, box, aside):
     sent = [UUID(send(student, contest)["id"]) for _ in range(2)]
@@ -129,7 +128,6 @@ def test_an_attempt_cancelled_after_the_audit_uncovers_an_older_verdict_that_mus
     assert rows(publish(contest))[0]["verdict"] == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "ended", ["accepted", "voided", "given up with a result", "given up without", "given up after a verdict", "cancelled"]
 )
@@ -160,7 +158,6 @@ def test_the_removal_of_old_jobs_alters_nothing_that_was_published(contest, stud
     assert Publication.objects.count() == 2
 
 
-@pytest.mark.slow
 def test_publishing_among_reports_and_by_two_at_once_is_whole_and_numbered_once(contest, student, box):
     """Whatever is published meanwhile, everything in it was judged and audited; the loser of two is told."""
     for _ in range(3):

@@ -23,6 +23,8 @@ from tests.factories import ActivityFactory
 from tests.support.changing_contest import ChangingContest
 from tests.support.ledger import damage
 
+pytestmark = pytest.mark.slow
+
 
 def whole_contest(activity):
     """Return the arguments of the pure function, read without the scoreboard's own queries."""

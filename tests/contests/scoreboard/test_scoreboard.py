@@ -17,7 +17,7 @@ from tests.factories import ActivityFactory, ParticipantFactory, RoundFactory, U
 from tests.support.ledger import damage
 from tests.support.reading import elements, links, texts, words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 @pytest.fixture
@@ -53,6 +53,7 @@ def board(contest, client=None, **headers):
     return (client or Client()).get(f"/contests/{contest.slug}/scoreboard", headers=headers)
 
 
+@pytest.mark.quick
 def test_everybody_sees_the_scoreboard_of_a_public_contest(contest, problem, team):
     solved(problem, team)
 
@@ -74,7 +75,6 @@ def test_before_the_first_solve_there_are_teams_and_no_places(contest, problem, 
     assert texts(after, "td.rank") == ["1"]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("problems", "columns", "said"), [(11, 2, "1 to 60 of 61"), (12, 1, "1 to 30 of 61")])
 def test_a_hall_shows_two_columns_of_thirty_teams_or_one_where_names_need_the_room(contest, problem, problems, columns, said):
     for letter in "BCDEFGHIJKL"[: problems - 1]:
@@ -233,7 +233,6 @@ def is_told_something(cup, team):
     clarifications.announce(cup.activity, "Sums fit into 64 bits.", by="user:1")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("event", [speaks_german, likes_it_dark, logs_in_again, is_told_something])
 def test_a_browser_does_not_keep_a_page_that_would_look_different_now(cup, event):
     cup.at("running")

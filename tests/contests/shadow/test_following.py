@@ -45,6 +45,7 @@ def running(arguments, data):
             process.kill()
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_one_assize_shadows_another_and_lists_only_the_planted_difference(primary, cup, second, jury, *, tmp_path, monkeypatch):
     monkeypatch.setenv("ASSIZE_PRIMARY_PASSWORD", key := create_key(cup.activity, name="shadow", role="analyst"))

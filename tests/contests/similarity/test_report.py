@@ -20,6 +20,8 @@ from tests.factories import OperatorFactory, ParticipantFactory, StaffFactory, l
 from tests.support.reading import attributes, texts, words
 from tests.support.tasks import run_tasks
 
+pytestmark = pytest.mark.slow
+
 REPORT = "/admin/contest/cup/similar/"
 
 
@@ -47,6 +49,7 @@ def pairs_on(page):
     return attributes(page, "table a", "href")
 
 
+@pytest.mark.quick
 def test_a_renamed_copy_is_listed_with_who_sent_first_and_its_lines(cup, jury):
     original = send(cup, cup.ravens, ORIGINAL)
     send(cup, "Herons", HONEST)
@@ -109,7 +112,6 @@ def test_a_copy_in_a_second_file_is_found_and_marked_there(cup, jury):
     assert texts(pair, "[aria-label^='main.py'] .az-match-rare") == []
 
 
-@pytest.mark.slow
 def test_groups_left_out_programs_and_newer_submissions_are_named(cup, jury):
     for team in (cup.ravens, cup.otters, "Herons"):
         send(cup, team, ORIGINAL)

@@ -124,6 +124,7 @@ def test_a_mistake_is_explained(tmp_path, arguments, message):
         similar(tmp_path, {}, *arguments)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_the_command_needs_no_site(tmp_path):
     similar(tmp_path / "programs", {"sum/a.py": ORIGINAL, "sum/b.py": ORIGINAL})

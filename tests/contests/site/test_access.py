@@ -22,6 +22,8 @@ from tests.support.reading import texts, words
 from tests.support.routes import jury_routes
 from tests.support.site import PHASES, judged_with
 
+pytestmark = pytest.mark.slow
+
 PROBLEM_DOORS = [
     "",
     "/problems",
@@ -52,7 +54,6 @@ def fetched(client, doors) -> dict[str, tuple[int, str]]:
     return {door: (answer.status_code, answer.getvalue().decode(errors="replace")) for door, answer in answers.items()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [*Role, "balloons"])
 def test_problems_are_shown_to_whom_and_when_the_rule_says(cup, role):
     client, role = browser_of(cup, role)
@@ -105,7 +106,6 @@ def test_a_personal_window_tells_nothing_to_those_who_have_not_started(cup, role
         assert client.get("/contests/cup/problems/A").status_code == (200 if reads else 404), phase
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [Role.PUBLIC, Role.TEAM, "balloons"])
 @pytest.mark.parametrize("closed", ["contest", "part", "window"])
 def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
@@ -129,7 +129,6 @@ def test_no_address_names_a_problem_that_has_not_opened(cup, role, closed):
     assert bool(told) is (role is Role.HELPER and closed == "window"), told
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("phase", ["before", "running"])
 def test_the_head_of_a_page_alone_tells_no_more_than_the_page(cup, phase):
     cup.at(phase)
@@ -141,7 +140,6 @@ def test_the_head_of_a_page_alone_tells_no_more_than_the_page(cup, phase):
         assert (head.status_code, head.content) == (page.status_code, b""), door
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("hidden", [False, True])
 @pytest.mark.parametrize("phase", ["frozen", "ended, still frozen", "results shown"])
 @pytest.mark.parametrize("role", [*Role, "balloons"])
@@ -167,7 +165,6 @@ def test_a_result_changes_no_page_of_who_may_not_know_it(cup, role, phase, hidde
     assert known or accepted == rejected
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("hidden", [False, True])
 @pytest.mark.parametrize("phase", PHASES)
 def test_an_operator_sees_the_scoreboard_that_the_public_sees(cup, phase, hidden):
@@ -187,7 +184,6 @@ def test_an_operator_sees_the_scoreboard_that_the_public_sees(cup, phase, hidden
     assert shown == scoreboards(operator)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("phase", PHASES)
 def test_no_operators_page_tells_the_balloons_role_a_result_of_the_freeze(cup, phase):
     cup.at("running")
@@ -226,7 +222,6 @@ def data_of(no: int, given: str, output: str) -> dict:
     return {"no": no, "name": f"secret/{no}"} | {name: {"text": text, "size": len(text)} for name, text in texts.items()}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", list(Role))
 def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_samples(cup, role):
     cup.at("running")
@@ -250,7 +245,6 @@ def test_only_the_team_reads_on_the_site_what_its_program_wrote_and_only_for_sam
         assert not [text for text in ("thirteen", "exit code 2", "1 2 4", "the jury&#x27;s answer", "secret/") if text in page]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", list(Role))
 def test_published_results_are_read_by_whom_and_when_the_rule_says(cup, role):
     client = cup.browser(role)
@@ -312,7 +306,6 @@ def learned(client, doors, sent) -> set[str]:
     return {fact for fact, text in FACTS.items() if text in pages} | ({"score"} if '"score":37.5' in documents else set())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", TEAM_FIRST)
 def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
     sent, (client, role) = half_solved(cup), browser_of(cup, role)
@@ -327,7 +320,6 @@ def test_a_judgement_tells_as_much_as_the_level_of_feedback_allows(cup, role):
         assert learned(client, doors, sent) == {Role.TEAM: own, Role.JURY: {"score"}}.get(role, set()), (level, phase)
 
 
-@pytest.mark.slow
 def test_points_that_count_are_always_shown_and_subtasks_by_the_level(cup):
     cup.activity.scoring = "subtasks"
     sent, client = half_solved(cup), cup.browser(Role.TEAM)

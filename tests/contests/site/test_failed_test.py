@@ -6,9 +6,8 @@ from contests.access import Feedback, Role
 from contests.models import ContestOptions
 from contests.site.differences import Excerpt, explain
 from tests.support.reading import texts, words
-from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS, isolated_box, toolchains
+from tests.support.real_judging import CRASH, SUM_OF_ABSOLUTES, SUM_OF_NUMBERS
 
-__all__ = ["isolated_box", "toolchains"]
 VALIDATOR = "output_validator/check.py"
 CHECKER = """#!/usr/bin/env python3
 import sys

@@ -15,7 +15,7 @@ from contests.models.logins import LoginAddress
 from tests.factories import ActivityFactory, ParticipantFactory, StaffFactory, UserFactory, logged_in
 from tests.support.reading import links, texts, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 PASSWORD, CODE = "seven green herons", "ABCDE-23456"
 PUPIL = {"name": "Heron", "username": "heron", "password1": PASSWORD, "password2": PASSWORD}
 
@@ -44,6 +44,7 @@ def log_in():
     return Client().post("/login", {"username": "heron", "password": PASSWORD})
 
 
+@pytest.mark.quick
 @pytest.mark.parametrize(
     ("answer", "expected"),
     [
@@ -237,7 +238,6 @@ def test_registering_the_login_of_a_future_team_does_not_give_its_place(course, 
     assert "somebody registered this login" in lines[0].faults[0]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("language", "team"), [("en", "team"), ("de", "team"), ("es", "equipo"), ("pt", "equipe")])
 def test_pages_outside_any_contest_do_not_call_a_pupil_a_team(course, language, team):
     client = Client(headers={"Accept-Language": language})

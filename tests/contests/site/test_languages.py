@@ -21,6 +21,8 @@ from runners.models import Runner
 from tests import factories
 from tests.support.reading import attributes, elements, texts, words
 
+pytestmark = pytest.mark.slow
+
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
 WITH_CLASS_WORDS = re.compile(r"load .*\bwording\b|wording import .*\btranslated\b")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]
@@ -76,7 +78,6 @@ def test_a_machine_that_does_not_tell_its_languages_counts_as_able_to_judge_all(
     assert elements(cup.browser(Role.TEAM).get("/contests/cup"), "option[value=typescript]")
 
 
-@pytest.mark.slow
 def test_the_list_before_the_start_names_languages_that_no_machine_can_judge(cup):
     cup.at("before")
     jury = cup.browser(Role.JURY)

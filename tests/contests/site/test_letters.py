@@ -11,7 +11,7 @@ from tests.support.dialogs import filled
 from tests.support.reading import attributes, elements, texts, words
 from tests.support.runs import ADD, SUM
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 SCHOOL = "/contests/school"
 GONE = "this problem is no longer there"
 
@@ -40,7 +40,6 @@ def test_a_form_goes_to_the_problem_that_it_showed(lesson, other):
     assert ContestSubmission.objects.get().lane_id == lesson.problem.lane_id
 
 
-@pytest.mark.slow
 def test_a_request_with_only_a_letter_means_the_present_one(lesson, other):
     swap(lesson.problem, other)
 
@@ -49,7 +48,6 @@ def test_a_request_with_only_a_letter_means_the_present_one(lesson, other):
     assert ContestSubmission.objects.get().lane_id == other.lane_id
 
 
-@pytest.mark.slow
 def test_a_run_a_question_and_an_open_page_follow_their_problem(lesson, other):
     page = lesson.browser.get(f"{SCHOOL}/problems/A")
     question = hidden_fields(lesson.browser.get(f"{SCHOOL}/clarifications"), "form.well") | {"about": "A", "question": "Why?"}
@@ -65,7 +63,6 @@ def test_a_run_a_question_and_an_open_page_follow_their_problem(lesson, other):
     assert attributes(fresh, "form[data-draft]", "data-draft") == attributes(page, "form[data-draft]", "data-draft")
 
 
-@pytest.mark.slow
 def test_a_form_whose_problem_is_gone_says_so_and_keeps_what_was_typed(lesson, other):
     form = hidden_fields(lesson.browser.get(f"{SCHOOL}/problems/A")) | {"problem": "A", "language": "python3", "code": ADD}
     Assignment.objects.filter(id=lesson.problem.id).delete()
@@ -81,7 +78,6 @@ def test_a_form_whose_problem_is_gone_says_so_and_keeps_what_was_typed(lesson, o
     assert not Clarification.objects.exists()
 
 
-@pytest.mark.slow
 def test_the_jurys_open_dialogs_and_old_links_follow_their_problem(lesson, other):
     jury = factories.logged_in(factories.UserFactory(superuser=True))
     lesson.browser.post(f"{SCHOOL}/submit", {"key": "one", "problem": "A", "language": "python3", "code": ADD})
@@ -101,7 +97,6 @@ def test_the_jurys_open_dialogs_and_old_links_follow_their_problem(lesson, other
     assert lesson.browser.get(f"{SCHOOL}/problems/A?edit={sent.id}")["Location"] == f"{SCHOOL}/problems/B?edit={sent.id}"
 
 
-@pytest.mark.slow
 def test_an_open_page_is_told_of_a_new_time_limit(lesson):
     def marks():
         page = lesson.browser.get(f"{SCHOOL}/problems/A")

@@ -17,6 +17,8 @@ from contests.models import Clarification, Disqualification, PersonalTime
 from tests.support.shared_pages import shared, shared_page
 from tests.support.site import PHASES, pdf
 
+pytestmark = pytest.mark.slow
+
 DOORS = ["", "/problems", "/problems/A", "/problems/Z", "/statements", "/colors.css"]
 OF_THE_MOMENT = re.compile(r'(?<=name="csrfmiddlewaretoken" value=")\w+|(?<=name="key" value=")[\w-]+|data-left="[^>]+>[\d:]+|[\d.]+%')
 
@@ -33,7 +35,6 @@ def plain(page: bytes) -> str:
     return OF_THE_MOMENT.sub("", page.decode())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("public", [True, False])
 @pytest.mark.parametrize("phase", PHASES)
 def test_a_newcomer_gets_the_page_that_it_would_get_by_itself(cup, phase, public):
@@ -77,7 +78,6 @@ def test_a_solution_can_be_sent_from_a_shared_page(cup):
     assert (refused.status_code, sent.status_code) == (403, 302)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [Role.TEAM, Role.PUBLIC])
 @pytest.mark.parametrize("door", ["/problems/A/statement.pdf", "/statements"])
 def test_a_shared_pdf_arrives_byte_by_byte(cup, role, door):
@@ -90,7 +90,6 @@ def test_a_shared_pdf_arrives_byte_by_byte(cup, role, door):
     assert shared_page(browser, "/problems/A/statement.pdf").body == statement
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("role", [Role.TEAM, Role.PUBLIC])
 def test_a_shared_statement_keeps_text_that_looks_like_a_form(cup, role):
     cup.at("running")
@@ -100,7 +99,6 @@ def test_a_shared_statement_keeps_text_that_looks_like_a_form(cup, role):
     assert text in shared_page(cup.browser(role), "/problems/A").body.decode()
 
 
-@pytest.mark.slow
 def test_strangers_share_the_login_and_each_can_log_in(cup):
     cup.ravens.user.set_password("nevermore")
     cup.ravens.user.save()
@@ -116,7 +114,6 @@ def test_strangers_share_the_login_and_each_can_log_in(cup):
     assert shared(browser, "/") is None, "whoever has logged in gets a page of their own"
 
 
-@pytest.mark.slow
 def test_a_session_of_the_demos_password_shares_no_page_and_uploads_only_from_this_machine(cup, client):
     cup.at("running")
     account = cup.ravens.user
@@ -169,7 +166,6 @@ def becomes_an_operator(cup):
     User.objects.update(is_staff=True)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "event", [sends, asks, reads, is_disqualified, gets_extra_time, changes_its_password, is_locked, leaves, becomes_an_operator]
 )
@@ -183,7 +179,6 @@ def test_from_then_on_the_application_answers_a_team_itself(cup, event):
     assert shared(team, "/problems/A") is None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("door", ["/scoreboard", "/hall", "/submissions", "/clarifications"])
 def test_pages_with_something_of_each_team_are_not_shared(cup, door):
     cup.at("running")
@@ -191,7 +186,6 @@ def test_pages_with_something_of_each_team_are_not_shared(cup, door):
     assert shared(cup.browser(Role.TEAM), door) is None
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("session", ["", "unknown", "x" * 5000])
 def test_a_session_that_does_not_exist_gets_nothing_of_a_team(cup, session):
     cup.activity.public = False

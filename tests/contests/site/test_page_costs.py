@@ -19,6 +19,8 @@ from tests import factories
 from tests.support.reading import texts, words
 from tests.support.site import HOUR, pdf
 
+pytestmark = pytest.mark.slow
+
 QUERIES = {"": 17, "/problems/A": 16, "/scoreboard": 11}
 """Two of them find the session and its account."""
 
@@ -44,7 +46,6 @@ def test_a_teams_pages_make_few_queries_however_much_they_show(cup):
     assert counts == QUERIES
 
 
-@pytest.mark.slow
 def test_the_prepared_queries_find_what_the_querysets_find(cup):
     cup.at("running")
     cup.judged(cup.otters, "Accepted")
@@ -74,7 +75,6 @@ def test_the_stamp_names_every_table_that_the_problems_are_read_from(cup):
     assert [table for table in tables if f" {table} " not in problem_set._STAMP] == []
 
 
-@pytest.mark.slow
 def test_pages_follow_no_further_relation_of_the_shared_models(cup):
     """Django would keep the related row in the model, and the stamp does not cover it."""
     cup.at("running")
@@ -91,7 +91,6 @@ def test_pages_follow_no_further_relation_of_the_shared_models(cup):
     assert {name for one in (assignment.problem, assignment.round, assignment.lane) for name in one._state.fields_cache} <= {"assignment"}
 
 
-@pytest.mark.slow
 def test_each_change_of_the_problems_shows_on_the_next_page(cup):
     """The changes go past all of the application's code, as those of another process do."""
     cup.at("running")

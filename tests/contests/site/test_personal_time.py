@@ -23,6 +23,8 @@ from judging.queue.exclude import include
 from tests.support.checker import checked
 from tests.support.reading import texts, words
 
+pytestmark = pytest.mark.slow
+
 API = "/api/v1/activities/cup"
 
 
@@ -43,7 +45,6 @@ def allow_practice(cup, *, scoring="icpc", tries=None):
     cup.activity.save()
 
 
-@pytest.mark.slow
 def test_a_team_starts_once_and_then_reads_what_was_kept_from_it(cup, clock):
     cup.use_windows(60)
     clarifications.announce(cup.activity, "Stripes count twice.", by="user:1")
@@ -65,7 +66,6 @@ def test_a_team_starts_once_and_then_reads_what_was_kept_from_it(cup, clock):
     assert client.post("/contests/cup/parts/2/start").status_code == 404
 
 
-@pytest.mark.slow
 def test_the_jury_sees_who_has_started_and_who_has_extra_time(cup, clock):
     cup.use_windows(60, started=(cup.ravens,))
     give_extra_time(cup.otters, minutes=15)
@@ -93,7 +93,6 @@ def test_a_window_lies_within_its_period(cup, clock):
     assert cup.sent(cup.ravens).late
 
 
-@pytest.mark.slow
 def test_each_team_is_ranked_by_its_own_clock_and_the_checker_agrees(cup, clock, tmp_path):
     cup.use_windows(60, started=(cup.otters,))
     change_times(cup.activity.id, Interrupt(clock.now(), clock.now() + 30 * MINUTE, "No power", ends_later=False))
@@ -139,7 +138,6 @@ def test_a_late_submission_that_the_jury_counts_is_scored_at_the_end_of_the_wind
     assert json.loads(publish(cup).document)["standings"][0]["time"] == "0:59:00"
 
 
-@pytest.mark.slow
 def test_the_reveal_and_the_results_wait_for_a_team_with_extra_time(cup, clock):
     give_extra_time(cup.ravens, minutes=120)
     clock.forward(hours=5, minutes=30)
@@ -183,7 +181,6 @@ def test_a_reset_rehearsal_and_an_erased_team_leave_no_start_behind(cup):
     assert not audit().diverged
 
 
-@pytest.mark.slow
 def test_practice_gets_verdicts_and_changes_no_result(cup, clock, tmp_path):
     allow_practice(cup, tries=1)
     cup.judged(cup.ravens, "Wrong answer")
@@ -211,7 +208,6 @@ def test_practice_uses_up_no_try(cup, clock):
     assert not cup.sent(cup.ravens).late
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("scoring", "tries", "is_shown"), [("icpc", None, False), ("best", 5, False), ("best", None, True)])
 def test_a_team_that_has_finished_cannot_save_tries_for_the_others(cup, clock, scoring, tries, is_shown):
     allow_practice(cup, scoring=scoring, tries=tries)

@@ -17,6 +17,8 @@ from judging.models import Submission
 from tests.support.reading import words
 from tests.support.site import key_in
 
+pytestmark = pytest.mark.slow
+
 TRY = "/contests/cup/practice"
 PROGRAM = "a, b = map(int, input().split())\nprint(a + b)\n"
 
@@ -27,7 +29,6 @@ def team(cup):
     return cup.browser(Role.TEAM)
 
 
-@pytest.mark.slow
 def test_a_team_tries_out_a_submission_before_the_start(cup, team):
     page = team.post(TRY, follow=True)
     address = page.redirect_chain[-1][0]

@@ -29,6 +29,8 @@ from tests.support.reading import elements, links, texts, words
 from tests.support.runs import connected
 from tests.support.site import key_in
 
+pytestmark = pytest.mark.slow
+
 NOBODYS = "01234567-89ab-7def-8123-456789abcdef"
 PROGRAM = "print(sum(map(int, input().split())))\n"
 
@@ -39,7 +41,6 @@ def team(cup):
     return cup.browser(Role.TEAM)
 
 
-@pytest.mark.slow
 def test_older_submissions_follow_one_that_the_jury_deleted_meanwhile(cup, team, monkeypatch):
     monkeypatch.setattr("contests.visibility.PAGE", 1)
     monkeypatch.setattr("contests.site.submission.PAGE", 1)
@@ -54,6 +55,7 @@ def test_older_submissions_follow_one_that_the_jury_deleted_meanwhile(cup, team,
     assert team.get(f"/contests/cup/submissions?before={foreign.id}").status_code == 404
 
 
+@pytest.mark.quick
 def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     key = key_in(team.get("/contests/cup"))
 
@@ -67,7 +69,6 @@ def test_a_file_alone_is_enough_and_a_double_click_sends_once(team):
     assert "Queued" in words(answer)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("others", "language", "shown"),
     [(0, "en", "Queued, next in line"), (1, "en", "Queued, 2nd in line"), (1, "de", "an 2. Stelle"), (1, "es", "2º en la fila")],
@@ -81,7 +82,6 @@ def test_a_queued_submission_tells_its_place_in_line(cup, team, others, language
     assert shown in words(team.get("/contests/cup", headers={"Accept-Language": language}))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("page", ["", "/submissions", "/problems/A"])
 def test_many_submissions_that_wait_or_are_judged_cost_no_more_queries_than_one(cup, team, page):
     def queries():
@@ -114,7 +114,6 @@ def test_only_the_next_of_a_teams_submissions_tells_its_place(cup, team):
     assert re.findall(r"Queued[^P]*", page) == ["Queued ", "Queued ", "Queued, next in line "]
 
 
-@pytest.mark.slow
 def test_the_team_and_the_jury_see_which_test_is_judged_and_nothing_of_the_tests_before(cup, team):
     sent = cup.sent(cup.ravens)
     box = factories.box()
@@ -135,7 +134,6 @@ def test_the_team_and_the_jury_see_which_test_is_judged_and_nothing_of_the_tests
     assert not elements(team.get("/contests/cup"), "[data-waiting]")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("page", "shown"), [("A", "/contests/cup/problems/A?sent"), ("", "/contests/cup?sent"), ("//x", "/contests/cup?sent")]
 )
@@ -165,7 +163,6 @@ def test_whoever_goes_back_and_sends_something_else_has_sent_two(team):
     assert Submission.objects.count() == 2
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "letter"),
     [("B.py", "B"), ("b2.py", "B"), ("zebra_final.py", "A"), ("DRIFT-ICE.py", "B"), ("ice.py", ""), ("my_drift.py", ""), ("2.py", "")],
@@ -181,7 +178,6 @@ def test_a_file_is_named_for_a_problem_by_its_letter_or_its_title(cup, team, nam
     assert [sent.lane.assignment.slug for sent in Submission.objects.all()] == ([letter] if letter else [])
 
 
-@pytest.mark.slow
 def test_an_old_program_comes_back_into_the_form_of_its_own_team_alone(cup, team):
     mine, theirs = cup.sent(cup.ravens, b"print('mine')"), cup.sent(cup.otters, b"print('theirs')")
     shown = team.get(f"/contests/cup/submissions/{mine.id}")
@@ -206,7 +202,6 @@ def test_a_program_that_is_too_long_for_the_page_says_so_and_can_be_downloaded_w
     assert team.get(f"/contests/cup/submissions/{theirs.id}/source").status_code == 404
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("name", "content", "can_edit"),
     [
@@ -239,7 +234,6 @@ def test_an_archive_of_answers_is_sent_as_such_and_never_shown_as_text(team):
     assert '"language":"zip"' in Submission.objects.get().props
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("code", "language", "name"),
     [
@@ -264,7 +258,6 @@ def test_a_judge_image_is_sent_programs_in_languages_that_are_not_in_the_list(te
     assert Submission.objects.get().files.get().file_name == "main"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("given", "said"),
     [
@@ -285,7 +278,6 @@ def test_a_form_that_lacks_something_keeps_the_code_and_says_what(team, given, s
     assert not Submission.objects.exists()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("public", [True, False])
 @pytest.mark.parametrize(
     ("door", "given"),
@@ -329,7 +321,6 @@ def hidden_in(page) -> dict[str, str]:
     return {field["name"]: field["value"] for field in elements(page, "[value]:is([name=key], [name=asked], [name=file_name])")}
 
 
-@pytest.mark.slow
 def test_the_same_program_is_sent_again_only_when_the_team_says_so(team):
     given = {"code": PROGRAM, "problem": "A", "language": "python3"}
     team.post("/contests/cup/submit", given | {"key": "one"})
@@ -343,7 +334,6 @@ def test_the_same_program_is_sent_again_only_when_the_team_says_so(team):
     assert Submission.objects.count() == 2
 
 
-@pytest.mark.slow
 def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cup, team):
     task = cup.activity.rounds.get().assignments.get()
     assign(task.round, task.problem, slug="B")
@@ -359,7 +349,6 @@ def test_a_file_named_for_another_problem_is_asked_about_and_its_text_is_kept(cu
     assert Submission.objects.get().files.get().file_name == "B2.py"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("verdict", "props", "shown"),
     [
@@ -431,7 +420,6 @@ def test_another_team_reads_only_answers_to_all(cup, team):
     assert "Only for otters." not in page
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("language", "about_a", "general"),
     [
@@ -453,7 +441,6 @@ def test_an_answer_to_all_shows_the_question_to_those_who_did_not_ask(cup, team,
     assert cup.otters.name not in news.content.decode()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "address",
     [
@@ -499,7 +486,6 @@ def test_the_seconds_after_the_end_are_counted(cup, team):
     assert "Arrived 7 seconds after the end. Kept, not counted." in words(team.get("/contests/cup"))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("scoring", "shown"), [("icpc", "12"), ("best", "124")])
 def test_only_tests_that_decide_are_shown(cup, team, scoring, shown):
     sent = cup.sent(cup.ravens)

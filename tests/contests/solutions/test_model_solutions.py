@@ -51,6 +51,7 @@ def reads_solution(pupil) -> bool:
     return "<b>gerbil</b>" in words(answer)
 
 
+@pytest.mark.quick
 def test_the_switch_asks_first_and_then_shows_the_solution(teacher, pupil):
     form = OpenForm(teacher, SETTINGS)
 

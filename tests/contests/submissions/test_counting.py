@@ -17,7 +17,7 @@ from tests import factories
 from tests.support.contests import send
 from tests.support.reading import words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 BY = "user:1"
 SUBMISSIONS = "/admin/judging/submission/"
 REJUDGE_LISTED = f"{SUBMISSIONS}rejudge-listed/"
@@ -73,7 +73,6 @@ def rejudge_listed(admin, **filters):
     return Rejudging.objects.order_by("-id")[0]
 
 
-@pytest.mark.slow
 def test_a_rejudge_that_a_crashed_checker_ended_takes_nobody_s_verdict(contest, student, admin, box):
     sent = judged(student, contest, box, "Accepted", "Accepted")
     batch = rejudge_listed(admin)
@@ -126,7 +125,6 @@ HISTORIES = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("history", "counts"), HISTORIES, ids=lambda each: "-".join(map(str, each)))
 def test_every_page_and_document_agrees_on_what_counts(contest, student, admin, box, clock, history, counts):  # noqa: PLR0917
     sent = send(student, contest)["id"]

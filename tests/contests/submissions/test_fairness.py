@@ -15,7 +15,7 @@ from tests import factories
 from tests.support.contests import Contest, at_once, participant, program, send
 from tests.support.ledger import equal
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 def judged_order() -> list[str]:
@@ -35,7 +35,6 @@ def flood(contest: Contest, name: str, count: int, *, browsers: int = 4) -> None
     assert {answer.status_code for each in answers for answer in each} == {201}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("grain", [Grain.SUBMISSION, pytest.param(Grain.CONTESTANT, marks=pytest.mark.slow)])
 def test_nobody_waits_for_more_than_three_of_a_team_that_sends_200_at_once(contest, grain):
     Activity.objects.update(grain=grain)
@@ -52,7 +51,6 @@ def test_nobody_waits_for_more_than_three_of_a_team_that_sends_200_at_once(conte
     equal()
 
 
-@pytest.mark.slow
 def test_who_sends_too_many_in_a_minute_is_told_when_to_send_again(contest, student, rival, clock):
     Activity.objects.update(submissions_per_minute=2)
     taken = [student.post(contest.sending, **program(), headers={"Idempotency-Key": f"{n}"}).status_code for n in range(2)]
@@ -79,7 +77,6 @@ def test_a_clock_that_stepped_back_keeps_nobody_from_sending(contest, student, c
     assert student.post(contest.sending, **program()).status_code == 201
 
 
-@pytest.mark.slow
 def test_of_many_sent_at_once_no_more_are_taken_than_a_minute_allows(contest):
     Activity.objects.update(submissions_per_minute=3)
     participant(contest, "hasty")
@@ -107,7 +104,6 @@ def test_who_waits_is_told_the_place_in_the_queue_and_about_how_long(contest, st
     assert {"queuePlace", "expectedSeconds"} & set(judged) == set()
 
 
-@pytest.mark.slow
 def test_teams_that_send_several_each_take_turns(contest, student, rival):
     for client in (student, student, student, rival, rival, rival):
         send(client, contest)

@@ -24,7 +24,7 @@ from tests.support.contests import PASSWORD, program, send
 from tests.support.live_server import Server
 from tests.support.reading import told, words
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 SUBMISSIONS = "/admin/judging/submission/"
 
 
@@ -42,7 +42,7 @@ def judge(box, verdict="Accepted"):
     queue.report(row.id, Report(verdict=verdict, score=1.0), token=row.token, runner=box.id)
 
 
-@pytest.mark.slow
+@pytest.mark.server
 def test_an_upload_that_began_before_the_end_is_in_time(contest, student, server, clock):
     server.http.post(f"{server.url}identity/login", json={"email": "student", "password": PASSWORD}).raise_for_status()
     cookies = "; ".join(f"{cookie.name}={cookie.value}" for cookie in server.http.cookies.jar)
@@ -85,7 +85,6 @@ def test_the_database_s_clock_says_when_it_was_sent(contest, student, clock):
     assert before <= datetime.fromisoformat(send(student, contest)["createdAt"]) <= clock.now()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("model", [Activity, Round])
 def test_what_arrives_after_the_end_is_kept_and_judged_but_does_not_count(contest, student, admin, clock, model):
     model.objects.update(closes_at=clock.now())
@@ -125,7 +124,6 @@ def test_a_late_submission_goes_to_the_round_that_was_there_and_not_to_one_that_
     assert Submission.objects.get().lane_id == contest.assignment.lane_id
 
 
-@pytest.mark.slow
 def test_late_submissions_delay_no_final_results_and_change_none(contest, student, clock):
     box = factories.box()
     send(student, contest)

@@ -24,6 +24,8 @@ from tests import factories
 from tests.support.dropping import archive, problem
 from tests.support.reading import words
 
+pytestmark = pytest.mark.slow
+
 database = pytest.mark.django_db(transaction=True)
 
 
@@ -173,7 +175,6 @@ def test_present_versions_come_with_their_facts_in_one_query(django_assert_num_q
 
 
 @database
-@pytest.mark.slow
 def test_migrate_reads_stored_versions_and_makes_up_for_a_file_that_was_missing():
     first, lost, broken = stored(FIRST, graded((70, "large"), (30, "lost")), b"PK junk")
     (copy,) = stored(FIRST)
@@ -236,7 +237,6 @@ def test_facts_cannot_be_changed_and_the_audit_finds_it_if_they_were():
 
 
 @database
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "content",
     [

@@ -14,7 +14,7 @@ from contests.tasks.limits import Limits, within
 from judging.errors import NotFound
 from judging.models import Installation
 
-pytestmark = pytest.mark.usefixtures("forking")
+pytestmark = [pytest.mark.usefixtures("forking"), pytest.mark.slow]
 
 
 def test_a_limited_function_has_its_own_process_and_connection(transactional_db):
@@ -31,7 +31,6 @@ def test_a_limited_function_has_its_own_process_and_connection(transactional_db)
     assert Installation.read().reason == "after"
 
 
-@pytest.mark.slow
 def test_threads_of_a_server_can_call_it_at_once():
     with ThreadPoolExecutor(4) as threads:
         assert list(threads.map(limited, [os.getppid] * 12)) == [os.getpid()] * 12

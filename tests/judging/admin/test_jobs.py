@@ -13,7 +13,7 @@ from judging.models import Job, LedgerRecord
 from tests import factories
 from tests.support.reading import elements, links, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 JOBS = "/admin/judging/job/"
 
 
@@ -25,6 +25,7 @@ def page_of(client, job):
     return words(client.get(reverse("admin:judging_job_change", args=[job])))
 
 
+@pytest.mark.quick
 def test_cancelling_ends_the_job_and_the_ledger_says_who_and_why(client, admin):
     job = factories.submission().job
 
@@ -127,7 +128,6 @@ def test_changing_the_priority(client):
     assert Job.objects.get(id=job).priority == 0
 
 
-@pytest.mark.slow
 def test_only_acts_that_fit_the_state_are_offered(client, judged):
     waiting = factories.submission().job
 
@@ -139,7 +139,6 @@ def test_only_acts_that_fit_the_state_are_offered(client, judged):
     assert f"{judged[1].row.id}/cancel/" not in offered[judged[1].row.id]
 
 
-@pytest.mark.slow
 def test_many_jobs_are_cancelled_by_one_form_and_those_that_refuse_say_so(client, judged):
     waiting, finished = factories.submission().job, judged[1].row.id
     chosen = {"action": "cancel_many", "_selected_action": [waiting, finished]}
@@ -170,7 +169,6 @@ def test_every_act_is_noted_among_the_operators_deeds(client, admin):
     assert "the jury said so" in entry.change_message
 
 
-@pytest.mark.slow
 def test_a_job_is_found_by_its_id_and_by_how_it_begins(client):
     job = factories.submission().job
     factories.submission()
@@ -187,7 +185,6 @@ def test_a_job_is_found_by_its_submission(client):
     assert str(receipt.job)[-12:] in words(client.get(JOBS, {"q": str(receipt.submission)}))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("term", ["zzz", "%", "' OR 1=1 --", "0" * 200, "abc"])
 def test_a_search_for_no_id_finds_nothing(client, term):
     factories.submission()
@@ -195,7 +192,6 @@ def test_a_search_for_no_id_finds_nothing(client, term):
     assert "Nothing fits" in words(client.get(JOBS, {"q": term}))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("query", ["state__exact=running", "state__exact=queued&state__exact=running", "priority__exact=1"])
 def test_jobs_are_filtered(client, held, query):
     assert "attempt 1" in words(client.get(f"{JOBS}?{query}"))
@@ -211,7 +207,6 @@ def test_jobs_are_filtered_by_whoever_had_them(client, judged):
     assert str(other)[-12:] not in page
 
 
-@pytest.mark.slow
 def test_a_waiting_job_says_why(client):
     job = factories.submission(factories.work(problem_type="quantum@9")).job
 
@@ -245,7 +240,6 @@ def test_the_story_tells_who_held_it_until_when_and_why_it_came_back(client, clo
     assert "the reaper" in page
 
 
-@pytest.mark.slow
 def test_the_history_of_a_forgotten_runner_is_still_told(client, judged):
     box, claimed = judged
     queue.revoke(box.id, by="user:1", reason="sold")
@@ -275,7 +269,6 @@ def fail_at(box, reason, *, times=1):
         queue.report(claimed.row.id, report, token=claimed.row.token, runner=box.id)
 
 
-@pytest.mark.slow
 def test_what_every_machine_says_of_a_job_is_the_job_s_own_fault(client):
     job = factories.submission(factories.work(cap=4)).job
     boxes = [factories.box(name="one"), factories.box(name="two")]

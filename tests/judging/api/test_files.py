@@ -14,6 +14,8 @@ from judging.models import Attachment, RunnerAttachment, StoredFile
 from tests import factories
 from tests.support.protocol import refused
 
+pytestmark = pytest.mark.slow
+
 UPLOADS = "runner/files"
 BOUNDARY = "multipart/form-data; boundary=x"
 BASE64 = 'name="file"; filename="a"\r\nContent-Transfer-Encoding: base64'
@@ -64,7 +66,6 @@ def test_the_hash_may_come_before_or_after_the_file(api, order):
     assert api.send("POST", UPLOADS, multipart(*parts[::order]), content_type=BOUNDARY).status_code == 201
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("sent", "status", "code"),
     [
@@ -87,7 +88,6 @@ def test_an_upload_that_is_not_as_it_should_be_leaves_nothing(api, storage, sent
     assert kept(storage) == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("content_type", "body", "status", "code"),
     [
@@ -147,7 +147,6 @@ def test_who_calls_is_settled_before_a_byte_is_read(nobody):
     refused(unread(nobody, 100), 401, "unauthenticated")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("sent", "name", "disposition"),
     [
@@ -169,7 +168,6 @@ def test_a_files_name_is_made_harmless(api, job, sent, name, disposition):
     assert answer["Content-Type"] == "application/octet-stream"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", ['a"b;c', "a\r\nSet-Cookie: x=y", "\x00\x7f", "a\u2028b", "", " ", "\ud800", "..", "/", "🚀" * 300])
 def test_no_name_can_write_a_header(api, job, name):
     row = files.store(iter([b"abc"]), name=name, uploaded_by=api.box.id, most_bytes=10)
@@ -181,7 +179,6 @@ def test_no_name_can_write_a_header(api, job, name):
     assert not {"\r", "\n", "\x00"} & set(answer["Content-Disposition"])
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("mime_type", ["text/plain", "text/html", "nonsense", "a/b; charset=x", "x" * 200 + "/y", "\xff/\xff"])
 def test_only_a_short_safe_list_is_shown_in_place(api, job, mime_type):
     row = files.store(iter([b"abc"]), name="a", mime_type=mime_type, uploaded_by=api.box.id, most_bytes=10)
@@ -205,7 +202,6 @@ def test_a_download_is_whole_and_may_be_kept_for_ever(api, job):
     assert "Content-Encoding" not in answer
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("asked", "answered"),
     [

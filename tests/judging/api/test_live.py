@@ -20,7 +20,7 @@ from tests.factories import Box, UserFactory
 from tests.support.live_server import CountingServer, Waiting
 from tests.support.patience import SOON, until
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.server]
 JSON = {"Content-Type": "application/json"}
 
 

@@ -100,6 +100,7 @@ def log_of(folder):
     return (folder / "agent.log").read_text()
 
 
+@pytest.mark.journey
 @pytest.mark.slow
 def test_the_agent_judges_over_the_channel(served, clock, tmp_path):
     with judging(served.port, tmp_path):
@@ -126,6 +127,7 @@ def test_a_run_survives_a_cut_line_and_its_result_is_delivered(served, clock, tm
     assert (stored(job).result.verdict, stored(job).fence) == ("Accepted", 1)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_run_survives_the_servers_death(movable_clock, clock, tmp_path):
     port = free_port()

@@ -14,6 +14,8 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, stored
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 
 def refusal(hall, runner, **how):
     with pytest.raises(InvalidStatus) as refused:
@@ -30,7 +32,6 @@ def test_a_key_is_made_as_existing_clients_insist_and_kept_hashed(hall, runner):
     assert key.encode() not in bytes(ChannelKey.objects.get(runner=runner).digest)
 
 
-@pytest.mark.slow
 def test_a_runner_may_be_named_by_its_slug(hall, runner):
     assert hall.connect(runner, named="box-1").ask("ready", poll_timeout=1) == {"event": "no_job"}
 
@@ -129,7 +130,6 @@ def replace(runner):
     queue.replace_channel_key(runner, by=OPERATOR)
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("mode", ["idle", "polling", "executing"])
 @pytest.mark.parametrize("end", [revoke, replace])
 def test_the_end_of_a_key_closes_at_once_and_requeues(hall, runner, mode, end):
@@ -164,7 +164,6 @@ def test_what_arrived_before_the_key_ended_stays(hall, runner):
     assert stored(job).state == "completed"
 
 
-@pytest.mark.slow
 def test_an_output_of_25_mebibytes_is_judged(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)
@@ -176,7 +175,6 @@ def test_an_output_of_25_mebibytes_is_judged(hall, runner):
     until(lambda: stored(job).state == "completed", 30)
 
 
-@pytest.mark.slow
 def test_a_retagged_runner_stays_connected(hall, runner):
     wire = hall.connect(runner)
     queue.retag(runner, tags=["finals"])
@@ -185,7 +183,6 @@ def test_a_retagged_runner_stays_connected(hall, runner):
     assert wire.ask("ready", poll_timeout=1) == {"event": "no_job"}
 
 
-@pytest.mark.slow
 def test_an_output_that_is_too_long_fails_the_job_and_says_so(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)
@@ -197,7 +194,6 @@ def test_an_output_that_is_too_long_fails_the_job_and_says_so(hall, runner):
     assert "The run's output is longer than a message on the channel may be:" in (stored(job).reason or "")
 
 
-@pytest.mark.slow
 def test_a_message_as_long_as_allowed_is_taken(hall, runner):
     wire = hall.connect(runner)
     job = hall.running(wire)

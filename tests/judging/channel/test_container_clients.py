@@ -15,6 +15,8 @@ from tests import factories
 from tests.support.channel import ACCEPTED, stored
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 NAMES = ["gpu_a100", "größe", "python 3.12", "GPU  (new)", "-x-", "...", "日本", "é" * 64, "a" * 63 + " b", "ﬁ" * 64]
 
 
@@ -47,7 +49,6 @@ def refused(job: dict) -> set[str]:
     return {name for name, is_good in good.items() if not is_good}
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_job_can_be_read_whatever_its_pool_is_called(hall, name):
     hall.work = factories.work(pools=(name,))
@@ -64,7 +65,6 @@ def test_a_job_can_be_read_however_long_its_problem_may_take(hall, wire):
     assert refused(wire.ask("ready")) == set()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", NAMES)
 def test_a_runner_can_be_named_by_its_slug_whatever_it_is_called(hall, name):
     runner = hall.runner(name=name)

@@ -9,7 +9,7 @@ from websockets.exceptions import InvalidStatus
 from tests import factories
 from tests.support.channel import ACCEPTED, claimed_by, stored
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 DOCUMENTS: dict[str, dict[str, Any]] = {
     "completed": {"results": ACCEPTED},
     "failed": {"results": ACCEPTED, "error": "broken"},
@@ -17,7 +17,6 @@ DOCUMENTS: dict[str, dict[str, Any]] = {
 }
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("event", DOCUMENTS)
 @pytest.mark.parametrize("held", [False, True], ids=["waiting", "held by another"])
 def test_what_is_said_of_anothers_job_and_of_none_is_answered_alike(hall, wire, event, held):

@@ -215,6 +215,7 @@ def test_lines_cut_in_the_middle_of_anything_leave_nothing_behind(hall, served):
     until(is_quiet)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_thousand_idle_channels_cost_little_and_hold_nothing(movable_clock, clock):
     """Memory each, no database connection, and a job reaches the right one of them, long before a poll looks by itself.

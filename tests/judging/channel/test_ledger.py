@@ -18,6 +18,8 @@ from runners import keys
 from tests import factories
 from tests.support.channel import claimed_by, outcome_of
 
+pytestmark = pytest.mark.slow
+
 ACCEPTED = messages.document([Iteration(0, '{"verdict": "Accepted", "score": 3, "maxScore": 4}')])
 NOTHING = messages.document([])
 

@@ -11,6 +11,8 @@ from tests import factories
 from tests.support.channel import ACCEPTED, OPERATOR, outcome_of, stored
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 LAPSED = 101
 """Seconds after which the lease of a job on the channel has run out."""
 FAILED = {"results": [{"exit_code": 3}], "error": "out of paper"}
@@ -124,7 +126,6 @@ CELLS = [
 ]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("state", "message", "answer", "left"), CELLS, ids=str)
 def test_every_message_in_every_state_on_the_connection_that_executes(case, state, message, answer, left):
     case.to(state)
@@ -141,7 +142,6 @@ def test_every_message_in_every_state_on_the_connection_that_executes(case, stat
 TERMINAL = [cell for cell in CELLS if cell[1] in {"completed", "failed", "canceled"}]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(("state", "message", "answer", "left"), [*TERMINAL, ("claimed", "completed", ACK, "processed")])
 def test_every_terminal_message_in_every_state_on_another_connection(case, state, message, answer, left):
     case.to(state)
@@ -154,6 +154,7 @@ def test_every_terminal_message_in_every_state_on_another_connection(case, state
     assert case.state == left
 
 
+@pytest.mark.quick
 def test_completing_what_was_never_said_to_run_closes_without_an_ack(case):
     case.to("claimed")
 
@@ -205,7 +206,6 @@ def test_a_failure_is_told_in_the_runners_words(case):
     assert run_outputs.read(case.hall.work.problem.id, case.job) == b'{"results":[{"exit_code":3}],"error":"out of paper"}'
 
 
-@pytest.mark.slow
 def test_what_was_deleted_stays_deleted_whatever_a_lost_runner_sends(case):
     case.to("lost")
     queue.delete_submission(stored(case.job).submission_id, by=OPERATOR, reason="withdrawn")
@@ -254,7 +254,6 @@ def limited(case, *, cap=5, seconds=10):
     return case
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("message", "told"), [("running", "cancel"), ("heartbeat", "cancel"), ("completed", "ack"), ("failed", "ack"), ("canceled", "ack")]
 )

@@ -190,6 +190,7 @@ def test_a_thousand_messages_at_once_are_answered_one_by_one_while_others_are_se
     assert hasty.is_silent(0.1)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_message_that_waits_when_the_server_is_stopped_is_kept_and_acknowledged(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
@@ -215,6 +216,7 @@ def listens(site) -> bool:
         return probe.connect_ex(("127.0.0.1", site.port)) == 0
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_an_error(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
@@ -235,6 +237,7 @@ def test_who_connects_while_the_server_is_stopped_is_sent_away_and_not_told_of_a
     assert told.endswith(b"\x88\x02\x03\xe9")  # 1001
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_client_that_takes_nothing_does_not_keep_a_stopping_server(movable_clock, clock, tmp_path):
     with serving(log=tmp_path / "log") as site, ExitStack() as lines:

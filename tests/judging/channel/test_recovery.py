@@ -278,6 +278,7 @@ def test_a_cut_run_that_nobody_takes_up_ends_with_its_lease(hall, runner, clock)
     assert (stored(job).state, stored(job).reason) == ("queued", "contact with the runner was lost")
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
@@ -294,6 +295,7 @@ def test_at_its_end_the_server_says_that_it_goes_and_held_jobs_keep_their_lease(
         assert (stored(job).state, stored(job).fence) == ("running", 1)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_run_survives_the_death_of_its_server(movable_clock, clock):
     with serving() as site, ExitStack() as lines:
@@ -445,6 +447,7 @@ def test_a_problem_that_never_tries_again_fails_at_the_first_loss(hall, runner, 
     assert stored(job).state == "failed"
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_another_release_is_offered_once_a_connection_and_ends_nothing(movable_clock, clock):
     release = {"version": "2.0.0", "url": "https://judge.example/runner", "checksum": "ab" * 32}

@@ -112,6 +112,7 @@ def holds(worker: int, inode: str) -> bool:
     return f"socket:[{inode}]" in sockets(worker)
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_run_survives_the_death_of_its_worker_process(movable_clock, clock):
     with serving(workers=2) as site, ExitStack() as lines:

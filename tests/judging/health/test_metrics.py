@@ -21,7 +21,7 @@ from tests.support.releases import using
 from tests.support.sample_tasks import fail, note_priority
 from tests.support.tasks import run_tasks
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 RULES = PROJECT / "config/deploy/alerts.yml"
 
 
@@ -45,6 +45,7 @@ def answering_runner(**declared):
     return box
 
 
+@pytest.mark.quick
 def test_only_the_token_opens_the_metrics(settings, django_assert_num_queries):
     with django_assert_num_queries(0):
         assert {ask(wrong).status_code for wrong in ("", "Bearer", "Bearer sécret", "Basic secret")} == {401}

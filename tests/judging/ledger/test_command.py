@@ -4,6 +4,7 @@ import io
 import json
 from uuid import uuid4
 
+import pytest
 from django.core.management import call_command
 
 from contests.models import Assignment
@@ -17,6 +18,8 @@ from judging.text import instant
 from tests.factories import ActivityFactory, OrganizationFactory, RoundFactory
 from tests.support.ledger import altered, damage, equal, records, rewrite
 from tests.support.queue import OPERATOR, claimed, report
+
+pytestmark = pytest.mark.slow
 
 
 def run(*arguments: str) -> tuple[int, str]:
@@ -36,6 +39,7 @@ def answer(*arguments: str) -> dict:
     return document
 
 
+@pytest.mark.quick
 def test_exit_0_when_all_is_equal(past):
     code, said = run()
 

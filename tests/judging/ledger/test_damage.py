@@ -12,6 +12,8 @@ from tests.factories import LaneFactory
 from tests.support.ledger import altered, damage, diverged, equal, past_the_triggers, records, rewrite
 from tests.support.queue import claimed, report
 
+pytestmark = pytest.mark.slow
+
 NOBODY = "'00000000-0000-0000-0000-000000000001'"
 LONG_AGO = "'2026-01-01T00:00:00+00:00'"
 NAMES = {"runner_id": "runner", "submission_id": "submission", "version_id": "version", "lane_id": "lane"}
@@ -49,6 +51,7 @@ JOB_COLUMNS = [
 ]
 
 
+@pytest.mark.quick
 def test_a_ledger_with_every_kind_of_history_is_equal(past):
     outcome = equal()
 

@@ -20,7 +20,7 @@ from judging.rules.transitions import apply
 from tests.support.ledger import equal, past_the_triggers
 from tests.support.queue import ACCEPTED, claimed, release, report, token_of
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 BEGIN, END = datetime.fromisoformat("1970-01-01"), datetime.fromisoformat("9999-12-31")
 MOMENTS = st.datetimes(BEGIN, END, timezones=st.just(UTC))

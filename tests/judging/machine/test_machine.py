@@ -29,6 +29,7 @@ def on_database(still_clock, monkeypatch):
     return lambda rules: type(rules.__name__, (rules,), {"clock": still_clock})
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(7200)
 @pytest.mark.parametrize("rules", STEPS)
 def test_database_and_model_agree_and_all_work_ends(on_database, rules):

@@ -14,6 +14,8 @@ from runners.authentication import Bearer, seen
 from runners.models import Runner
 from tests.support.queue import BROKEN, claimed, release, report
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def boxes(hall):
@@ -113,7 +115,6 @@ def test_a_resumed_runner_begins_anew(hall, boxes):
     assert queue.sweep().paused == 1
 
 
-@pytest.mark.slow
 def test_one_broken_runner_of_four_fails_no_submission_and_is_paused(hall, boxes, clock):
     """The broken one is the fastest: it fails at once what takes the others a moment."""
     for _ in range(200):

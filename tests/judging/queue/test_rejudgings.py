@@ -14,7 +14,7 @@ from judging.rejudging import Wanted
 from judging.rules.states import Priority
 from tests import factories
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 BY = "user:1"
 
 
@@ -63,6 +63,7 @@ def counting(submission):
     return counts.verdict if counts else None
 
 
+@pytest.mark.quick
 def test_beginning_opens_nothing_and_the_sweep_opens_each_once(box):
     submissions = judged(box, 3)
     batch = begun(submissions)

@@ -14,6 +14,8 @@ from tests.support.ledger import equal
 from tests.support.queue import OPERATOR, WRONG, claimed, holder, report, stored
 from tests.support.versions import generating, next_version, other_problem, our_runner, waiting_attempt
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def runner(hall):

@@ -20,7 +20,7 @@ from tests import factories
 from tests.factories import ActivityFactory, OperatorFactory, RoundFactory, logged_in
 from tests.support.reading import attributes, elements, links, texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 RUNNERS = "/admin/runners/runner/"
 JOBS = "/admin/judging/job/"
 LEASES = "/admin/judging/delivery/"
@@ -40,6 +40,7 @@ def tags_of(box):
     return Runner.objects.get(id=box.id).tags
 
 
+@pytest.mark.quick
 def test_a_new_key_is_approved_from_its_row_and_the_list_comes_back(client):
     ours, twin = factories.pending_box(name="lab"), factories.pending_box(name="lab")
     fingerprint = Runner.objects.get(id=ours.id).fingerprint
@@ -152,7 +153,6 @@ def test_jobs_leases_and_the_runner_name_the_submission_and_its_holder(client, h
     assert job.lease_until.isoformat().replace("+00:00", "Z") in attributes(runner, "time", "datetime")
 
 
-@pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
 def test_a_job_is_listed_under_the_pools_in_which_it_was_claimed(client):
     contest = ActivityFactory()

@@ -15,7 +15,7 @@ from tests import factories
 from tests.factories import PoolFactory
 from tests.support.reading import texts, told, words
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 RUNNERS = "/admin/runners/runner/"
 
 
@@ -27,6 +27,7 @@ def state_of(box):
     return Runner.objects.get(id=box.id).state
 
 
+@pytest.mark.quick
 def test_pending_keys_come_first_with_their_fingerprint_to_read_aloud(client):
     factories.box(name="old-box")
     pending = factories.pending_box(name="new-box")
@@ -196,7 +197,6 @@ def is_connected(client, box):
     return said.pop()
 
 
-@pytest.mark.slow
 def test_a_reference_runner_that_was_killed_is_not_called_connected(client, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(product="assize-agent", last_seen_at=Now())
@@ -207,7 +207,6 @@ def test_a_reference_runner_that_was_killed_is_not_called_connected(client, cloc
     assert not is_connected(client, box)
 
 
-@pytest.mark.slow
 def test_a_machine_whose_lease_ran_out_is_not_connected_until_it_speaks_again(client, clock):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(last_seen_at=Now())
@@ -224,7 +223,6 @@ def test_a_machine_whose_lease_ran_out_is_not_connected_until_it_speaks_again(cl
     assert queries.squads()[0].idle == 1
 
 
-@pytest.mark.slow
 def test_a_machine_removed_for_ever_is_not_connected(client):
     box = factories.box()
     Runner.objects.filter(id=box.id).update(last_seen_at=Now())
@@ -234,7 +232,6 @@ def test_a_machine_removed_for_ever_is_not_connected(client):
     assert not is_connected(client, box)
 
 
-@pytest.mark.slow
 def test_a_new_machine_is_connected_while_it_asks_whether_it_is_allowed(client, clock):
     box = factories.pending_box()
     clock.forward(seconds=300)
@@ -355,7 +352,6 @@ def test_the_list_says_by_which_transport_since_when(client, clock):
     assert "by REST since" in words(client.get(RUNNERS))
 
 
-@pytest.mark.slow
 def test_revoking_names_the_contest_that_is_left_without_a_runner(client, cup):
     cup.at("running")
     cup.sent(cup.otters)

@@ -22,7 +22,7 @@ from tests.support import needs
 from tests.support.judging import Ran, never, ran
 from tests.support.patience import until
 
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.slow]
 GCC = ("/usr/bin/gcc", "-O1", "-o", "main", "./main.c")
 LONG_MS = 60_000
 """The CPU limit of runs that must end early. One that is not ended sleeps until its wall limit, for three minutes."""
@@ -69,7 +69,6 @@ def test_a_busy_loop_is_stopped_at_its_limit(run):
     assert outcome.cpu_ms > 300
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_cpu_time_of_all_threads_and_children_counts(run):
     code = """import os, threading, time
@@ -81,7 +80,6 @@ time.sleep(600)"""
     assert run(code, cpu_ms=300).ended is Ended.CPU
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_the_cpu_time_of_a_child_whose_death_is_ignored_counts(run):
     code = """import os, signal, time
@@ -98,7 +96,6 @@ except ChildProcessError: print("innocent", os.times().children_user)"""
     assert outcome.cpu_ms >= 250
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_sleeper_is_stopped_by_the_wall_and_called_idle(box, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 300)
@@ -108,7 +105,6 @@ def test_a_sleeper_is_stopped_by_the_wall_and_called_idle(box, monkeypatch):
     assert outcome.wall_ms >= 600
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_program_that_ignores_all_signals_ends_all_the_same(run):
     code = """import signal
@@ -397,7 +393,6 @@ def test_data_is_readable_under_its_name_and_cannot_be_changed(run):
     blob.close()
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize(
     ("leave", "why"),
@@ -444,7 +439,6 @@ def test_a_run_is_killed_at_once_when_the_judging_is_cancelled(box):
 WATCHES = (Path(__file__).parent / "adversaries" / "epoll_watches.c").read_text()
 
 
-@pytest.mark.slow
 def test_a_run_that_takes_long_to_clean_up_after_is_charged_for_it_and_is_no_fault_of_the_machines(run_c, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.bwrap.SETTLE_WITHIN_S", 1)
     outcome = run_c(WATCHES, cpu_ms=1500, memory=1 << 30)
@@ -470,7 +464,6 @@ def test_a_program_that_cannot_be_started_says_so(box):
     assert outcome.errors.startswith("bwrap: ")
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_descriptors_do_not_leak(box):
     def open_now():
@@ -494,7 +487,6 @@ def test_descriptors_do_not_leak(box):
     until(lambda: open_now() == before)
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_two_runs_at_once_share_nothing(box):
     outcomes = []
@@ -514,7 +506,6 @@ print(os.listdir('/box'), open('/box/f').read(), len([p for p in os.listdir('/pr
     assert {(number, text) for number, text in outcomes} == {(n, f"['f'] {n} 2\n") for n in range(3)}
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_two_runs_at_once_do_not_speak(box):
     outcomes = []
@@ -550,7 +541,6 @@ while queue(os.getpid(), 40, None) == 0: pass
 print('all taken', flush=True); time.sleep(2)"""
 
 
-@pytest.mark.slow
 def test_a_program_cannot_take_the_signals_that_another_one_needs(box):
     greedy = threading.Thread(target=ran, args=(box, (needs.PYTHON, "-c", GREEDY)))
     greedy.start()
@@ -620,7 +610,6 @@ def talk(box, one, other):
     return [Ran(outcome) for outcome in outcomes], outcomes[0].ended_at < outcomes[1].ended_at
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("attempt", range(3))
 def test_who_ended_first_is_known_even_when_one_end_causes_the_other(box, attempt):
@@ -633,7 +622,6 @@ def test_who_ended_first_is_known_even_when_one_end_causes_the_other(box, attemp
 WRITES = "import sys\nfor _ in range(100): print('x' * 10000, flush=True)\nsys.stdin.read(); sys.exit(42)"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("silent", ["pass", "import os, time; os.close(0); time.sleep(.3)"], ids=["ended", "does not read"])
 def test_what_is_written_to_a_program_that_is_not_there_breaks_no_pipe(box, silent):
@@ -650,7 +638,6 @@ def test_a_program_that_writes_to_one_that_has_ended_for_ever_is_stopped(box):
     assert writer.ended is Ended.DESERTED
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_program_that_closes_its_output_is_heard_to_the_end_while_it_lives(box):
     """As in a shell's pipeline: the one reads to the end of its input, then answers, and the other waits for that."""

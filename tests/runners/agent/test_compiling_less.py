@@ -23,6 +23,8 @@ from runners.agent.worker.precompile import URGENT, Precompile
 from tests.support import needs
 from tests.support.judging import never
 
+pytestmark = pytest.mark.slow
+
 HEADER = "#include <bits/stdc++.h>\n"
 (GO_CACHE,) = PRECOMPILERS["go"]
 SCRIPTED = replace(find_language("go"), compile=("go", "{source}"))
@@ -304,7 +306,6 @@ def test_headers_must_suit_every_source_and_no_file_may_be_called_like_one():
 
 
 @pytest.mark.box
-@pytest.mark.slow
 def test_headers_give_the_same_program_and_the_same_errors(real):
     needs.languages("cpp11")
     language = find_language("cpp11")
@@ -324,7 +325,6 @@ def test_headers_give_the_same_program_and_the_same_errors(real):
 
 
 @pytest.mark.box
-@pytest.mark.slow
 def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(real):
     needs.languages("cpp11")
     language = find_language("cpp11")
@@ -341,7 +341,6 @@ def test_one_file_of_all_headers_serves_as_the_first_header_and_as_a_later_one(r
 
 
 @pytest.mark.box
-@pytest.mark.slow
 def test_javac_gives_the_same_program_with_its_archive(real):
     needs.languages("java")
     java = find_language("java")

@@ -17,7 +17,7 @@ from tests.runners.agent.icpc import ADD, legacy, new, written
 from tests.support.judging import never
 from tests.support.patience import until
 
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.slow]
 
 
 @pytest.fixture(scope="module")
@@ -104,7 +104,6 @@ else: print(sum(map(int, input().split())) if sys.argv[1:] in ([], ['--add', 'a 
     assert judge(files, source).verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 def test_what_is_included_is_compiled_along_and_may_be_what_is_started(judge):
     driver = "#include <iostream>\nint add(int, int);\nint main() { int a, b; std::cin >> a >> b; std::cout << add(a, b); }\n"
@@ -149,7 +148,6 @@ def test_a_custom_validator_decides_and_what_it_says_is_for_the_jury_only(judge)
     assert "wanted" not in json.dumps(details(far))
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("said", ["exit 0", "exit 1", "exit 41", "exit 44", "crash", "raise", "sleep", "loop", "link"])
 def test_a_validator_that_fails_is_never_a_participants_verdict(judge, monkeypatch, said):
     monkeypatch.setattr("runners.agent.packages.icpc.limits.VALIDATION_MS", 300)
@@ -164,7 +162,6 @@ def test_a_validator_that_fails_is_never_a_participants_verdict(judge, monkeypat
 HOLDS = "import sys\nsys.exit(42 if sys.stdin.read().split() == open(sys.argv[2]).read().split() else 43)\n"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("import sys\nfor _ in range(200): sys.stdout.write('12 ' * 100_000)", "Wrong answer")],
@@ -185,7 +182,6 @@ sys.exit(42 if said.split() == wanted.split() else 43)
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [(ADD, "Accepted"), ("print(4)", "Wrong answer"), ("import sys; sys.stdout.write(chr(1) * (8 << 20))", "Wrong answer")],
@@ -195,7 +191,6 @@ def test_a_validator_can_quote_all_that_a_submission_writes(judge, source, verdi
     assert judge(new(**{"output_validator/v.py": QUOTES}), source).verdict == verdict
 
 
-@pytest.mark.slow
 def test_all_of_several_validators_must_accept(judge):
     odd = "import sys\nsys.exit(42 if int(sys.stdin.read()) % 2 else 43)\n"
     small = "import sys\nsys.exit(42 if int(sys.stdin.read()) < 50 else 43)\n"
@@ -204,7 +199,6 @@ def test_all_of_several_validators_must_accept(judge):
     assert [judge(files, f"print({said})").verdict for said in (7, 8, 51)] == ["Accepted", "Wrong answer", "Wrong answer"]
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 def test_a_validator_may_bring_its_own_build_script(judge):
     build = "#!/bin/sh -e\ng++ -O1 -o checker parts/check.cc\nprintf '#!/bin/sh\\nexec ./checker \"$@\"\\n' > run\nchmod +x run\n"
@@ -216,7 +210,6 @@ def test_a_validator_may_bring_its_own_build_script(judge):
         judge(new(**{"output_validator/v/build": "#!/bin/sh\nfalse\n"}), "print(7)")
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 def test_a_validator_of_several_cpp_files_is_compiled_together(judge):
     files = new(
@@ -260,7 +253,6 @@ QUICK = {"limits": {"timeMs": 300, "memoryBytes": 64 << 20}}
 MANY = "for n in range(10): print(99, flush=True); input()\n"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -292,7 +284,6 @@ def test_a_dialogue_is_decided_as_the_format_says(judge, source, verdict):
     assert judge(GUESSED, source, config=QUICK).verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("guess", [500, 501])
 def test_a_validator_that_fails_in_a_dialogue_is_the_jurys_fault_whatever_the_submission_does(judge, guess):
     for rest in ("input()", "while True: pass"):
@@ -304,7 +295,6 @@ NAIVE = "import sys\nprint(1, flush=True)\nsys.exit(42 if input() == '2' else 43
 """It ends with a traceback when the submission leaves before it has said something."""
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -320,7 +310,6 @@ def test_nobody_escapes_a_verdict_by_leaving_a_validator_that_cannot_bear_it(jud
     assert judge(legacy(INTERACTIVE, **{"output_validators/naive.py": NAIVE}), source, config=QUICK).verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"), [("input(); print(2)", "Accepted"), ("import os\nwhile True: os.write(1, b'x' * 65536)", "Wrong answer")]
 )
@@ -356,13 +345,11 @@ def test_another_pass_follows_while_the_validator_asks_for_it_and_feedback_stays
     assert "pass with 3 | pass with 2 | pass with 1" in judgement.tests[0].log
 
 
-@pytest.mark.slow
 def test_a_pass_that_fails_is_the_tests_verdict(judge):
     assert judge(COUNTED, "n = int(input())\nprint(n - 1 if n > 1 else 5)").verdict == "Wrong answer"
     assert judge(COUNTED, "n = int(input())\nexit(1) if n == 2 else print(n - 1)").verdict == "Runtime error"
 
 
-@pytest.mark.slow
 def test_each_pass_has_the_whole_time_and_the_costliest_counts(judge):
     code = "import time\nn = int(input())\nwhile time.process_time() < .2: pass\nprint(n - 1)"
     judgement = judge(COUNTED, code)
@@ -386,7 +373,6 @@ sys.exit(42)
 """
 
 
-@pytest.mark.slow
 def test_a_problem_may_be_both_interactive_and_multi_pass(judge):
     files = COUNTED | {"output_validator/passes.py": TALKS}
     files["problem.yaml"] = files["problem.yaml"].replace("type: multi-pass", "type: [interactive, multi-pass]")
@@ -395,7 +381,6 @@ def test_a_problem_may_be_both_interactive_and_multi_pass(judge):
     assert judge(files, "n = int(input())\nprint(n - 1 if n > 1 else 5)").verdict == "Wrong answer"
 
 
-@pytest.mark.slow
 def test_descriptors_do_not_leak(judge, box):
     def open_now():
         box.discard_prepared()  # each box that waits for the next run holds some
@@ -430,7 +415,6 @@ def test_the_limit_on_source_code_is_enforced_without_the_included_files(judge):
     assert judge(files, ADD.ljust(1024, "#")).verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.languages("java")
 def test_an_included_main_class_is_started_and_not_the_teams(judge):
     driver = """public class Main { public static void main(String[] a) {
@@ -453,14 +437,12 @@ def test_a_compiled_program_finds_the_included_files(judge):
     assert judge(new() | {"include/default/d.txt": "7"}, source, "c", "a.c").verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.languages("cpp")
 @pytest.mark.parametrize("code", ["consteval int f() { return 42; }", "int f() { int concept = 42; return concept; }"])
 def test_a_validator_may_be_of_cpp_20_or_of_17(judge, code):
     assert judge(new() | {"output_validator/v.cpp": code + " int main() { return f(); }"}, "").verdict == "Accepted"
 
 
-@pytest.mark.slow
 def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.memfd.MOST_IN_MEMORY", 1)
     validator = "import os, sys\nsys.exit(42 if int(input()) == os.fstat(os.open(sys.argv[1], os.O_RDONLY)).st_size else 43)"
@@ -473,7 +455,6 @@ def test_a_large_test_is_read_from_the_disk_and_is_not_the_programs_memory(judge
     assert (judgement.tests[1].memory_bytes or 0) < 32 << 20
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("most", ["100", "unbounded"])
 def test_a_failed_sample_that_is_required_gives_the_verdict(judge, most):
     files = {"data/secret/test_group.yaml": f"max_score: {most}\nrequire_pass: sample\n", "output_validator/v.py": "exit(43)"}

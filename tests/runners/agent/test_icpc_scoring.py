@@ -19,6 +19,8 @@ from runners.agent.sandbox.memfd import Blob, holding
 from tests.runners.agent.icpc import scoring, written
 from tests.support.judging import never
 
+pytestmark = pytest.mark.slow
+
 AC, WA, TLE, RTE = Verdict.ACCEPTED, Verdict.WRONG_ANSWER, Verdict.TIME_LIMIT, Verdict.RUNTIME_ERROR
 SUBTASKS = {
     "data/testdata.yaml": "on_reject: continue\ngrader_flags: ignore_sample\nrange: 0 100\n",
@@ -211,7 +213,6 @@ def test_a_submission_gets_the_points_of_the_groups_it_wins(judge, source, verdi
         assert {one["group"]: one["maxScore"] for one in details(judgement)["groups"]} == {"sample": 0, "secret/g1": 30, "secret/g2": 70}
 
 
-@pytest.mark.slow
 def test_told_to_run_all_tests_the_points_are_the_same(judge):
     source = READ + "print(a + b if a not in (1, 200) else 0)"
     short, whole = (judge(package(SUBTASKS), source, config) for config in ({}, {"allTests": True}))
@@ -245,7 +246,6 @@ def test_without_a_score_from_the_validator_the_folders_counts(judge):
     assert judge(files, "print(7)").score == 3
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("points", "said"),
     [("'much'", "no number"), ("'nan'", "no number"), ("'inf'", "no number"), ("''", "no number"), ("'101'", "outside of its range")],

@@ -62,6 +62,7 @@ def test_a_package_that_is_not_on_the_list_would_be_noticed():
     assert "yaml is not on a judging machine" in done.stderr
 
 
+@pytest.mark.server
 def test_a_missing_library_is_named_with_a_remedy():
     line = [sys.executable, "-S", "-m", "runners.agent", "doctor"]
     done = subprocess.run(line, cwd=ROOT, capture_output=True, text=True, check=False)

@@ -13,7 +13,7 @@ from runners.agent.judging.details import details, log
 from runners.agent.judging.verdicts import Verdict
 from tests.support.judging import PLAIN, SUM
 
-pytestmark = pytest.mark.box
+pytestmark = [pytest.mark.box, pytest.mark.slow]
 LIMITS = "limits: {timeMs: 500, memoryBytes: 67108864, outputBytes: 1000000}\n"
 GROUPS = LIMITS + "groups:\n- {group: 1, points: 40, examples: true}\n- {group: 2, points: 60}\n"
 TWO = SUM | {"2a": ("5 5\n", "10\n")}
@@ -44,7 +44,6 @@ JAVA = """public class Sum {
 }"""
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("verdict", CPP)
 def test_every_word_in_cpp(package, judge, verdict):
@@ -60,7 +59,6 @@ def test_every_word_in_python(package, judge, verdict):
     assert judge(package(LIMITS + "groups: [{group: 1, points: 1}]"), "python3", "a.py", PYTHON[verdict]).verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_java_is_judged(package, judge):
     judgement = judge(package(PLAIN.replace("67108864", "268435456")), "java", "Sum.java", JAVA)
@@ -83,7 +81,6 @@ if __name__ == '__main__':
     assert judge(package(), "python3", "a.py", source).verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_an_idle_program_is_over_time_and_the_reason_says_idle(package, judge, monkeypatch):
     monkeypatch.setattr("runners.agent.sandbox.run.WALL_MS", 0)
@@ -139,14 +136,12 @@ def test_an_extension_the_toolchain_does_not_take_is_a_compilation_error(package
     assert judge(package(), "cpp", name, CPP[Verdict.ACCEPTED]).verdict == "Compilation error"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("name", ["решение.py", "a b.py", "-c.py", "../../evil.py", "x" * 300 + ".py", "", "a\nb.py", "main.PY"])
 def test_any_file_name_is_lived_with(package, judge, name):
     assert judge(package(), "python3", name, PYTHON[Verdict.ACCEPTED]).verdict == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_bytes_that_are_no_text_reach_the_compiler_as_they_are(package, judge):
     source = b"// \xc4\xe3\n" + CPP[Verdict.ACCEPTED].encode()
@@ -157,7 +152,6 @@ def test_bytes_that_are_no_text_reach_the_compiler_as_they_are(package, judge):
     assert "\0" not in refused.compiler_log
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "source",
     [
@@ -175,14 +169,12 @@ def test_a_source_that_attacks_the_compiler_is_a_compilation_error(package, judg
     assert len(judgement.compiler_log) <= 65536 + 100
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_an_enormous_array_is_over_memory_once_it_is_touched(package, judge):
     source = "static volatile char a[1u << 30]; int main() { for (unsigned long i = 0; i < sizeof a; i += 4096) a[i] = 1; }"
     assert judge(package(), "cpp", "a.cpp", source).verdict == "Memory limit exceeded"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_judging_that_is_cancelled_between_tests_gives_no_verdict(package, judge):
     # Each run asks at least once.
@@ -233,7 +225,6 @@ def test_a_checker_decides(checked, judge, output, verdict, score):
     assert (judgement.verdict, judgement.score) == (verdict, score)
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize("output", ["66", "11"])
 @pytest.mark.languages("cpp")
@@ -242,7 +233,6 @@ def test_a_checker_that_fails_is_never_a_participants_verdict(checked, judge, ou
         judge(checked, "python3", "a.py", f"print({output})")
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judge, monkeypatch):
@@ -251,7 +241,6 @@ def test_a_checker_that_never_ends_is_never_a_participants_verdict(checked, judg
         judge(checked, "python3", "a.py", "print(77)")
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
@@ -261,7 +250,6 @@ def test_what_a_checker_says_is_for_the_jury_only(checked, judge):
     assert "expected 3" not in json.dumps(details(judgement))
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_python_checker_that_crashes_did_not_refuse_anything(package, judge):
     config = PLAIN + "checker: {source: checker/c.py, language: python3}\n"
@@ -289,7 +277,6 @@ if said.split() != wanted.split():
 CRASH = "Traceback (most recent call last):\\n  File 'x'"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -315,7 +302,6 @@ def test_nobody_escapes_a_verdict_by_an_output_that_the_checker_cannot_bear(pack
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.languages("cpp")
 def test_a_checker_is_built_once(checked, judge, monkeypatch):
@@ -349,7 +335,6 @@ while True:
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -380,7 +365,6 @@ sys.exit(0 if sys.stdin.readline() == 'done\\n' else 1)
 ENDLESS = '#include <cstdio>\nint main() { int x; do { puts("?"); fflush(stdout); } while (scanf("%d", &x) != 1 || x != 77); }\n'
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -400,7 +384,6 @@ def test_a_participant_that_does_not_listen_cannot_break_the_interactor(package,
     assert judge(root, "python3", "a.py", source).verdict == verdict
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.parametrize(
     ("name", "language", "interactor"), [("i.cpp", "cpp", ENDLESS), ("i.py", "python3", "while True: print('?' * 99, flush=True)")]
@@ -419,7 +402,6 @@ if said != '3': sys.exit(f'expected 3 and not {said[:200]}')
 """
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("source", "verdict"),
     [
@@ -473,7 +455,6 @@ def test_only_the_beginning_of_long_data_is_sent_with_its_true_size(package, evi
     assert len(output["text"]) == 64 << 10
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_a_program_that_passes_every_test_sends_no_data(package, evidence):
     assert evidence(package(), PYTHON[Verdict.ACCEPTED]) == {}

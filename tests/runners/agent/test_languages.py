@@ -15,6 +15,8 @@ from runners.agent.packages.standard_io.package import read_package
 from runners.agent.sandbox.memfd import Blob, holding
 from tests.support.judging import PLAIN, SUM, never
 
+pytestmark = pytest.mark.slow
+
 LONG = {"go", "kotlin", "typescript"}
 """Their compilers take seconds."""
 
@@ -27,7 +29,6 @@ def roomy(mebibytes):
     return PLAIN.replace("67108864", str(mebibytes << 20)).replace("1000", "3000")
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize("name", [pytest.param(one.id, marks=[pytest.mark.slow] * (one.id in LONG)) for one in languages()])
@@ -70,7 +71,6 @@ print("done")""",
 }
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("name", GARBAGE)
 def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(package, judge, name):
@@ -80,7 +80,6 @@ def test_what_a_program_keeps_counts_as_its_memory_and_not_what_it_has_dropped(p
     assert [one.status for one in judgement.tests] == ["Accepted", "Memory limit exceeded"]
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.languages("csharp")
 def test_a_csharp_program_can_keep_most_of_its_memory_while_it_makes_garbage(package, judge):
@@ -107,7 +106,6 @@ def test_a_submission_and_a_configuration_may_use_any_of_the_names(package, judg
     assert judge(package(), "python", "a.py", ADD, {"languages": ["c++17"]}).verdict == "PolicyViolation"
 
 
-@pytest.mark.slow
 @pytest.mark.box
 @pytest.mark.parametrize("language", ["python3", "pypy3"])
 @pytest.mark.parametrize("module", ["types", "heapq", "tokenize", "py_compile"])
@@ -125,7 +123,6 @@ def test_a_file_without_a_language_is_taken_for_the_first_with_its_extension():
 MAIN = "public static void main(String[] a) { var in = new java.util.Scanner(System.in); System.out.println(in.nextInt() + in.nextInt()); }"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.box
 @pytest.mark.parametrize(
@@ -223,7 +220,6 @@ def test_a_compiler_that_refuses_everything_is_the_machines_fault(judged):
         judged(OWN.replace("sh -n {source}", "sh -c 'exit 1' {source}"), "sh", "a.sh", "read a b; echo $((a + b))")
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     ("text", "said"),
     [
@@ -254,7 +250,6 @@ def test_an_operators_file_that_is_not_there_is_refused(monkeypatch):
 
 
 @pytest.mark.box
-@pytest.mark.slow
 def test_csharp_has_its_big_integers(judge, package):
     source = """class A { static void Main() {
         var words = System.Console.ReadLine().Split();

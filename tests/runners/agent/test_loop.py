@@ -26,6 +26,8 @@ from runners.agent.worker.send_report import Outbox
 from runners.agent.worker.spool import Finished, Spool
 from tests.runners.agent.server import ENDLESS_HEADS, FakeServer, Problem
 
+pytestmark = pytest.mark.slow
+
 
 @pytest.fixture
 def server(monkeypatch):
@@ -126,6 +128,7 @@ def only_result(server):
     return result
 
 
+@pytest.mark.quick
 def test_a_new_runner_registers_and_judges_a_job(server, start):
     job = server.submit()
     start()
@@ -138,7 +141,6 @@ def test_a_new_runner_registers_and_judges_a_job(server, start):
     assert "signature" not in runner["body"]
 
 
-@pytest.mark.slow
 def test_a_known_runner_signs_when_it_registers_again(server, start):
     start().end()
     start()
@@ -148,7 +150,6 @@ def test_a_known_runner_signs_when_it_registers_again(server, start):
     assert "signature" in runner["body"]
 
 
-@pytest.mark.slow
 def test_a_runner_waits_for_its_approval(server, start):
     server.approve_new = False
     server.submit()
@@ -171,7 +172,6 @@ def test_a_runner_that_is_revoked_while_it_waits_for_approval_stops(server, star
     assert isinstance(running.error, Revoked)
 
 
-@pytest.mark.slow
 def test_the_log_says_which_key_to_approve_where_and_when_that_was_done(server, start, caplog):
     caplog.set_level("INFO", "runners.agent.client.registration")
     server.approve_new = False
@@ -196,7 +196,6 @@ def test_a_job_is_said_to_have_arrived_before_it_is_judged(server, start):
     assert len(server.called("progress")) == 1
 
 
-@pytest.mark.slow
 def test_a_long_job_tells_how_many_tests_are_done_when_that_changed(server, start, monkeypatch):
     monkeypatch.setattr(tests_done, "EVERY_S", 0.05)
 
@@ -215,7 +214,6 @@ def test_a_long_job_tells_how_many_tests_are_done_when_that_changed(server, star
     assert server.runs == [{"no": 13, "status": "Accepted", "timeMs": 7}]
 
 
-@pytest.mark.slow
 def test_a_job_that_is_judged_at_once_tells_nothing_of_its_tests(server, start, monkeypatch):
     monkeypatch.setattr(tests_done, "EVERY_S", 60)
 
@@ -229,7 +227,6 @@ def test_a_job_that_is_judged_at_once_tells_nothing_of_its_tests(server, start, 
     assert len(server.called("progress")) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["drop", "drip", 500, Problem(403, "runner.lease.stale")], ids=str)
 def test_judging_neither_waits_for_its_progress_nor_fails_because_of_it(server, start, monkeypatch, how):
     monkeypatch.setattr(tests_done, "EVERY_S", 0.05)
@@ -246,7 +243,6 @@ def test_judging_neither_waits_for_its_progress_nor_fails_because_of_it(server, 
     assert server.told == []
 
 
-@pytest.mark.slow
 def test_a_claim_asks_for_a_short_lease_and_the_first_renewal_for_a_long_one(server, start, often):
     server.submit()
     start(lambda *_: server.until(lambda: len(server.leases) > 1))
@@ -291,7 +287,6 @@ def test_an_absurdly_short_lease_is_not_renewed_without_a_pause():
     assert renewals(0.01, 0.01) == [0.2, 0.2]
 
 
-@pytest.mark.slow
 def test_a_lease_goes_on_being_renewed_until_the_report_has_landed(server, start, often):
     server.submit()
     server.misbehave(500, "report", times=100_000)
@@ -304,7 +299,6 @@ def test_a_lease_goes_on_being_renewed_until_the_report_has_landed(server, start
     only_result(server)
 
 
-@pytest.mark.slow
 def test_a_lost_lease_stops_the_judging_at_once_and_nothing_is_reported(server, start, often):
     job = server.submit()
     running = start(until_cancelled)
@@ -318,7 +312,6 @@ def test_a_lost_lease_stops_the_judging_at_once_and_nothing_is_reported(server, 
     assert not server.called("release")
 
 
-@pytest.mark.slow
 def test_a_report_about_a_lost_lease_is_dropped_silently(server, start, caplog):
     job = server.submit()
     running = start(lambda *_: server.reclaim(job) if len(server.called("claim")) == 1 else None)
@@ -328,7 +321,6 @@ def test_a_report_about_a_lost_lease_is_dropped_silently(server, start, caplog):
     assert not [record for record in caplog.records if record.levelno >= logging.ERROR]
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["drop", 500, 502, 429, "garbage", "html", 301, Problem(503, "server.maintenance")], ids=str)
 def test_a_server_that_stumbles_everywhere_costs_no_result(server, start, how):
     for where in ("challenge", "register", "token", "claim", "progress", "runner/files", "report"):
@@ -340,7 +332,6 @@ def test_a_server_that_stumbles_everywhere_costs_no_result(server, start, how):
     assert not server.faults
 
 
-@pytest.mark.slow
 def test_a_report_whose_answer_was_lost_is_sent_again_and_counts_once(server, start):
     server.submit()
     running = start()
@@ -356,7 +347,6 @@ def test_a_report_whose_answer_was_lost_is_sent_again_and_counts_once(server, st
     assert len(server.results) == 1
 
 
-@pytest.mark.slow
 def test_a_result_not_accepted_is_kept_and_sent_by_the_next_start(server, start):
     job = server.submit()
     server.misbehave(500, "report", times=100_000)
@@ -373,7 +363,6 @@ def test_a_result_not_accepted_is_kept_and_sent_by_the_next_start(server, start)
     server.until(lambda: running.spool.waiting() == [])
 
 
-@pytest.mark.slow
 def test_a_kept_result_whose_lease_is_gone_is_dropped(server, start):
     running = start()
     running.end()
@@ -384,7 +373,6 @@ def test_a_kept_result_whose_lease_is_gone_is_dropped(server, start):
     assert not server.results
 
 
-@pytest.mark.slow
 def test_an_unreadable_spooled_result_stops_nothing(server, start):
     running = start()
     running.end()
@@ -396,7 +384,6 @@ def test_an_unreadable_spooled_result_stops_nothing(server, start):
     only_result(server)
 
 
-@pytest.mark.slow
 def test_a_token_that_died_is_replaced_even_for_a_report(server, start):
     server.submit()
     start(lambda *_: server.tokens.clear())
@@ -425,7 +412,6 @@ def test_a_job_that_lands_on_a_stopping_worker_is_given_back(server, start):
     assert not running.bench.began.is_set()
 
 
-@pytest.mark.slow
 def test_a_revoked_runner_stops_and_says_so(server, start):
     running = start()
     server.until(lambda: server.called("claim"))
@@ -438,7 +424,6 @@ def test_a_revoked_runner_stops_and_says_so(server, start):
     assert len(server.calls) == calls
 
 
-@pytest.mark.slow
 def test_a_runner_revoked_while_judging_stops_too(server, start, often):
     server.submit()
     running = start(until_cancelled)
@@ -450,7 +435,6 @@ def test_a_runner_revoked_while_judging_stops_too(server, start, often):
     assert not server.results
 
 
-@pytest.mark.slow
 def test_a_forgotten_runner_registers_anew(server, start):
     start()
     server.until(lambda: server.called("claim"))
@@ -472,7 +456,6 @@ def test_a_registration_the_server_will_never_take_stops_the_agent(server, start
     assert isinstance(running.error, Unavailable)
 
 
-@pytest.mark.slow
 def test_a_held_empty_claim_is_asked_again_at_once_and_a_quick_one_after_a_pause(server, start, monkeypatch):
     pauses = []
     delay_s = backoff.Backoff.delay_s
@@ -502,7 +485,6 @@ def test_a_file_the_server_does_not_give_is_an_infrastructure_failure(server, st
     assert "does not give" in result["failureReason"]
 
 
-@pytest.mark.slow
 def test_a_file_that_is_not_what_its_checksum_says_is_never_used(server, start, tmp_path):
     server.submit()
     for file_id in server.files:
@@ -512,7 +494,6 @@ def test_a_file_that_is_not_what_its_checksum_says_is_never_used(server, start, 
     assert "checksum" in only_result(server)["failureReason"]
 
 
-@pytest.mark.slow
 def test_a_report_the_server_cannot_take_becomes_an_infrastructure_failure(server, start):
     server.submit()
     server.misbehave(Problem(413, "payload_too_large"), "report")
@@ -521,7 +502,6 @@ def test_a_report_the_server_cannot_take_becomes_an_infrastructure_failure(serve
     assert "payload_too_large" in only_result(server)["failureReason"]
 
 
-@pytest.mark.slow
 def test_an_attachment_that_is_refused_costs_no_result(server, start):
     server.submit()
     server.misbehave(Problem(422, "file.missing"), "/files", times=2)
@@ -530,7 +510,6 @@ def test_an_attachment_that_is_refused_costs_no_result(server, start):
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["drop", 500, Problem(503, "server.maintenance")])
 def test_a_kept_result_is_tried_again_between_claims(server, start, monkeypatch, how):
     monkeypatch.setattr(send_report, "AGAIN_AFTER_S", 0.1)
@@ -543,7 +522,6 @@ def test_a_kept_result_is_tried_again_between_claims(server, start, monkeypatch,
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow
 def test_a_result_that_the_disk_does_not_take_is_sent_all_the_same(server, start, monkeypatch):
     def full(path, _):
         raise OSError(errno.ENOSPC, "No space left on device", str(path))
@@ -556,7 +534,6 @@ def test_a_result_that_the_disk_does_not_take_is_sent_all_the_same(server, start
     assert list(running.spool.root.iterdir()) == []
 
 
-@pytest.mark.slow
 def test_a_job_that_fails_as_nobody_foresaw_is_given_back_at_once(server, start, monkeypatch):
     failing = [True]
     work = Bench.work
@@ -590,7 +567,6 @@ def test_a_worker_that_is_told_to_stop_ends_a_download_in_the_middle(server, sta
     assert len(server.released) == 1
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("how", ["drip", *ENDLESS_HEADS])
 def test_an_answer_that_drips_is_given_up(server, start, monkeypatch, how):
     monkeypatch.setattr("runners.agent.client.http.DRIP_S", 5 - CLAIM_MARGIN_S)
@@ -601,7 +577,6 @@ def test_an_answer_that_drips_is_given_up(server, start, monkeypatch, how):
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("path", ["challenge", "token", "claim", "lease", "progress", "report"])
 def test_text_that_cannot_be_sent_back_is_waited_out(server, start, often, path):
     server.misbehave("surrogates", path=path)

@@ -21,6 +21,8 @@ from tests.support.judging import GROUPED, SUM, made_package, processes_named, z
 from tests.support.other_user import ROOT, needs_root
 from tests.support.patience import until
 
+pytestmark = pytest.mark.slow
+
 ACCEPTED = b"print(sum(map(int, input().split())))"
 SLEEPS = b"import time\ntime.sleep(600)"
 SLOW = b"import time\na, b = map(int, input().split())\ntime.sleep(5 * (a == 1))\nprint(a + b)"
@@ -88,6 +90,8 @@ def ended(process):
     return process.wait(60)
 
 
+@pytest.mark.journey
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package):
@@ -101,7 +105,7 @@ def test_a_job_is_judged_in_the_box_from_claim_to_report(server, start, package)
     assert b"standard-io@1" in next(data for _, role, data in server.attached if role == "details")
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, start, package, tmp_path):
@@ -114,7 +118,7 @@ def test_an_unsafe_agent_says_so_in_every_result_and_on_its_terminal(server, sta
     assert "WITHOUT isolation" in (tmp_path / "one.log").read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.parametrize(
     ("members", "said"),
     [
@@ -135,7 +139,7 @@ def test_what_no_machine_can_judge_is_said_in_a_sentence(server, start, package,
     assert for_the_jury in b"".join(content for _, role, content in server.attached if role == "log").decode()
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 def test_a_package_that_is_not_valid_is_nobodys_to_judge(server, start, tmp_path):
     broken = zipped(made_package(tmp_path / "package", GROUPED, {"1a": ("5 5\n", None)}), tmp_path / "package.zip").read_bytes()
@@ -148,7 +152,7 @@ def test_a_package_that_is_not_valid_is_nobodys_to_judge(server, start, tmp_path
     assert result["failureReason"] == "The problem's package is not valid. The jury finds the reasons in the log."
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.box
 def test_a_terminated_agent_gives_its_job_back_and_ends_well(server, start, judging):
     agent = start()
@@ -164,7 +168,7 @@ CONTAINER = ("unshare", "--mount", "--pid", "--ipc", "--uts", "--cgroup", "--for
 """The namespaces that a container engine makes for a first process, without a root of its own."""
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.box
 @pytest.mark.skipif(os.geteuid() != 0, reason="needs root, to make namespaces")
 def test_the_first_process_of_a_container_gives_its_job_back_and_ends_well(server, start, judging):
@@ -179,7 +183,7 @@ def test_the_first_process_of_a_container_gives_its_job_back_and_ends_well(serve
     assert server.results == {}
 
 
-@pytest.mark.slow
+@pytest.mark.server
 def test_an_idle_agent_ends_soon_after_it_is_told(server, start):
     agent = start("one", "--unsafe", "--wait-seconds", "600")
     server.until(lambda: server.called("claim"))
@@ -188,7 +192,7 @@ def test_an_idle_agent_ends_soon_after_it_is_told(server, start):
     assert ended(agent) == 0
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     """A thread that starts a program can take a signal that was sent to the process."""
@@ -201,7 +205,7 @@ def test_an_agent_ends_whichever_of_its_threads_gets_the_signal(server, start):
     assert ended(agent) == 0
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 def test_a_second_signal_ends_the_agent_at_once(server, start, package):
     server.misbehave("drip", "release")
@@ -215,7 +219,7 @@ def test_a_second_signal_ends_the_agent_at_once(server, start, package):
     assert ended(agent) == 128 + signal.SIGTERM, "it waited until its job was given back"
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.box
 def test_a_job_of_a_killed_agent_is_finished_by_another(server, start, judging):
     agent = start("one")
@@ -230,7 +234,7 @@ def test_a_job_of_a_killed_agent_is_finished_by_another(server, start, judging):
     assert not server.released
 
 
-@pytest.mark.slow
+@pytest.mark.server
 def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start, tmp_path):
     """There is room for one package, and there are three: each is thrown out while another agent may be reading it."""
     package = {}
@@ -249,7 +253,7 @@ def test_two_agents_that_evict_each_others_packages_judge_rightly(server, start,
     assert "Traceback" not in (tmp_path / "one.log").read_text() + (tmp_path / "two.log").read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.languages("python3")
 def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path):
@@ -262,7 +266,7 @@ def test_an_icpc_package_is_judged_from_claim_to_report(server, start, tmp_path)
     assert {"icpc@1", "standard-io@1", "output-only@1"} <= set(next(iter(server.runners.values()))["body"]["problemTypes"])
 
 
-@pytest.mark.slow
+@pytest.mark.server
 def test_a_revoked_agent_says_why_and_stops_with_a_code_of_its_own(server, start, tmp_path):
     agent = start("one", "--unsafe")
     server.until(lambda: server.called("claim"))
@@ -280,7 +284,7 @@ def test_an_agent_killed_while_it_made_its_key_starts_again_under_the_same_numbe
     assert [path.name for path in tmp_path.iterdir()] == ["key"]
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.skipif(os.cpu_count() == 1, reason="needs two cores")
 @pytest.mark.languages("python3")
@@ -298,7 +302,7 @@ print(sum(map(int, input().split())))"""
     assert only_result(server)["verdict"] == "Accepted"
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 def test_two_agents_cannot_share_a_state(server, start, tmp_path):
     start("one", "--unsafe")
@@ -309,7 +313,7 @@ def test_two_agents_cannot_share_a_state(server, start, tmp_path):
     assert "another agent uses" in (tmp_path / "one.log").read_text()
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.parametrize(
     ("options", "said"),
     [
@@ -329,7 +333,6 @@ def test_what_cannot_work_is_refused_with_reason_and_remedy(start, tmp_path, opt
     assert "Remedy: " in log
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 @pytest.mark.box
 def test_without_bubblewrap_the_agent_refuses_instead_of_judging_unsafely(server, tmp_path):
@@ -356,8 +359,8 @@ def _cli(*arguments, command=()):
     return subprocess.run(line, cwd=ROOT, capture_output=True, text=True, timeout=300, check=False)
 
 
+@pytest.mark.server
 @pytest.mark.box
-@pytest.mark.slow
 @pytest.mark.timeout(320)
 def test_the_doctor_finds_this_machine_fit(tmp_path):
     done = _cli("doctor")
@@ -390,7 +393,7 @@ def test_a_bubblewrap_that_cannot_run_is_a_finding_of_the_doctor(tmp_path, monke
     assert "remedy: " in out.getvalue()
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.box
 @pytest.mark.parametrize("sign", [signal.SIGTERM, signal.SIGINT])
 def test_a_verification_that_is_told_to_stop_leaves_nothing_behind(verified, tmp_path, sign):
@@ -415,7 +418,6 @@ def test_the_doctor_names_the_remedy_for_what_is_missing():
     assert str(Finding("box", False, "no bwrap", "install it")) == "BAD  box: no bwrap\n      remedy: install it"
 
 
-@pytest.mark.slow
 @pytest.mark.each_user
 def test_the_doctor_does_not_call_a_slow_start_or_a_missing_language_ok(monkeypatch, tmp_path):
     monkeypatch.setattr(doctor, "START_TARGET_MS", 0.0)
@@ -442,7 +444,7 @@ def verified(tmp_path):
     )
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, tmp_path):
@@ -452,7 +454,7 @@ def test_a_package_whose_submissions_keep_their_promises_is_verified(verified, t
     assert "3 as expected, 0 not" in done.stdout
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 @pytest.mark.box
 def test_a_promise_not_kept_is_named_and_fails(verified):
@@ -463,7 +465,7 @@ def test_a_promise_not_kept_is_named_and_fails(verified):
     assert "BAD  accepted/d.py: Wrong answer" in done.stdout
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.each_user
 def test_an_invalid_package_is_refused_with_every_fault(tmp_path):
     root = made_package(tmp_path / "bad", "limits: {}\ncolour: red\ngroups: []\n", {})
@@ -478,7 +480,7 @@ CHECKER = (
 )
 
 
-@pytest.mark.slow
+@pytest.mark.server
 @pytest.mark.box
 @needs_root
 @pytest.mark.parametrize("first", [b"", b"import os; os.fchmod(0, 0)\n"], ids=["honest", "takes everybody's right to read its input"])

@@ -17,6 +17,8 @@ from runners.agent.text import first_line, printable
 from runners.agent.worker.job import Claim, granted_s
 from runners.agent.worker.judge_job import judged
 
+pytestmark = pytest.mark.slow
+
 JSON = st.none() | st.booleans() | st.integers() | st.text(max_size=5) | st.lists(st.none() | st.just({})) | st.just({"name": "source"})
 MEMBERS = ["jobId", "leaseToken", "files", "props", "config", "packageFileId", "packageSha256", "attempt"]
 
@@ -66,7 +68,6 @@ def test_retry_after_is_whole_seconds_or_nothing(said, seconds):
     assert retry_after_s(said) == seconds
 
 
-@pytest.mark.slow
 @given(st.dictionaries(st.sampled_from(MEMBERS), JSON))
 @settings(max_examples=60)
 def test_a_claimed_job_of_any_shape_is_read_or_refused(document):
@@ -192,7 +193,6 @@ def test_files_that_are_neither_the_source_nor_beside_it_are_left_where_they_are
     assert Claim.read({"jobId": "j", "leaseToken": "t", "files": [file]}, granted_s=1).beside == ()
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize(
     "text",
     [

@@ -23,6 +23,8 @@ from tests.support.judging import zipped
 from tests.support.patience import until
 from tests.support.reading import words
 
+pytestmark = pytest.mark.server
+
 WRONG_THEN_SLOW = "a, b = map(int, input().split())\nif a == 20: print(0)\nelse:\n    while a == 5: pass\n    print(a + b)\n"
 JURY = {
     # Started from its first file by name, which needs the one beside it.

@@ -16,7 +16,7 @@ from tests.support import ledger
 from tests.support.channel import serving, stored
 from tests.support.patience import until
 
-pytestmark = [pytest.mark.slow, pytest.mark.languages("python3")]
+pytestmark = [pytest.mark.slow, pytest.mark.languages("python3"), pytest.mark.server]
 
 RIGHT = "import sys\nprint(sum(map(int, sys.stdin.read().split()[1:])))\n"
 

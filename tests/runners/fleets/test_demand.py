@@ -19,7 +19,7 @@ from tests.factories import ActivityFactory, RoundFactory
 from tests.support.fleets import Fleet, demand, metric
 from tests.support.runs import connected
 
-pytestmark = pytest.mark.usefixtures("transactional_db")
+pytestmark = [pytest.mark.usefixtures("transactional_db"), pytest.mark.slow]
 
 
 def why_it_waits() -> list[Obstacle]:

@@ -21,7 +21,7 @@ from tests.support.fleets import Fleet, register
 from tests.support.locks import until_waiting
 from tests.support.protocol import Api, refused
 
-pytestmark = pytest.mark.usefixtures("transactional_db")
+pytestmark = [pytest.mark.usefixtures("transactional_db"), pytest.mark.slow]
 
 
 def command(*words: str) -> str:
@@ -42,6 +42,7 @@ def sweep_for(clock, *, seconds: int) -> None:
         queue.sweep()
 
 
+@pytest.mark.quick
 def test_the_command_prints_a_token_that_is_stored_hashed_and_admits_to_the_fleets_pools():
     token = command("add", "cloud", "--pools", "Lab, exam", "--max-size", "3")
     fleet = Fleet(Runner.objects.get().id, token)

@@ -54,6 +54,7 @@ def test_the_times_of_the_freeze_and_the_end_stand_apart(visit, contest, size):
     assert freeze["x"] + freeze["width"] < end["x"]
 
 
+@pytest.mark.journey
 @pytest.mark.parametrize("size", [LAPTOP, PHONE], ids=["desktop", "phone"])
 def test_from_the_countdown_to_the_final_result(visit, shoot, contest, size):
     name = "phone" if size is PHONE else "desktop"

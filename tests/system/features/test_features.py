@@ -25,6 +25,7 @@ def with_dependants(feature):
     return {feature}.union(*map(with_dependants, needing))
 
 
+@pytest.mark.exhaustive
 @pytest.mark.parametrize("left_out", [*NAMES, "all"])
 def test_a_contest_runs_without(project, left_out):
     for feature in NAMES if left_out == "all" else with_dependants(left_out):
@@ -35,6 +36,8 @@ def test_a_contest_runs_without(project, left_out):
     assert set(opened) >= MAIN_PAGES
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 def test_a_feature_whose_need_is_left_out_says_so(project):
     project.replace("config/features.py", '    "contests.importing",\n', "")
 
@@ -42,6 +45,8 @@ def test_a_feature_whose_need_is_left_out_says_so(project):
         project.run("config", "check")
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 def test_the_owners_system_runs_without_contests(tmp_path, transactional_db):
     with copied(tmp_path, database_like="template0") as project:
         for feature in NAMES:
@@ -61,6 +66,8 @@ def test_the_owners_system_runs_without_contests(tmp_path, transactional_db):
     assert set(opened) >= {"health", "reaper", *(f"admin:{page}_{view}" for page in pages for view in ("changelist", "change"))}
 
 
+@pytest.mark.exhaustive
+@pytest.mark.server
 def test_the_guide_builds_a_feature_with_one_line_outside_its_folders(project):
     guide = (PROJECT / "CONTRIBUTING.md").read_text()
     section = guide.partition("\n## Add a feature\n")[2].partition("\n## ")[0]

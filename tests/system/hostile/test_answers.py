@@ -116,6 +116,7 @@ def test_the_contest_api_unpacks_sources_under_the_same_bounds():
             unzipped(tree)
 
 
+@pytest.mark.server
 @SLOW
 @pytest.mark.django_db(transaction=True)
 def test_a_running_runner_gives_a_gigabyte_of_zeros_a_verdict_and_hardly_grows(tmp_path):

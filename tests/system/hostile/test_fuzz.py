@@ -35,7 +35,7 @@ from tests.support.zip_files import zip_file
 from tests.system.hostile import samples
 from tests.system.hostile.mutations import changed_archive, changed_file
 
-pytestmark = pytest.mark.django_db(transaction=True)
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 QUICK_INPUTS = 12
 LONG_INPUTS = int(os.environ.get("ASSIZE_FUZZ_INPUTS", "400"))
 REFUSALS = (Refusal, Invalid, CommandError)
@@ -155,7 +155,6 @@ def fuzz(reader, seeds, folder):
     assert not failures, "\n".join(f"{place}: {failure}" for place, failure in failures.items())
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("reader", READERS | SLOW_READERS)
 def test_the_samples_are_valid(reader, tmp_path):
     read, valid = (READERS | SLOW_READERS)[reader]
@@ -170,7 +169,7 @@ def test_a_few_changed_inputs_end_with_a_result_or_a_refusal(reader, tmp_path):
     fuzz(reader, range(QUICK_INPUTS), tmp_path)
 
 
-@pytest.mark.slow
+@pytest.mark.exhaustive
 @pytest.mark.timeout(300 + LONG_INPUTS)
 @pytest.mark.parametrize("reader", READERS | SLOW_READERS)
 def test_many_changed_inputs_end_with_a_result_or_a_refusal(reader, tmp_path):

@@ -30,7 +30,7 @@ from tests.support.foreign_problems import domjudge, polygon
 from tests.support.reading import elements
 from tests.support.zip_files import entry, zeros, zip_file
 
-pytestmark = pytest.mark.django_db
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 OAK = problem("Oak")
 UNNAMED = OAK | {"problem.yaml": "limits: {time_limit: 2}\n"}
 SLOW = pytest.mark.slow
@@ -109,7 +109,6 @@ REFUSED = {
 
 
 @pytest.mark.parametrize("kind", REFUSED)
-@pytest.mark.slow
 def test_a_small_package_that_would_cost_much_is_refused_with_the_cause(contest, kind):
     files, cause = REFUSED[kind]
 
@@ -179,7 +178,6 @@ def test_links_cannot_make_folders_deeper_than_the_limit():
     assert "more than 40 folders inside each other" in look_over(content, "icpc@1").faults[0]
 
 
-@pytest.mark.slow
 def test_problems_that_link_to_the_same_files_count_them_each(contest, monkeypatch):
     monkeypatch.setenv("ASSIZE_MAX_PACKAGE_MB", "2")
     files = {"shared/1.in": bytes(MB), "shared/1.ans": "1"}
@@ -219,7 +217,6 @@ def test_the_statements_of_a_package_share_one_budget_and_english_comes_first(co
     assert "statements together need more than" in pages["statement/problem.de.md"].losses[0]
 
 
-@pytest.mark.slow
 def test_each_dropped_problem_costs_the_same_number_of_queries():
     def queries(count):
         contest = ActivityFactory(opens_at=timezone.now() + timedelta(days=1))

@@ -23,6 +23,7 @@ def contests() -> list[tuple[str, int]]:
     return [(kind, seed) for seed in range(int(first), int(last or first) + 1) for kind in KINDS]
 
 
+@pytest.mark.exhaustive
 @pytest.mark.timeout(20 * STEPS)
 @pytest.mark.parametrize(("kind", "seed"), contests())
 def test_every_invariant_holds_after_every_step(still_clock, tmp_path, kind, seed):

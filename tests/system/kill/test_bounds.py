@@ -56,6 +56,7 @@ def test_a_verb_that_waits_too_long_for_its_thread_says_busy_and_changes_nothing
     assert stands(connection) != before or verb == "report_again"
 
 
+@pytest.mark.server
 @pytest.mark.slow
 def test_a_call_that_meets_one_lock_after_the_other_is_answered_within_its_limit(movable_clock, transactional_db):
     """Each of two locks is held for two thirds of the limit. With a limit for each, the call would succeed."""

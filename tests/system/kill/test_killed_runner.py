@@ -26,7 +26,7 @@ from tests.support.soundness import assert_sound
 from tests.support.standard_packages import GENERATOR, standard
 from tests.support.tasks import run_tasks
 
-pytestmark = pytest.mark.slow
+pytestmark = [pytest.mark.slow, pytest.mark.server]
 
 # It asks at every pause, so that the test need not wait for that.
 AGENT = """
@@ -101,6 +101,7 @@ def verdicts(submission):
     return list(Result.objects.filter(submission=submission).values_list("verdict", flat=True))
 
 
+@pytest.mark.journey
 @pytest.mark.parametrize("transport", ["rest", "channel"])
 def test_nothing_is_lost_stuck_or_judged_twice(lesson, gates, start, clock, monkeypatch, *, transport):
     monkeypatch.setattr("contests.runs.limits.LIMITS.run_wait", timedelta(hours=1))

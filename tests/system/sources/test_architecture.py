@@ -15,6 +15,8 @@ from django.apps import AppConfig
 from config.features import FEATURES
 from config.shared.registry import PANELS
 
+pytestmark = pytest.mark.slow
+
 PROJECT = Path(__file__).resolve().parents[3]
 # Our packages that each package may import. The agent is a program of its own.
 MAY_IMPORT = {

@@ -4,6 +4,10 @@ import ast
 import re
 from pathlib import Path
 
+import pytest
+
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).parents[3]
 OPENING_TAG = re.compile(r"<(a|b|br|code|d[dlt]|div|em|h[1-6]|i|li|mark|[ou]l|p|pre|small|span|strong|t[dhr]|table|time)[ >]")
 EXCEPTIONS = {"contests/importing/admin/participant_import.py"}

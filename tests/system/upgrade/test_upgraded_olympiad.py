@@ -24,6 +24,7 @@ pytestmark = [
     pytest.mark.django_db(transaction=True),
     pytest.mark.usefixtures("upgraded_site"),
     pytest.mark.parametrize("release", [THIRD, THIRD_BACKUP], indirect=True),
+    pytest.mark.slow,
 ]
 
 
@@ -80,7 +81,6 @@ def test_logins_that_differ_only_in_case_open_their_own_accounts(release):
         assert int(browser.session["_auth_user_id"]) == User.objects.get(participations__name=team).id
 
 
-@pytest.mark.slow
 def test_the_converted_task_was_examined_and_is_judged_as_at_home(olympiad):
     overview = words(logged_in(User.objects.get(username="teacher")).get("/admin/contest/olympiad/", follow=True))
 
@@ -96,7 +96,6 @@ def test_every_stored_file_is_whole():
             assert hashlib.sha256(content.read()).hexdigest() == stored.sha256
 
 
-@pytest.mark.slow
 def test_the_pages_show_the_olympiad(olympiad):
     teacher, team = (logged_in(User.objects.get(username=name)) for name in ("teacher", "otters"))
 
