@@ -1,4 +1,4 @@
-# Each job runs one section of .ci/run, which is where the checks are defined.
+# Runs the gate for each change, and everything each night. .ci/run defines the checks.
 name: CI
 
 on:
@@ -6,23 +6,20 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.workflow }}-${{ github.ref }}
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 
 jobs:
-  section:
-    name: ${{ matrix.section }}
+  checks:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    strategy:
-      fail-fast: false
-      matrix:
-        section: [static, demo, quick, users, package, coverage, long]
+    timeout-minutes: 120
     # The script installs Debian's packages. The sandbox needs namespaces and control groups, and tests leave orphans to an init.
     container:
       image: debian:12
@@ -40,18 +37,28 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - name: Install micromamba, for the tests of the deployment files
-        if: matrix.section == 'long'
+      - name: Install micromamba, for the deployment tools and the newest Python
         uses: mamba-org/setup-micromamba@v2
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none
-      - run: bash .ci/run ${{ matrix.section }}
-      - name: Keep times, pictures and the coverage report
+      - name: Let the sandbox make control groups and user namespaces
+        run: |
+          # A group cannot hand controllers down while it holds processes. Some end before their move.
+          mkdir /sys/fs/cgroup/job
+          xargs -rn1 </sys/fs/cgroup/cgroup.procs >/sys/fs/cgroup/job/cgroup.procs || true
+          echo "+cpu +memory +pids" >/sys/fs/cgroup/cgroup.subtree_control
+          # Ubuntu restricts ordinary users' namespaces, also in a privileged container.
+          echo 0 >/proc/sys/kernel/apparmor_restrict_unprivileged_userns
+      - run: bash .ci/run
+        if: github.event_name != 'schedule'
+      - run: bash .ci/run all
+        if: github.event_name == 'schedule'
+      - name: Keep times and pictures
         if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.section }}
+          name: artefacts
           path: .artefacts
           include-hidden-files: true
           if-no-files-found: ignore

@@ -65,11 +65,13 @@ def test_tests_that_pages_name_exist():
     assert {name for page in PAGES for name in re.findall(r"`(test_\w+)`", page.read_text()) if f"def {name}(" not in tests} == set()
 
 
-def test_the_workflow_runs_every_section_of_the_checks():
-    sections = re.search(r"(?m)^SECTIONS=\((.+)\)$", (ROOT / ".ci/run").read_text())[1].split()
-    workflow = yaml.safe_load((ROOT / ".github/workflows/ci.yml").read_text())
+def test_the_workflow_runs_the_gate_for_changes_and_everything_on_a_schedule():
+    workflow = yaml.load((ROOT / ".github/workflows/ci.yml").read_text(), yaml.BaseLoader)
+    conditions = {step.get("run"): step.get("if") for step in workflow["jobs"]["checks"]["steps"]}
 
-    assert workflow["jobs"]["section"]["strategy"]["matrix"]["section"] == sections
+    assert {"push", "pull_request", "schedule"} <= workflow["on"].keys()
+    assert conditions["bash .ci/run"] == "github.event_name != 'schedule'"
+    assert conditions["bash .ci/run all"] == "github.event_name == 'schedule'"
 
 
 def test_the_build_of_an_image_gets_every_file_of_the_manual():
