@@ -39,6 +39,7 @@ def configure(*, level: str, machine_readable: bool) -> Mapping[str, Any]:
         wrapper_class=structlog.stdlib.BoundLogger,
         cache_logger_on_first_use=True,
     )
+    library_level = "WARNING" if level == "INFO" else level
     return {
         "version": 1,
         "disable_existing_loggers": False,
@@ -51,6 +52,8 @@ def configure(*, level: str, machine_readable: bool) -> Mapping[str, Any]:
             "django.server": {"handlers": [], "propagate": True, "level": level},
             # A waiting runner's 4xx is its own business, already logged with its code.
             "django.request": {"level": "ERROR"},
+            # It reports its own setup and each deferred task, which cron would mail.
+            "procrastinate": {"level": library_level},
         },
     }
 
