@@ -10,10 +10,13 @@ from drf_spectacular.views import SpectacularAPIView, SpectacularSwaggerView
 
 from config.admin_site import first_administrator
 from config.doctor.proxy import echo
-from config.shared.apps import OurConfig
+from config.shared.apps import OurConfig, load_pages_and_hooks
 from config.shared.registry import METRICS
 from judging.api.errors import unknown_route
 from judging.api.metrics import metrics
+
+# The admin has addresses only for the pages that are registered by now.
+load_pages_and_hooks()
 
 OF_APPS = [f"{app.name}.urls" for app in apps.get_app_configs() if isinstance(app, OurConfig) and app.has_module("urls")]
 

@@ -7,6 +7,7 @@ import django
 from django.conf import settings
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
+from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 from db_backend import call
 from db_backend.call import Call
@@ -49,4 +50,6 @@ class Site(WSGIHandler):
 
 
 django.setup(set_prefix=False)
+# Now, so that no request waits for it, and forked processes share the memory.
+load_pages_and_hooks()
 application = Site()

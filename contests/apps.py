@@ -14,6 +14,7 @@ class ContestsConfig(OurConfig):
     """The contests app."""
 
     name = "contests"
+    is_lazy = True
 
     def ready(self) -> None:
         """Ask to be told when migrations have run."""

@@ -7,31 +7,22 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
-from config.shared.registry import COMPANIONS, METRICS, PANELS, PERIODIC, WARM_UP, Every, Panel, Periodic
-from contests import audited
-from contests.accounts.login_addresses import delete_old_logins
+from config.shared.registry import COMPANIONS, METRICS, PANELS, WARM_UP, Panel
 from contests.admin.answers import WithContests
 from contests.admin.overview.waits import alarms_of_contests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
 from contests.models.options import is_class
 from contests.models.practice import is_only_practice
 from contests.pools.awaited import awaited_pools
-from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
-from contests.submissions import retention
-from contests.submissions.erase import finish_erasing
-from contests.submissions.export_files import remove_old_exports
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
 from judging.admin.dashboard import ALARMS
 from judging.health.fleets import AWAITED_POOLS
-from judging.ledger import covered
 from judging.models import Problem, ProblemVersion, Submission, Verification
-from judging.text import many
 
-covered.TABLES += audited.TABLES
 ANSWERS.add(WithContests())
 if not settings.FOR_RUNNERS:
     COMPANIONS.add(supervisor)
@@ -71,22 +62,3 @@ MENU.add(MenuEntry(Group.ADVANCED, 80, "Roles", "badge", Role))
 MENU.add(MenuEntry(Group.ADVANCED, 90, "Organizers", "apartment", Organization))
 MENU.add(MenuEntry(Group.ADVANCED, 100, "Limited operators", "corporate_fare", Operator))
 MENU.add(MenuEntry(Group.ADVANCED, 110, "Login codes", "phonelink_lock", TOTPDevice))
-
-
-def _finish_erasing() -> str:
-    erased = finish_erasing()
-    return f"The files of {many(erased, 'submission')} of erased teams were deleted" if erased else ""
-
-
-def _restore_pruned() -> str:
-    restored = retention.restore_pruned()
-    return f"{restored} pruned jobs restored from the audit log" if restored else ""
-
-
-PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins))
-PERIODIC.add(Periodic(Every.MINUTE, prepare_statements))
-PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports))
-PERIODIC.add(Periodic(Every.DAY, _finish_erasing))
-PERIODIC.add(Periodic(Every.DAY, remove_unused_statements))
-PERIODIC.add(Periodic(Every.DAY, remove_old_exports))
-PERIODIC.add(Periodic(Every.DAY, _restore_pruned))

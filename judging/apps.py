@@ -11,6 +11,7 @@ class JudgingConfig(OurConfig):
     """The judging app. Its SQL functions are installed again after each `migrate`."""
 
     name = "judging"
+    is_lazy = True
 
     def ready(self) -> None:
         """Ask to be told when migrations have run."""

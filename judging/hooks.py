@@ -1,11 +1,7 @@
 """What the queue adds to the operators' site."""
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
-from config.shared.registry import PERIODIC, Every, Periodic
-from config.shared.scratch_folders import tidy_data_folder
-from judging.health.fleets import time_starts
 from judging.models import Delivery, Installation, Job, Lane, LedgerRecord
-from judging.queue import forget_gone, learn_abilities
 
 MENU.add(MenuEntry(Group.JUDGING, 30, "Jobs", "gavel", Job))
 MENU.add(MenuEntry(Group.JUDGING, 40, "Leases", "timer", Delivery))
@@ -14,8 +10,3 @@ MENU.add(MenuEntry(Group.JUDGING, 60, "Health", "monitoring", Job, route="health
 MENU.add(MenuEntry(Group.ADVANCED, 10, "Queues", "alt_route", Lane))
 MENU.add(MenuEntry(Group.ADVANCED, 30, "Audit log", "receipt_long", LedgerRecord))
 MENU.add(MenuEntry(Group.ADVANCED, 200, "Maintenance", "build", Installation))
-
-PERIODIC.add(Periodic(Every.SWEEP, forget_gone))
-PERIODIC.add(Periodic(Every.SWEEP, learn_abilities))
-PERIODIC.add(Periodic(Every.SWEEP, time_starts))
-PERIODIC.add(Periodic(Every.DAY, tidy_data_folder))

@@ -7,3 +7,4 @@ class RunnersConfig(OurConfig):
     """The runners app."""
 
     name = "runners"
+    is_lazy = True

@@ -1,6 +1,6 @@
 """The operators' site: who gets in, and what its pages may load.
 
-Read while Django sets its apps up, so that it may import no model.
+It can be read while Django sets its apps up, so it may import no model.
 """
 
 import time
@@ -14,7 +14,6 @@ from uuid import UUID
 
 from django.conf import settings
 from django.contrib.admin import AdminSite
-from django.contrib.admin.apps import AdminConfig
 from django.contrib.messages.storage.base import BaseStorage, Message
 from django.core.exceptions import BadRequest
 from django.core.paginator import Paginator
@@ -31,12 +30,6 @@ CONTENT_SECURITY = "default-src 'self'; object-src 'none'; base-uri 'none'; form
 ADMIN_CONTENT_SECURITY = f"{CONTENT_SECURITY}; script-src 'self' 'unsafe-eval'; style-src 'self' 'unsafe-inline'"
 
 MOST_FOUND = 100
-
-
-class OperatorsConfig(AdminConfig):
-    """Django's admin with our site in the place of its own."""
-
-    default_site = "config.admin_site.site.OperatorsSite"
 
 
 class OperatorsSite(UnfoldAdminSite):

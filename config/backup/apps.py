@@ -5,3 +5,4 @@ from config.shared.apps import OurConfig
 
 class BackupConfig(OurConfig):
     name = "config.backup"
+    is_lazy = True

@@ -2,9 +2,9 @@
 
 from django.http import HttpRequest
 
-from config.backup import download_page, handover, leftovers, restore_page
+from config.backup import download_page, handover, restore_page
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
-from config.shared.registry import PANELS, PERIODIC, UPLOADERS, Every, Panel, Periodic, Uploader
+from config.shared.registry import PANELS, UPLOADERS, Panel, Uploader
 from judging.models import Installation
 
 
@@ -17,4 +17,3 @@ MENU.add(BackupsEntry(Group.ADVANCED, 190, "Backups", "backup", Installation, ro
 PANELS.add(Panel("operators/health", "backup/warning.html", download_page.warning_facts))
 PANELS.add(Panel("operators/first administrator", "backup/offer.html", lambda _page: {"is_site_empty": handover.is_site_empty()}))
 UPLOADERS.add(Uploader(("/admin/setup/restore/",), restore_page.sender, handover.TOO_LARGE))
-PERIODIC.add(Periodic(Every.DAY, leftovers.remove_from_data_folder))

@@ -1,5 +1,6 @@
 """The base classes of our apps. The command line reads them before there are settings, so this imports nothing of ours."""
 
+import threading
 from importlib import import_module
 from typing import NamedTuple
 
@@ -7,9 +8,18 @@ from django.apps import AppConfig, apps
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import module_has_submodule
 
+_loading = threading.RLock()
+_begun = threading.Event()
+
 
 class OurConfig(AppConfig):
-    """An app of ours. Its `hooks.py` is imported when Django starts, and the site has the addresses of its `urls.py`."""
+    """An app of ours. The site finds its `startup.py`, `admin.py`, `hooks.py` and `urls.py`."""
+
+    is_lazy = False
+    """Whether `admin.py` and `hooks.py` can wait until they are used.
+
+    A lazy app adds its periodic work in `startup.py`, which is imported when Django starts.
+    """
 
     default = False
     default_auto_field = "django.db.models.BigAutoField"
@@ -19,11 +29,38 @@ class OurConfig(AppConfig):
         cls.default = "name" in vars(cls)
 
     def ready(self) -> None:
-        if self.has_module("hooks"):
-            import_module(f"{self.name}.hooks")
+        if self.has_module("startup"):
+            import_module(f"{self.name}.startup")
+        if not self.is_lazy:
+            # Those of all apps, because their order matters.
+            load_pages_and_hooks()
 
     def has_module(self, name: str) -> bool:
         return self.module is not None and module_has_submodule(self.module, name)
+
+
+def load_pages_and_hooks() -> None:
+    """Import every app's `admin.py` and then its `hooks.py`, once. Other threads wait for it."""
+    with _loading:
+        if _begun.is_set():
+            return
+        # Before the imports, because one of them may lead here again.
+        _begun.set()
+        try:
+            _import_pages_and_hooks()
+        except BaseException:
+            # The next caller must fail too, and not go on with half of the hooks.
+            _begun.clear()
+            raise
+
+
+def _import_pages_and_hooks() -> None:
+    from django.contrib import admin  # noqa: PLC0415 - slow, and `--help` does not need it
+
+    admin.autodiscover()
+    for app in apps.get_app_configs():
+        if isinstance(app, OurConfig) and app.has_module("hooks"):
+            import_module(f"{app.name}.hooks")
 
 
 class ListedCommand(NamedTuple):

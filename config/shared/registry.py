@@ -9,7 +9,7 @@ from django.http import HttpRequest
 from django.template import Context
 from prometheus_client.registry import Collector
 
-from config.shared.hooks import Hook
+from config.shared.hooks import Hook, StartupHook
 
 
 @dataclass(frozen=True, slots=True)
@@ -56,7 +56,7 @@ class Periodic:
         return f"{self.work.__module__}.{self.work.__name__}"
 
 
-PERIODIC = Hook[Periodic]()
+PERIODIC = StartupHook[Periodic]()
 """The one table of periodic work. Servers and cron both follow it."""
 
 

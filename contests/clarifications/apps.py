@@ -7,3 +7,4 @@ class ClarificationsConfig(FeatureConfig):
     """Teams ask, and the jury answers and announces."""
 
     name = "contests.clarifications"
+    is_lazy = True

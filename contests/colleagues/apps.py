@@ -7,3 +7,4 @@ class ColleaguesConfig(FeatureConfig):
     """Further teachers for one class."""
 
     name = "contests.colleagues"
+    is_lazy = True

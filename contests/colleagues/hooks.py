@@ -2,7 +2,7 @@
 
 from django.template import Context
 
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import PANELS, Panel
 from contests.colleagues import invitations
 
 
@@ -13,4 +13,3 @@ def _teachers(page: Context) -> dict[str, object]:
 
 
 PANELS.add(Panel("operators/settings", "colleagues/on_settings.html", _teachers))
-PERIODIC.add(Periodic(Every.DAY, invitations.delete_expired))

@@ -7,3 +7,4 @@ class CommentsConfig(FeatureConfig):
     """The jury comments on lines of a program, and its team answers."""
 
     name = "contests.comments"
+    is_lazy = True

@@ -7,4 +7,5 @@ class ContestApiConfig(FeatureConfig):
     """The ICPC's Contest API, and the contest package that is made of its documents."""
 
     name = "contests.contest_api"
+    is_lazy = True
     needs = ("contests.clarifications", "contests.importing", "contests.publishing")

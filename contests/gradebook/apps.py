@@ -7,3 +7,4 @@ class GradebookConfig(FeatureConfig):
     """A teacher grades by hand, and exports a class's grades."""
 
     name = "contests.gradebook"
+    is_lazy = True

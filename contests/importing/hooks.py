@@ -2,12 +2,10 @@
 
 from collections.abc import Collection
 
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import PANELS, Panel
 from contests.importing.admin.conversions import conversion_matters
 from contests.importing.admin.drop_matters import drop_matters, incoming
 from contests.importing.admin.troubles import troubles
-from contests.importing.drops.states import forget_old_drops
-from contests.importing.generating.jobs import follow_jobs
 from contests.importing.generating.status import generating_of
 from contests.models import DropCandidate, Participant
 from contests.registry import (
@@ -41,6 +39,4 @@ GENERATING.add(generating_of)
 MATTERS.add(conversion_matters)
 MATTERS.add(drop_matters)
 TROUBLES.add(troubles)
-PERIODIC.add(Periodic(Every.SWEEP, follow_jobs))
-PERIODIC.add(Periodic(Every.DAY, forget_old_drops))
 ERASING.add(Erasing(with_teams=_forget_effects))

@@ -7,3 +7,4 @@ class OnsiteConfig(FeatureConfig):
     """Balloons and printing."""
 
     name = "contests.onsite"
+    is_lazy = True

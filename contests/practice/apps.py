@@ -7,4 +7,5 @@ class PracticeConfig(FeatureConfig):
     """Any account practises on the problems of a finished contest."""
 
     name = "contests.practice"
+    is_lazy = True
     needs = ("contests.importing",)

@@ -1,8 +1,8 @@
 """What the feature adds to the site and to contests."""
 
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import PANELS, Panel
 from contests.practice import views
-from contests.practice.copies import enter, follow_originals
+from contests.practice.copies import enter
 from contests.practice.offer import open_contests
 from contests.practice.settings import PracticeOptions
 from contests.registry import LATE_JOINING, SETTINGS, LateJoining
@@ -15,4 +15,3 @@ PANELS.add(Panel("operators/above contest", "practice/newcomers.html", views.new
 PANELS.add(Panel("operators/above contest", "practice/in_copy.html", views.copy_facts))
 LATE_JOINING.add(LateJoining(open_contests, enter))
 SETTINGS.add(PracticeOptions)
-PERIODIC.add(Periodic(Every.MINUTE, follow_originals))

@@ -7,3 +7,4 @@ class PublishingConfig(FeatureConfig):
     """Final results with their proof, medals, and the award ceremony."""
 
     name = "contests.publishing"
+    is_lazy = True

@@ -1,13 +1,12 @@
 """What the feature adds to the site and to contests."""
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
+from config.shared.registry import PANELS, Panel
 from contests.models import Publication
 from contests.publishing.admin.checks import final_checks
 from contests.publishing.admin.corrections import points_matters
 from contests.publishing.admin.exports import published_files
 from contests.publishing.admin.settings import MedalOptions
-from contests.publishing.corrections import compare_points
 from contests.publishing.published import confirmed
 from contests.publishing.site.results import winners
 from contests.registry import EXPORTED, FINAL_CHECKS, FINAL_RESULTS, MATTERS, SETTINGS, FinalResults
@@ -22,5 +21,3 @@ FINAL_CHECKS.add(final_checks)
 MATTERS.add(points_matters)
 SETTINGS.add(MedalOptions)
 EXPORTED.add(published_files)
-# Packages that an upgrade could not read are read later, and their facts can change points.
-PERIODIC.add(Periodic(Every.MINUTE, compare_points))

@@ -7,3 +7,4 @@ class RunsConfig(FeatureConfig):
     """Teams try programs out before they submit them."""
 
     name = "contests.runs"
+    is_lazy = True

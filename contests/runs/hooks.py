@@ -2,7 +2,7 @@
 
 from uuid import UUID
 
-from config.shared.registry import PANELS, PERIODIC, Every, JobsRemoved, Panel, Periodic
+from config.shared.registry import PANELS, Panel
 from contests.registry import (
     ERASING,
     SETTINGS,
@@ -13,11 +13,6 @@ from contests.runs.erase import erase_runs, erase_runs_in, threads_of_runs
 from contests.runs.settings import RunOptions
 from contests.runs.site.form import panel_facts
 from contests.runs.troubles import troubles
-from contests.runs.upkeep import cancel_waiting, prune_runs, prune_some_runs
-
-
-def _prune() -> JobsRemoved:
-    return JobsRemoved(prune_runs())
 
 
 def _threads(team: UUID) -> list[UUID]:
@@ -28,7 +23,4 @@ PANELS.add(Panel("site/beside submit", "runs/run_button.html", panel_facts))
 PANELS.add(Panel("site/submit form", "runs/run.html", panel_facts))
 SETTINGS.add(RunOptions)
 TROUBLES.add(troubles)
-PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting))
-PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs))
-PERIODIC.add(Periodic(Every.DAY, _prune))
 ERASING.add(Erasing("runs", withdraw=erase_runs, before_reset=erase_runs_in, threads=_threads))

@@ -7,5 +7,6 @@ class ShadowConfig(FeatureConfig):
     """Follows another contest system, and judges its submissions again."""
 
     name = "contests.shadow"
+    is_lazy = True
     needs = ("contests.contest_api", "contests.importing", "contests.publishing")
     commands = (ListedCommand("shadow", "Follow another contest system"),)

@@ -7,4 +7,5 @@ class SimilarityConfig(FeatureConfig):
     """Finds programs that resemble each other."""
 
     name = "contests.similarity"
+    is_lazy = True
     commands = (ListedCommand("similar", "List the programs in a folder that resemble each other", needs_database=False),)

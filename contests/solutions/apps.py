@@ -7,3 +7,4 @@ class SolutionsConfig(FeatureConfig):
     """Teams read the model solutions afterwards."""
 
     name = "contests.solutions"
+    is_lazy = True

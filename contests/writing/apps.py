@@ -7,4 +7,5 @@ class WritingConfig(FeatureConfig):
     """A form in which problems are written and edited."""
 
     name = "contests.writing"
+    is_lazy = True
     needs = ("contests.importing",)

@@ -4,8 +4,7 @@ from typing import Any
 
 from django.template import Context
 
-from config.shared.registry import PANELS, PERIODIC, Every, Panel, Periodic
-from contests.writing.drafts import forget_ended_drafts
+from config.shared.registry import PANELS, Panel
 from contests.writing.opening import can_edit
 
 
@@ -18,4 +17,3 @@ PANELS.add(Panel("operators/week buttons", "writing/week_button.html"))
 PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))
 PANELS.add(Panel("operators/problem buttons", "writing/edit_button.html", _editing))
 PANELS.add(Panel("importing/failed generating", "writing/edit_solution.html"))
-PERIODIC.add(Periodic(Every.DAY, forget_ended_drafts))

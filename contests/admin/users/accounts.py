@@ -1,5 +1,6 @@
 """Accounts, roles and second factors, in the site's own look and with no secret on any page."""
 
+from importlib import import_module
 from typing import Any
 
 from django import forms
@@ -39,14 +40,13 @@ ROLES = {
 }
 """The usual roles with their tasks. An administrator can make others."""
 
+# If a command imports this before the admin finds them, they would be registered afterwards.
+import_module("django_otp.plugins.otp_static.admin")
+import_module("django_otp.plugins.otp_totp.admin")
 # Stock pages of third parties: in another look, with secrets on them, or with deletes that ask for no reason.
 for model in (User, Group, TOTPDevice, StaticDevice):
     if admin.site.is_registered(model):
         admin.site.unregister(model)
-
-# The pages' own words for models of Django and django-otp.
-Group._meta.verbose_name, Group._meta.verbose_name_plural = "role", "roles"
-TOTPDevice._meta.verbose_name, TOTPDevice._meta.verbose_name_plural = "login code", "login codes"
 
 
 class OneSpelling(forms.ModelForm):

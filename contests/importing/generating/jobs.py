@@ -4,7 +4,6 @@ from uuid import UUID
 
 from django.db.models import QuerySet
 
-from contests.importing.generating.building import build_version
 from contests.importing.generating.runs import SYSTEM, end_run, wanted_versions
 from contests.models import Assignment
 from contests.models.problems import GeneratorRun, GeneratorState
@@ -122,6 +121,9 @@ def _after_job(run: GeneratorRun, job: Job | None) -> bool:
 
 def _have_built(run: GeneratorRun) -> bool:
     """Defer the task that makes the version. Return False if it waits or runs already."""
+    # It imports the readers of all package formats, which few sweeps need.
+    from contests.importing.generating.building import build_version  # noqa: PLC0415
+
     arguments = {"version": str(run.version_id), "job": str(run.job)}
     if build_version.is_pending(**arguments):
         return False

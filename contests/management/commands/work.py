@@ -6,6 +6,7 @@ from typing import Any
 
 from django.core.management.base import BaseCommand
 
+from config.shared.apps import load_pages_and_hooks
 from contests.tasks import processes
 from contests.tasks.worker import Worker
 
@@ -17,6 +18,8 @@ class Command(BaseCommand):
 
     def handle(self, **_: Any) -> None:
         processes.lower_priority()
+        # Tasks use them. Each runs in a forked process, which would import them anew.
+        load_pages_and_hooks()
         processes.connect_without_pool()
         worker = Worker()
         for number in (signal.SIGTERM, signal.SIGINT):

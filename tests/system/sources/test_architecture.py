@@ -35,7 +35,7 @@ MAY_IMPORT = {
 JUDGING = [
     *("rules", "errors", "text", "json_documents", "json_body", "sql", "notify", "models", "transactions"),
     *("files", "ledger", "rejudging", "verification", "queue", "health", "api", "channel", "markup", "admin"),
-    *("apps", "hooks", "urls", "management"),
+    *("apps", "startup", "hooks", "urls", "management"),
     *("audit", "feed", "replay", "rows", "wake"),  # earlier names, only for programs of others
 ]
 # The same for the core of contests/ and for its operators' pages. The features stand above the core, and only the demo above them.
@@ -43,7 +43,7 @@ CORE = [
     *("errors", "standings", "access", "models", "matters", "registry", "tasks"),
     *("audited", "visibility", "secrecy", "scoreboard", "pools", "accounts"),
     *("apps", "login", "problems", "changes", "submissions", "schedule"),
-    *("api", "site", "admin", "templatetags", "hooks", "urls", "upgrade"),
+    *("api", "site", "admin", "templatetags", "startup", "hooks", "urls", "upgrade"),
 ]
 NEEDS = {name.removeprefix("contests."): AppConfig.create(name).needs for name in FEATURES}
 IN_ORDER = TopologicalSorter({name: [need.removeprefix("contests.") for need in needs] for name, needs in NEEDS.items()})

@@ -1,0 +1,13 @@
+"""The app's periodic work. Every command imports this, so keep it light."""
+
+from config.shared.registry import PERIODIC, Every, JobsRemoved, Periodic
+from contests.runs.upkeep import cancel_waiting, prune_runs, prune_some_runs
+
+
+def _prune() -> JobsRemoved:
+    return JobsRemoved(prune_runs())
+
+
+PERIODIC.add(Periodic(Every.SWEEP, cancel_waiting))
+PERIODIC.add(Periodic(Every.SWEEP, prune_some_runs))
+PERIODIC.add(Periodic(Every.DAY, _prune))

@@ -1,0 +1,41 @@
+"""The app's periodic work and audited tables. Every command imports this, so keep it light."""
+
+from django.contrib.auth.models import Group
+from django_otp.plugins.otp_totp.models import TOTPDevice
+
+from config.shared.registry import PERIODIC, Every, Periodic
+from contests import audited
+from contests.accounts.login_addresses import delete_old_logins
+from contests.problems.statements.upkeep import prepare_statements, remove_unused_statements
+from contests.submissions import retention
+from contests.submissions.erase import finish_erasing
+from contests.submissions.export_files import remove_old_exports
+from judging.ledger import covered
+from judging.text import many
+
+covered.TABLES += audited.TABLES
+
+# Our words for models of Django and django-otp. `migrate` names their permissions after them.
+Group._meta.verbose_name = "role"
+Group._meta.verbose_name_plural = "roles"
+TOTPDevice._meta.verbose_name = "login code"
+TOTPDevice._meta.verbose_name_plural = "login codes"
+
+
+def _finish_erasing() -> str:
+    erased = finish_erasing()
+    return f"The files of {many(erased, 'submission')} of erased teams were deleted" if erased else ""
+
+
+def _restore_pruned() -> str:
+    restored = retention.restore_pruned()
+    return f"{restored} pruned jobs restored from the audit log" if restored else ""
+
+
+PERIODIC.add(Periodic(Every.SWEEP, delete_old_logins))
+PERIODIC.add(Periodic(Every.MINUTE, prepare_statements))
+PERIODIC.add(Periodic(Every.MINUTE, remove_old_exports))
+PERIODIC.add(Periodic(Every.DAY, _finish_erasing))
+PERIODIC.add(Periodic(Every.DAY, remove_unused_statements))
+PERIODIC.add(Periodic(Every.DAY, remove_old_exports))
+PERIODIC.add(Periodic(Every.DAY, _restore_pruned))

@@ -1,0 +1,89 @@
+"""A new process imports only what it uses, and still finds all that it needs."""
+
+import os
+import subprocess
+import sys
+from urllib.parse import urlsplit
+
+import pytest
+from django.db import connection
+
+from config.launch import PROJECT
+
+pytestmark = [pytest.mark.slow, pytest.mark.server]
+
+REAP = """
+import sys
+from config.__main__ import main
+main()
+# A sweep that defers a task sets the library up.
+from contests.tasks.library import app
+app()
+print(*sys.modules)
+"""
+CHECK = """
+from django.contrib import admin
+from django.core import checks
+admin.ModelAdmin.save_as = "no boolean"
+print(*{error.id for error in checks.run_checks(tags=["admin"])})
+"""
+PAGES = """
+import config.urls
+from django.contrib import admin
+print(sorted(str(type(pages).__mro__) for pages in admin.site._registry.values()))
+"""
+COUNTS = """
+from config.shared.registry import PANELS, PERIODIC
+from judging.ledger.covered import TABLES
+print(len(list(PERIODIC)), len(TABLES))
+assert list(PANELS)
+print(len(list(PERIODIC)), len(TABLES))
+"""
+
+
+def python(code, *arguments, environment=None):
+    command = [sys.executable, "-c", code, *arguments]
+    return subprocess.check_output(
+        command,
+        cwd=PROJECT,
+        env=environment,
+        stderr=subprocess.STDOUT,
+        text=True,
+    )
+
+
+def after_setup(code):
+    environment = os.environ | {"DJANGO_SETTINGS_MODULE": "config.settings"}
+    return python(f"import django\ndjango.setup()\n{code}", environment=environment)
+
+
+def test_reap_in_production_prints_one_line_and_imports_no_pages(transactional_db, tmp_path):
+    server = urlsplit(os.environ["DATABASE_URL"])
+    database = connection.settings_dict["NAME"]
+    production = {
+        "DATABASE_URL": f"{server.scheme}://{server.netloc}/{database}?{server.query}",
+        "ASSIZE_SECRET_KEY": "k" * 20 + "0123456789-abcdefghijklmnopqrstuvwxyz",
+        "ASSIZE_HOSTS": "judge.example",
+        "ASSIZE_DATA": str(tmp_path),
+    }
+    inherited = {name: value for name, value in os.environ.items() if "ASSIZE_" not in name}
+
+    *said, modules = python(REAP, "reap", environment=inherited | production).splitlines()
+
+    assert said == ["Nothing to do"]
+    heavy = {"contests.admin", "judging.admin", "unfold.admin", "openpyxl", "pypdf"}
+    assert heavy & set(modules.split()) == set()
+
+
+def test_the_admins_checks_see_its_pages():
+    assert "admin.E101" in after_setup(CHECK)
+
+
+def test_the_admin_has_the_same_pages_if_a_command_imports_ours_first():
+    assert after_setup(f"import contests.admin{PAGES}") == after_setup(PAGES)
+
+
+def test_periodic_work_and_audited_tables_are_complete_without_the_hooks():
+    before, after = after_setup(COUNTS).splitlines()
+
+    assert before == after
