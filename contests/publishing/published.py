@@ -19,7 +19,8 @@ from contests.publishing.corrections import has_same_points
 from contests.publishing.ranking import ranking_of
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_1, as_version_2, basis_of, digest
-from contests.standings.published import table_of
+from contests.standings.points import add_in_order
+from contests.standings.published import WITH_EXACT_TOTALS, Document, table_of
 from judging.errors import NotFound
 from judging.text import storable
 from judging.transactions import one_transaction
@@ -96,7 +97,7 @@ def _is_unchanged(publication: Publication) -> bool:
     basis = basis_of(publication.activity, rows)
     # Versions 3 and later have the same basis but for their number, unless a newer rule applies.
     if digest(basis | {"version": publication.document_version}) == publication.results_sha256:
-        return True
+        return _has_same_totals(publication, basis)
     version_2 = as_version_2(basis)
     if ranking.medals is None:
         # Version 2 scores pass-fail problems and late submissions differently. That matters only if it moves a team.
@@ -107,6 +108,19 @@ def _is_unchanged(publication: Publication) -> bool:
     published = as_version_2({name: document[name] for name in basis})
     # A problem may have another version by now. That matters only if it changes points.
     return digest(published) == digest(version_2) and has_same_points(publication, document, basis)
+
+
+def _has_same_totals(publication: Publication, basis: Document) -> bool:
+    """Return False if Python 3.11 added up a published total differently from today's exact sum."""
+    if (publication.document_version or 0) >= WITH_EXACT_TOTALS:
+        return True
+    table = table_of(basis)
+    if table == table_of(basis, add=add_in_order):
+        return True
+
+    document = Publication.objects.values_list("document", flat=True).get(id=publication.id)
+    published = {row["team"]: row["score"] for row in json.loads(document)["standings"]}
+    return published == {row["team"]: row["score"] for row in table}
 
 
 @lru_cache(maxsize=200)

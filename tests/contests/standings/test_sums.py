@@ -8,6 +8,7 @@ import pytest
 
 from contests.pools.routing import assign
 from contests.publishing import new_publication, standings
+from contests.publishing.published import superseded
 from contests.standings import points
 from contests.standings.compute import Cell, Rules, Scoring, Team, row_from_cells
 from contests.standings.published import table_of
@@ -87,3 +88,18 @@ def test_only_older_results_may_have_either_sum(scored, tmp_path, *, version, ad
 
     assert document["standings"][0]["score"] == total
     assert checked(document, tmp_path).startswith(answer)
+
+
+@pytest.mark.parametrize(
+    ("add", "state"),
+    [(points.add_in_order, "superseded by changes since"), (points.add_points, "")],
+)
+def test_older_results_count_only_while_the_scoreboard_has_their_totals(scored, add, state):
+    with (
+        patch.object(standings, "VERSION", 7),
+        patch("contests.models.publications.VERSION", 7),
+        patch.object(new_publication, "table_of", partial(table_of, add=add)),
+    ):
+        publish(scored)
+
+    assert superseded(scored.publications.get()) == state
