@@ -46,6 +46,12 @@ WHERE d.refclassid = 'pg_namespace'::regclass AND d.refobjid = quote_ident(curre
     AND d.classid IN ('pg_class'::regclass, 'pg_proc'::regclass, 'pg_type'::regclass)
     AND NOT EXISTS (SELECT FROM pg_depend e WHERE (e.classid, e.objid) = (d.classid, d.objid) AND e.deptype IN ('e', 'i'))
 """
+_NOT_COMMITTED = {1, 3}
+"""psql's exit codes after an error of its own, and after one in the script."""
+
+
+class OutcomeUnknown(CommandError):
+    """psql was killed or lost its connection, which can happen just after the commit."""
 
 
 @contextmanager
@@ -133,6 +139,10 @@ def _running(program: Path, options: list[str], **pipes: Any) -> Iterator[subpro
         if process.returncode:
             errors.seek(0)
             words = errors.read(2000).decode(errors="replace").strip()
+            if program.name == "psql" and process.returncode not in _NOT_COMMITTED:
+                raise OutcomeUnknown(
+                    f"psql was cut off, so the database has either its earlier data or the backup's. Restore again, with --replace. {words}"
+                )
             raise CommandError(f"{program.name} failed, and the database was not changed: {words}")
 
 

@@ -54,6 +54,8 @@ def _removed_on_failure(new_files: list[str]) -> Iterator[None]:
     """No row names these files until the dump is loaded, so nothing else would remove them."""
     try:
         yield
+    except postgres.OutcomeUnknown:
+        raise
     except Exception:  # not after Ctrl-C, when psql may have committed
         # A storage that fails here too must not hide the first error.
         with suppress(Exception):

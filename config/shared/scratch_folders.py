@@ -15,7 +15,7 @@ from pathlib import Path
 
 from django.conf import settings
 
-PREFIX = "scratch-"
+PREFIX = "assize-scratch-"
 YOUNG_SECONDS = 10
 """The maker of a folder or draft locks it within this time."""
 UPLOADS = "tmp????????.upload*"

@@ -233,6 +233,19 @@ def test_a_restore_that_fails_takes_back_only_the_files_that_it_added(file, else
         assert not default_storage.exists(added)
 
 
+def test_a_restore_that_may_have_committed_keeps_its_files(file, elsewhere, monkeypatch):
+    added = blob_name(StoredFile.objects.get().sha256)
+    run("backup", file)
+    cut_off = b"COMMIT; SELECT pg_terminate_backend(pg_backend_pid());\n"
+    monkeypatch.setattr(restore, "chunks", lambda _script: [cut_off])
+
+    with elsewhere():
+        with pytest.raises(CommandError, match="Restore again"):
+            restored(file)
+
+        assert default_storage.exists(added)
+
+
 def test_a_restore_fails_when_the_audit_diverges(file, elsewhere):
     damage("UPDATE judging_result SET verdict = 'Forged'")
     run("backup", file)
