@@ -14,6 +14,7 @@ from django.db import connection
 from django.test import TransactionTestCase
 
 from config.launch import OBJECTS_BETWEEN_COLLECTIONS
+from config.shared.apps import load_pages_and_hooks
 from db_backend.base import lives
 from db_backend.call import Call, begin
 from tests.support import needs, own_site
@@ -39,6 +40,8 @@ def _set_up() -> None:
         "ASSIZE_TEST_DATABASE": run.database,
     }
     django.setup()
+    # Some tests take their cases from the registered pages.
+    load_pages_and_hooks()
     # Hashing for real makes every test with a login slow and proves nothing about ours.
     from config.shared.accounts.passwords import PasswordHasher
 

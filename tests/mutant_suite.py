@@ -25,8 +25,9 @@ SUITE = [
     "tests/system/kill",
 ]
 """The quick and telling ones first: most are noticed by the contract, and the kill tests take longest."""
+USUAL = "not (server or box or exhaustive)"
 SECONDS = 1800
-"""For one run of the suite, which takes two minutes on an idle machine."""
+"""For one run of the suite, which takes several minutes on an idle machine."""
 LIBRARIES = [
     "django.test",
     "django.core.management",
@@ -72,11 +73,11 @@ class Suite:
 
     @cached_property
     def _quick(self) -> list[str]:
-        return self._collected("not slow")
+        return self._collected(USUAL)
 
     @cached_property
     def _slow(self) -> list[str]:
-        return self._collected("slow")
+        return self._collected(f"not ({USUAL})")
 
     def _collected(self, marks: str) -> list[str]:
         _, printed = self._pytest([*SUITE, "--collect-only", "-m", marks])
@@ -101,12 +102,12 @@ class Suite:
     def run(self, tests: list[str], planted: Mutant | None = None) -> tuple[int | None, str]:
         """Its exit code, None when it hung, and what it printed. Stops at the first failure.
 
-        The whole suite is its quick tests. Tests that are asked for by name run also if they are slow.
+        The whole suite is its USUAL tests. Tests that are asked for by name run whatever their marks.
         The database serves again unless a mutant is part of it; one that was made for this mutant serves it again too.
         """
         within = planted.digest if planted is not None and planted.in_database else ""
         database = ["--reuse-db"] if self._database == within else ["--reuse-db", "--create-db"]
-        marks = "not slow" if tests is SUITE else ""
+        marks = USUAL if tests is SUITE else ""
         code, printed = self._pytest([*tests, *database, "-m", marks])
         self._database = within if code in {0, 1, FEWER} else None
         return code, printed

@@ -397,7 +397,7 @@ def test_a_contest_is_deleted_from_its_settings(cup, jury):
     assert answer.headers["HX-Redirect"] == "/admin/contests/activity/"
 
 
-@pytest.mark.parametrize("page", CONTEST_MENU, ids=lambda page: page.title)
+@pytest.mark.parametrize("page", list(CONTEST_MENU), ids=lambda page: page.title)
 def test_whoever_may_open_a_page_gets_its_colours_too(cup, jury, page):
     looks = logged_in(StaffFactory(permissions=[page.permission]))
 
