@@ -216,12 +216,12 @@ def access_of_the_hall(contest: Times, *, at: datetime, frozen_since: datetime |
 
 
 def who_sees_the_scoreboard(contest: Times, *, at: datetime) -> str:
-    """Return the beginning of a sentence about the scoreboard: who sees it, with the verb."""
+    """Return the beginning of a sentence about the scoreboard: who sees it, with the verb. It is to be `worded`."""
     if not contest.scoreboard_hidden and access_to(contest, Role.TEAM, at=at).sealed:
-        return "Only the jury and teams that have started see"
+        return "Only the $jury and $teams that have started see"
     if access_to(contest, Role.PUBLIC, at=at).scoreboard:
         return "Everybody sees"
-    return "Only teams and jury see" if access_to(contest, Role.TEAM, at=at).scoreboard else "Only the jury sees"
+    return "Only $teams and $jury see" if access_to(contest, Role.TEAM, at=at).scoreboard else "Only the $jury sees"
 
 
 def has_started(contest: Scheduled, *, at: datetime) -> bool:

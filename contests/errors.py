@@ -3,6 +3,7 @@
 from datetime import datetime
 from http import HTTPStatus
 
+from config.shared.words import filled
 from judging.errors import NotFound, Refusal, Unprocessable
 
 
@@ -135,7 +136,9 @@ class TimesRefused(Refusal, code="contest.times"):
 
     def __init__(self, text: str, *, field: str | None = None, at: datetime | None = None) -> None:
         """`field` is the input at fault. With `at`, the text has a `{}`, where a page writes that moment in its reader's zone."""
-        super().__init__(text.format(f"{at:%Y-%m-%d %H:%M %Z}") if at else text)
+        # A text without a field can quote a part's title, so it has no placeholders.
+        plain = filled(text) if field else text
+        super().__init__(plain.format(f"{at:%Y-%m-%d %H:%M %Z}") if at else plain)
         self.text, self.field, self.at = text, field, at
 
 

@@ -48,7 +48,7 @@ CONTEST_MENU.add(ContestPage(30, "Submissions", "upload_file", "jury_submissions
 CONTEST_MENU.add(ContestPage(50, "Scoreboard", "leaderboard", "jury_scoreboard", JURY, is_shown=_has_scoreboard))
 CONTEST_MENU.add(ContestPage(70, "Rejudgings", "replay", "jury_rejudgings", "judging.view_rejudging"))
 CONTEST_MENU.add(ContestPage(100, "Problems", "menu_book", "jury_problems", "contests.view_assignment"))
-CONTEST_MENU.add(ContestPage(110, "Teams", "groups", "jury_teams", "contests.view_participant"))
+CONTEST_MENU.add(ContestPage(110, "$Teams", "groups", "jury_teams", "contests.view_participant"))
 CONTEST_MENU.add(ContestPage(120, "Settings", "settings", "jury_settings", "contests.view_activity"))
 
 MENU.add(MenuEntry(Group.OUTSIDE, 10, "All contests", "list", Activity))

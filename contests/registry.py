@@ -62,7 +62,7 @@ class SettingsGroup(Enum):
     """The headings of a contest's settings, in their order."""
 
     JOINING = "Who joins"
-    SEEING = "What teams see"
+    SEEING = "What $teams see"
     COUNTING = "How points count"
 
 

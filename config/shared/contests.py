@@ -10,6 +10,7 @@ from unfold.dataclasses import SearchResult
 
 from config.shared.hooks import Hook
 from config.shared.limit import Limit
+from config.shared.words import filled
 
 T = TypeVar("T")
 MenuGroup = dict[str, Any]
@@ -49,7 +50,7 @@ class Contests:
 
     def worded(self, text: str, contest: Any) -> str:
         """Return a text of our source in the words of this contest."""
-        return text
+        return filled(text)
 
     def is_class(self, contest: Any) -> bool:
         return False

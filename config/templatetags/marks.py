@@ -62,7 +62,7 @@ def acts(context: template.RequestContext, row: Model, *names: str) -> dict[str,
     """Show the buttons that this account may press for a row: those named, or all of `actions_detail` and the history."""
     page: Any = admin.site.get_model_admin(type(row))
     contest = _contest_in(context)
-    buttons = [(act, contests().worded(act.description, contest)) for act in page.buttons(context.request, row, names)]
+    buttons = [(act, contests().worded(act.method.title, contest)) for act in page.buttons(context.request, row, names)]
     return {"row": row, "opts": page.opts, "acts": buttons, "with_history": not names}
 
 
@@ -79,4 +79,4 @@ def headings(*titles: str) -> dict[str, Any]:
 @register.simple_tag(takes_context=True)
 def search_hint(context: template.Context) -> str:
     """Return what the side bar's search finds."""
-    return contests().worded("Team, problem or s1042", _contest_in(context))
+    return contests().worded("$Team, problem or s1042", _contest_in(context))

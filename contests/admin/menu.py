@@ -39,7 +39,7 @@ def side_bar(request: HttpRequest, judging: MenuGroup, outside: MenuGroup) -> li
         # A teacher who switched to her club's contest goes back the same way.
         own["switch"] = _switch(request, contest)
     items = [*_others(request, others), *outside["items"]]
-    return [own, judging, {"title": worded("Outside this contest", contest), "items": items}]
+    return [own, judging, {"title": worded("Outside this $contest", contest), "items": items}]
 
 
 def _of_class(request: HttpRequest, contest: Activity, own: MenuGroup, judging: MenuGroup, outside: MenuGroup) -> list[MenuGroup]:

@@ -49,7 +49,7 @@ def _teams(contest: Activity, term: str) -> Iterator[SearchResult]:
         fits |= Q(number=int(called))
     elif called:
         fits |= Q(name__icontains=called)
-    description = f"{worded('Team', contest)}, {contest.title}"
+    description = f"{worded('$Team', contest)}, {contest.title}"
     for team in Participant.objects.filter(fits, activity=contest).order_by("number", "name")[:MOST]:
         yield SearchResult(team.called, description, reverse("jury_team", args=[contest.slug, team.id]), "groups")
 

@@ -10,7 +10,7 @@ from contests.changes.effects import MOST_NAMED, Effects
 from contests.changes.points import NO_GRADE, CellChange, Grade, TeamChange
 from contests.changes.secrets import PUBLIC, Disclosure, Reader, Secret
 from contests.models import Activity
-from contests.models.options import is_class
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE, POINTS
 from contests.standings.points import format_points
 from judging.text import many
@@ -64,7 +64,7 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
 
 
 def _team_word(contest: Activity) -> str:
-    return "pupil" if is_class(contest) else "team"
+    return worded("$team", contest)
 
 
 def _teams(contest: Activity) -> str:

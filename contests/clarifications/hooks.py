@@ -21,7 +21,7 @@ from contests.registry import (
 )
 from judging.text import instant, many
 
-CONTEST_MENU.add(ContestPage(40, "Clarifications", "forum", "jury_clarifications", "contests.view_clarification", mark=overview.mark))
+CONTEST_MENU.add(ContestPage(40, "$Clarifications", "forum", "jury_clarifications", "contests.view_clarification", mark=overview.mark))
 PANELS.add(Panel("operators/overview buttons", "clarifications/operators/announce.html"))
 PANELS.add(Panel("operators/overview", "clarifications/operators/on_overview.html", overview.panel_facts))
 MATTERS.add(overview.matters)

@@ -71,7 +71,7 @@ def topics_in(contest: Activity, tasks: Iterable[Assignment]) -> dict[str, clari
     topics = clarifications.topics(tasks)
     if not is_class(contest):
         return topics
-    general = clarifications.Topic(translated(gettext_noop("The contest in general"), contest), category=Category.GENERAL)
+    general = clarifications.Topic(translated(gettext_noop("The $contest in general"), contest), category=Category.GENERAL)
     problems = {value: topic for value, topic in topics.items() if topic.about}
     return {f".{Category.GENERAL}": general, **problems}
 

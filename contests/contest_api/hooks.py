@@ -39,7 +39,7 @@ def _sender(request: HttpRequest) -> tuple[str, int] | None:
 @FINAL_CHECKS.add
 def _export(viewer: Viewer) -> Iterator[Check]:
     address = reverse("jury_export", args=[viewer.contest.slug], query={"background": "start"})
-    words = worded("The contest for the ICPC tools or another system", viewer.contest)
+    words = worded("The $contest for the ICPC tools or another system", viewer.contest)
     yield Check(DONE, words, "Export contest package", address, permission=CHANGE_PACKAGES, order=80)
 
 

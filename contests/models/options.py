@@ -64,8 +64,12 @@ def options_of(activity: Activity) -> ContestOptions:
         return ContestOptions(activity=activity)
 
 
+def kind_of(activity: Activity | None) -> str:
+    """Return the kind of a contest. A page asks dozens of times, so no options are made for a contest without any."""
+    options: ContestOptions | None = getattr(activity, "options", None)
+    return options.kind if options else ContestKind.UNSTATED
+
+
 def is_class(activity: Activity | None) -> bool:
     """Return True for a class: it has pupils and a teacher, and no balloons, medals or ceremony."""
-    # A page asks dozens of times, and a contest without options is not a class.
-    options = getattr(activity, "options", None)
-    return options is not None and options.kind == ContestKind.CLASS
+    return kind_of(activity) == ContestKind.CLASS

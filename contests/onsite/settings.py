@@ -10,7 +10,7 @@ from contests.registry import SettingsGroup
 
 class OnsiteOptions(OptionsForm):
     group = SettingsGroup.SEEING
-    printing = switch("Teams can print", "What they send appears on the page Balloons and printing, for somebody to print and bring.")
+    printing = switch("$Teams can print", "What they send appears on the page Balloons and printing, for somebody to print and bring.")
     balloons_in_freeze = switch("Balloons are brought during the freeze", "They show the hall what the frozen scoreboard hides.")
 
     def load_options(self, options: ContestOptions) -> None:

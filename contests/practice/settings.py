@@ -12,8 +12,8 @@ class PracticeOptions(OptionsForm):
     group = SettingsGroup.JOINING
     practice_for_all = switch(
         "Any account can practise after the end",
-        "This needs “Everybody sees the contest”, and for newcomers without an account “Teams join with a code”. "
-        "It also switches on “Teams can practise after the end”, which holds from each part's deadline. "
+        "This needs “Everybody sees the $contest”, and for newcomers without an account “$Teams join with a code”. "
+        "It also switches on “$Teams can practise after the end”, which holds from each $part's deadline. "
         "Newcomers work in a copy, enter no result, and read no secret test.",
     )
 

@@ -27,9 +27,9 @@ class Interrupt(Change):
         if self.ends_at <= self.starts_at:
             raise TimesRefused("This must be later than the first time.", field="ends_at")
         if not has_started(schedule, at=self.starts_at):
-            raise TimesRefused("The contest had not started then.", field="starts_at")
+            raise TimesRefused("The $contest had not started then.", field="starts_at")
         if has_ended(schedule, at=self.starts_at):
-            raise TimesRefused("The contest has ended by then.", field="starts_at")
+            raise TimesRefused("The $contest has ended by then.", field="starts_at")
         stopped = _with_stop(schedule, Stop(self.id, self.starts_at, self.ends_at, self.reason))
         if not self.ends_later:
             return stopped

@@ -130,12 +130,12 @@ class GiveExtraTime(Change):
 
     def _minutes_until(self, until: datetime, schedule: Schedule) -> int:
         if self.part is None and len(schedule.parts) != 1:
-            raise TimesRefused("Choose the part that gets this deadline.", field="part")
+            raise TimesRefused("Choose the $part that gets this deadline.", field="part")
         team, times = str(self.team), replace(schedule.timetable(), extras={})
         part = times.part(self.part or schedule.parts[0].id)
         usual = times.window(part, team).end
         if usual is None:
-            raise TimesRefused("This part has no deadline that could be extended.", field="until")
+            raise TimesRefused("This $part has no deadline that could be extended.", field="until")
         # Forms show whole minutes, so less than a minute is not earlier.
         if usual - until >= MINUTE:
             raise TimesRefused("Without extra time the deadline is {}. Enter that or a later one.", field="until", at=usual)
@@ -252,15 +252,15 @@ def _check_part(part: PartTimes, contest: Schedule) -> None:
     """Raise TimesRefused for times that the contest's own would cut short."""
     period = window_of(contest, part)
     if starts_too_early(part, contest):
-        raise TimesRefused("The contest starts at {}. Change its times first.", field="opens_at", at=contest.opens_at)
+        raise TimesRefused("The $contest starts at {}. Change its times first.", field="opens_at", at=contest.opens_at)
     if ends_too_late(part, contest):
-        raise TimesRefused("The contest ends at {}. Change its times first.", field="closes_at", at=contest.closes_at)
+        raise TimesRefused("The $contest ends at {}. Change its times first.", field="closes_at", at=contest.closes_at)
     if period.start and period.has_ended(period.start):
-        raise TimesRefused("This part must start before it ends.", field="closes_at")
+        raise TimesRefused("This $part must start before it ends.", field="closes_at")
     if _is_window_too_long(part, contest):
         raise TimesRefused("The window is longer than the time from the start to the deadline.", field="length")
     if part.late and part.minutes:
-        raise TimesRefused("A part with personal windows takes no late work. Empty one of the two.", field="length")
+        raise TimesRefused("A $part with personal windows takes no late work. Empty one of the two.", field="length")
     if part.late and period.end is None:
         raise TimesRefused("Late work needs a deadline.", field="closes_at")
 

@@ -15,13 +15,13 @@ def ranking_rules(contest: Activity) -> list[str]:
     scoring = Scoring(contest.scoring)
     if scoring is Scoring.ICPC:
         ahead = gettext_noop(
-            "The team that solved more problems is ahead. If that is equal, the lower time decides, then the earlier last solved problem."
+            "The $team that solved more problems is ahead. If that is equal, the lower time decides, then the earlier last solved problem."
         )
         time = _("The time adds up the minutes at which each problem was solved, plus the penalty.")
         return [translated(ahead, contest), time, *_penalty(contest, contest.penalty_minutes)]
     if scoring is Scoring.POINTS_AND_TIME:
         ahead = gettext_noop(
-            "The team with more points is ahead. If that is equal, the lower time decides. Only solved problems give points."
+            "The $team with more points is ahead. If that is equal, the lower time decides. Only solved problems give points."
         )
         time = _("The time is that of the last solved problem, plus the penalty.")
         return [translated(ahead, contest), time, *_penalty(contest, REJECTION // MINUTE)]
@@ -30,7 +30,7 @@ def ranking_rules(contest: Activity) -> list[str]:
         Scoring.SUBTASKS: _("Each subtask counts with its best result in any submission."),
         Scoring.LAST: _("Each problem counts with its last submission, even if an earlier one was better."),
     }
-    ahead = gettext_noop("The team with more points is ahead. Teams with equal points share a place: time does not matter.")
+    ahead = gettext_noop("The $team with more points is ahead. $Teams with equal points share a place: time does not matter.")
     return [translated(ahead, contest), counting[scoring]]
 
 

@@ -129,7 +129,7 @@ def _entry(viewer: Viewer, sent: ContestSubmission, balloon: Balloon, board: Boa
     contest = viewer.contest
     start: dict[str, Any] = {"id": sent.id, "balloon": balloon, "sent_at": sent.created_at}
     if not shows_verdict(sent):
-        reason = translated(gettext_noop("The jury: “%s”"), contest) % sent.submission.excluded_reason
+        reason = translated(gettext_noop("The $jury: “%s”"), contest) % sent.submission.excluded_reason
         return Entry(**start, mark="cross", title=_("Not counted"), notes=(reason,))
     if sent.kind == SubmissionKind.COUNTING and (side := outside_time(sent, board.rules, board.start)):
         return _outside(contest, side, start)
@@ -153,7 +153,7 @@ def _judged(contest: Activity, sent: ContestSubmission, start: dict[str, Any], b
     # A part of the points can be the one that completes a problem.
     counts = _counts(sent, board, whole) if sent.verdict == ACCEPTED or (points and sent.score) else ()
     if sent.manual_verdict:
-        reason = translated(gettext_noop("Set by the jury: “%s”"), contest) % sent.manual_verdict.reason
+        reason = translated(gettext_noop("Set by the $jury: “%s”"), contest) % sent.manual_verdict.reason
         return Entry(**start, notes=_some(*points, language, *counts, reason))
     before = _before(contest, sent)
     if sent.verdict == ACCEPTED:
@@ -198,7 +198,7 @@ def _unjudged(contest: Activity, sent: ContestSubmission, start: dict[str, Any],
 def _queued(contest: Activity, job: Job | None, start: dict[str, Any], waits: Waits, *, notes: tuple[str, ...]) -> Entry:
     stands = waits.get(job.id) if job else None
     if stands and stands.obstacle:
-        words = translated(gettext_noop("The jury knows. Do not send it again: your time counts from when you sent it."), contest)
+        words = translated(gettext_noop("The $jury knows. Do not send it again: your time counts from when you sent it."), contest)
         # Notes are joined by commas, and these words are sentences.
         sent = f"{', '.join(notes)}. " if notes else ""
         return Entry(**start, mark="wait", title=_(HELD_UP[WAITS_FOR[stands.obstacle]]), notes=(f"{sent}{words}",))
@@ -264,15 +264,15 @@ def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:
         return replace(entry, mark="clock", title=_("Too late"), notes=(_arrival(end, sent.created_at),))
     if shows_verdict(sent):
         return replace(entry, notes=(_("Practice, not counted"), *entry.notes), is_practice=True)
-    note = translated(gettext_noop("The verdict is shown when all teams have finished."), viewer.contest)
+    note = translated(gettext_noop("The verdict is shown when all $teams have finished."), viewer.contest)
     return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(note,))
 
 
 def _outside(contest: Activity, side: Outside, start: dict[str, Any]) -> Entry:
     if side is Outside.BEFORE:
-        why = translated(gettext_noop("Sent before the start, which the jury moved."), contest)
+        why = translated(gettext_noop("Sent before the start, which the $jury moved."), contest)
     else:
-        why = translated(gettext_noop("Sent after the end, which the jury moved."), contest)
+        why = translated(gettext_noop("Sent after the end, which the $jury moved."), contest)
     return Entry(**start, mark="clock", title=_("Not counted"), notes=(why,))
 
 

@@ -36,8 +36,8 @@ from runners.agent.judging.languages import Language
 from runners.agent.packages import output_only
 from runners.keys import new_id
 
-NOT_OFFERED = gettext_noop("This language is not offered in this contest.")
-NONE_OFFERED = gettext_noop("This problem takes none of the offered languages. Tell the jury.")
+NOT_OFFERED = gettext_noop("This language is not offered in this $contest.")
+NONE_OFFERED = gettext_noop("This problem takes none of the offered languages. Tell the $jury.")
 GONE = gettext_lazy("Not sent: this problem is no longer there. Nothing that you typed is lost.")
 USUAL_ENDING = ".py"
 """Of the language that a beginner gets at a problem without a solution."""

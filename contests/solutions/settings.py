@@ -8,8 +8,8 @@ from contests.registry import SettingsGroup
 class SolutionOptions(OptionsForm):
     group = SettingsGroup.SEEING
     model_solutions = switch(
-        "Teams read the model solution afterwards",
-        "Once a problem's part is over for everybody, with extra time and late work.",
+        "$Teams read the model solution afterwards",
+        "Once a problem's $part is over for everybody, with extra time and late work.",
     )
 
     def load_options(self, options: ContestOptions) -> None:

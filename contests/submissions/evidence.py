@@ -21,7 +21,7 @@ MOST_READ = 8 << 20
 MOST_LINES = 300
 BEFORE = 5
 """So many equal lines are shown before the first one that differs, where the text is long."""
-TITLES = {"input": "Input", "expected": "Expected output", "output": "Team's output", "error": "Standard error"}
+TITLES = {"input": "Input", "expected": "Expected output", "output": "$Team's output", "error": "Standard error"}
 
 
 @dataclass(frozen=True, slots=True)

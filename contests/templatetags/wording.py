@@ -1,19 +1,18 @@
-"""A class's words in templates. After `{% load i18n wording %}`, `translate` and `blocktranslate` use them where the page is a class's."""
+"""The words of a contest's kind in templates. After `{% load i18n wording %}`, `translate` and `blocktranslate` fill in `$team`."""
 
 import copy
-import re
+from collections.abc import Mapping
 
 from django import template
-from django.template.base import Lexer, Node, Parser, Token
+from django.template.base import Node, Parser, Token, TokenType
 from django.templatetags import i18n
 
+from config.shared.words import filled
 from contests.models import Activity
-from contests.models.options import is_class
-from contests.site.wording import class_text, worded
+from contests.models.options import is_class, kind_of
+from contests.site.wording import WORDS, worded
 
 register = template.Library()
-
-PLACEHOLDER = re.compile(r"%\((\w+)\)s")
 
 
 def contest_in(context: template.Context) -> Activity | None:
@@ -28,20 +27,23 @@ def is_class_filter(contest: object) -> bool:
     return isinstance(contest, Activity) and is_class(contest)
 
 
+@register.filter(name="kind")
+def kind_filter(contest: object) -> str:
+    """Return the kind of a contest, for the key of a cached fragment that has its words."""
+    return kind_of(contest if isinstance(contest, Activity) else None)
+
+
 class ByKindNode(Node):
-    """One text in two wordings."""
+    """One text in the words of each kind of contest."""
 
     child_nodelists = ()
 
-    def __init__(self, for_contest: Node, for_class: Node) -> None:
-        self.for_contest = for_contest
-        self.for_class = for_class
+    def __init__(self, by_kind: Mapping[str, Node]) -> None:
+        self.by_kind = by_kind
 
     def render(self, context: template.Context) -> str:
         """Render the wording that fits."""
-        if is_class(contest_in(context)):
-            return self.for_class.render(context)
-        return self.for_contest.render(context)
+        return self.by_kind[kind_of(contest_in(context))].render(context)
 
 
 @register.simple_tag(takes_context=True, name="worded")
@@ -52,30 +54,28 @@ def worded_tag(context: template.Context, text: str) -> str:
 
 @register.tag
 def translate(parser: Parser, token: Token) -> Node:
-    """Compile Django's tag, and again with a class's words if the text is a literal that has any."""
-    for_contest = i18n.do_translate(parser, token)
-    name, text, *options = token.split_contents()
-    if text[0] not in "\"'" or class_text(text) == text:
-        return for_contest
-    class_token = Token(token.token_type, " ".join([name, class_text(text), *options]))
-    return ByKindNode(for_contest, i18n.do_translate(parser, class_token))
+    """Compile Django's tag, once for each kind if its text has placeholders."""
+    if "$" not in token.contents:
+        return i18n.do_translate(parser, token)
+    tokens = {kind: _filled_token(token, words) for kind, words in WORDS.items()}
+    return ByKindNode({kind: i18n.do_translate(parser, one) for kind, one in tokens.items()})
 
 
 @register.tag
 def blocktranslate(parser: Parser, token: Token) -> Node:
-    """Compile Django's tag, and a copy with a class's words if the text has any."""
-    for_contest = i18n.do_block_translate(parser, token)
-    singular, _ = for_contest.render_token_list(for_contest.singular)
-    plural, _ = for_contest.render_token_list(for_contest.plural or [])
-    if class_text(singular) == singular and class_text(plural) == plural:
-        return for_contest
-    for_class = copy.copy(for_contest)
-    for_class.singular = _class_tokens(singular)
-    for_class.plural = _class_tokens(plural)
-    return ByKindNode(for_contest, for_class)
+    """Compile Django's tag, and copy it for each kind if its text has placeholders."""
+    node = i18n.do_block_translate(parser, token)
+    if not any("$" in piece.contents for piece in (*node.singular, *node.plural)):
+        return node
+    by_kind = {}
+    for kind, words in WORDS.items():
+        by_kind[kind] = own = copy.copy(node)
+        own.singular = [_filled_token(piece, words) for piece in node.singular]
+        own.plural = [_filled_token(piece, words) for piece in node.plural]
+    return ByKindNode(by_kind)
 
 
-def _class_tokens(message: str) -> list[Token]:
-    """Return a message of gettext in a class's words, as the content of a `blocktranslate`."""
-    source = PLACEHOLDER.sub(r"{{ \1 }}", class_text(message))
-    return Lexer(source.replace("%%", "%")).tokenize()
+def _filled_token(token: Token, words: Mapping[str, str]) -> Token:
+    if token.token_type is TokenType.VAR:
+        return token
+    return Token(token.token_type, filled(token.contents, words))

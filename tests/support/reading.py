@@ -5,10 +5,15 @@ import re
 
 from bs4 import BeautifulSoup, Tag
 
+from config.shared.words import USUAL_WORDS
+
+UNFILLED = re.compile(rf"\$(?:{'|'.join(USUAL_WORDS)})\b")
+
 
 def words(answer) -> str:
     """The text of a page, tags and entities resolved, blanks folded."""
     text = re.sub(r"<(script|style)\b.*?</\1>", " ", answer.content.decode(), flags=re.DOTALL)
+    assert not UNFILLED.findall(text), "a text with a placeholder was shown without `worded`"
     return " ".join(html.unescape(re.sub(r"<[^>]+>", " ", text)).split())
 
 

@@ -28,6 +28,7 @@ from config.shared.contests import contests
 from config.shared.errors import Refusal
 from config.shared.pages.not_done import IS_DONE
 from config.shared.signing import REASON_LENGTH, signed
+from config.shared.words import filled
 
 B = TypeVar("B", bound=Callable[..., Any])
 Said = Mapping[str, Any]
@@ -76,6 +77,7 @@ class Dialog(MergingForm, forms.Form):
         self.request = request
         self.row = row
         super().__init__(data, files)
+        word_fields(self, self.own_contest)
 
     @cached_property
     def own_contest(self) -> Any:
@@ -116,7 +118,7 @@ class Reason(Dialog):
     reason = forms.CharField(
         max_length=REASON_LENGTH,
         widget=UnfoldAdminTextareaWidget({"rows": 2, "placeholder": "For whoever asks later"}),
-        help_text="Kept with your name and the time. Where it concerns a contest's results, their readers find it in the audit log.",
+        help_text="Kept with your name and the time. Where it concerns a $contest's results, their readers find it in the audit log.",
     )
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -164,9 +166,8 @@ class Asking:
     variant: ActionVariant
 
     def shown_with(self, form: Dialog) -> dict[str, Any]:
-        """Return the dialog and its form for the template, both in the words of their contest."""
+        """Return the dialog, in the words of its contest, and its form for the template."""
         contest = form.own_contest
-        word_fields(form, contest)
         texts = {"title": self.title, "text": self.text, "submit": self.submit}
         dialog = {name: contests().worded(text, contest) for name, text in texts.items()}
         return {"dialog": {**dialog, "variant": self.variant.value}, "form": form, IS_DONE: form.is_preview()}
@@ -295,7 +296,8 @@ def described(run: B, title: str, permission: str, **more: Any) -> B:
 
     Not Unfold's `allowed_permissions`: its check would look our permissions up in a database that may not be there yet.
     """
-    marks = {"short_description": title, "permission": permission, "dialog": {"title": title}, **more}
+    usual_title = filled(title)
+    marks = {"short_description": usual_title, "title": title, "permission": permission, "dialog": {"title": usual_title}, **more}
     for name, value in marks.items():
         setattr(run, name, value)
     return run

@@ -33,6 +33,7 @@ from contests.models.contest_api import postponed
 from contests.models.options import is_class
 from contests.pools import reservation, routing
 from contests.schedule import prepare, store
+from contests.site.wording import worded
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import reset_rehearsal
 from judging.models import Lane
@@ -162,8 +163,8 @@ class ActivityPages(Settled):
     @act(
         "Retag",
         permission="contests.retag_activity",
-        text="Runners of these pools judge the contest, from now on. Parts with pools of their own keep them.",
-        submit="Retag this contest",
+        text="Runners of these pools judge the $contest, from now on. $Parts with pools of their own keep them.",
+        submit="Retag this $contest",
         form=Routed,
         icon="sell",
         shared=True,
@@ -175,7 +176,7 @@ class ActivityPages(Settled):
     @act(
         "Reserve runners",
         permission="contests.reserve_room",
-        text="These runners judge this contest and nothing else, from their next job on, until they are given back.",
+        text="These runners judge this $contest and nothing else, from their next job on, until they are given back.",
         submit="Reserve them",
         form=Room,
         shared=True,
@@ -190,7 +191,7 @@ class ActivityPages(Settled):
     @act(
         "Give runners back",
         permission="contests.reserve_room",
-        text="The runners and the contest get back the pools they had. Waiting jobs follow at once.",
+        text="The runners and the $contest get back the pools they had. Waiting jobs follow at once.",
         submit="Give them back",
         form=GivingBack,
         shared=True,
@@ -202,9 +203,9 @@ class ActivityPages(Settled):
         return f"The runners of {pool} are back in their pools."
 
     @act(
-        "Add a part",
+        "Add a $part",
         permission="contests.add_round",
-        text="A day or a week with its own problems and deadline. All parts add up to one ranking.",
+        text="A day or a week with its own problems and deadline. All $parts add up to one ranking.",
         submit="Add it",
         form=PartForm,
         icon="add",
@@ -215,7 +216,7 @@ class ActivityPages(Settled):
     @act(
         "Add a week",
         permission="contests.add_round",
-        text="A week has its own problems and deadline. Teams see its problems from its start on.",
+        text="A week has its own problems and deadline. $Teams see its problems from its start on.",
         submit="Add it",
         form=WeekForm,
         icon="add",
@@ -241,7 +242,7 @@ class ActivityPages(Settled):
     @act(
         "Start now",
         permission="contests.change_activity",
-        text="The contest starts at once.",
+        text="The $contest starts at once.",
         submit="Start now",
         form=Starting,
         icon="play_arrow",
@@ -253,7 +254,7 @@ class ActivityPages(Settled):
     @act(
         "Add minutes",
         permission="contests.change_activity",
-        text="The contest ends later, and so does each part that is not over. A freeze that has not begun moves with the end.",
+        text="The $contest ends later, and so does each $part that is not over. A freeze that has not begun moves with the end.",
         submit="Add them",
         form=ByMinutes,
         icon="more_time",
@@ -265,7 +266,7 @@ class ActivityPages(Settled):
     @act(
         "End now",
         permission="contests.change_activity",
-        text="What teams send from now on does not count. A team with extra time still gets it.",
+        text="What $teams send from now on does not count. A $team with extra time still gets it.",
         submit="End now",
         form=Ending,
         icon="stop",
@@ -279,7 +280,7 @@ class ActivityPages(Settled):
     @act(
         "Add an interruption",
         permission="contests.change_activity",
-        text="For a power cut, say. The contest's clock stands still in between: what is sent then counts as sent when it stopped.",
+        text="For a power cut, say. The $contest's clock stands still in between: what is sent then counts as sent when it stopped.",
         submit="Take this time out",
         form=Interrupting,
         icon="pause_circle",
@@ -319,7 +320,7 @@ class ActivityPages(Settled):
     @act(
         "Count late submissions",
         permission=COUNT_PERMISSION,
-        text="A deadline was extended after teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
+        text="A deadline was extended after $teams had sent these. Each counts at the time it was sent, even beyond a limit of tries.",
         submit="Count them",
         form=CountingLate,
         icon="more_time",
@@ -330,9 +331,9 @@ class ActivityPages(Settled):
         return f"{many(counted, 'late submission')} {'counts' if counted == 1 else 'count'} now."
 
     @act(
-        "New passwords for all teams",
+        "New passwords for all $teams",
         permission="contests.reset_team_password",
-        text="Each team gets a new password, which you print. Passwords that were printed before no longer work, and teams that are "
+        text="Each $team gets a new password, which you print. Passwords that were printed before no longer work, and $teams that are "
         "logged in have to log in again.",
         submit="Make new passwords",
         form=Renewing,
@@ -354,13 +355,13 @@ class ActivityPages(Settled):
     )
     def reveal(self, request: HttpRequest, row: Activity, said: Said) -> str:
         said["save"]()
-        return f"{who_sees_the_scoreboard(row, at=database_now())} the final scoreboard now."
+        return worded(f"{who_sees_the_scoreboard(row, at=database_now())} the final scoreboard now.", row)
 
     @act(
-        "Delete the contest",
+        "Delete the $contest",
         permission="contests.add_activity",
-        text="For a contest that was made by mistake: it goes with its teams' places and its list of problems. The accounts and the "
-        "problem library stay. A contest with submissions cannot be deleted.",
+        text="For a $contest that was made by mistake: it goes with its $teams' places and its list of problems. The accounts and the "
+        "problem library stay. A $contest with submissions cannot be deleted.",
         submit="Delete it",
         form=Removing,
         icon="delete",
@@ -374,7 +375,7 @@ class ActivityPages(Settled):
     @act(
         "Delete all submissions",
         permission="judging.delete_submission",
-        text="Everything that was sent is deleted for ever, also what arrives at this moment. Teams and problems stay. "
+        text="Everything that was sent is deleted for ever, also what arrives at this moment. $Teams and problems stay. "
         "This cannot be undone.",
         submit="Delete them all",
         form=Erasing,

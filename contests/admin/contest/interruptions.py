@@ -23,7 +23,7 @@ class Interrupting(TimeChange, Reason):
 
     starts_at = MomentField(label="From")
     ends_at = MomentField(label="To")
-    ends_later = switch("The contest and its remaining parts end later by as much", initial=True)
+    ends_later = switch("The $contest and its remaining $parts end later by as much", initial=True)
     reason = forms.CharField(max_length=200, widget=UnfoldAdminTextInputWidget, help_text="Everybody who checks the results can read it.")
     offers_counting = True
 
@@ -42,7 +42,7 @@ class GoingOn(TimeChange, Reason):
     """When the clock goes on that is stopped now."""
 
     ends_at = MomentField(label="The clock goes on at")
-    moves_end = switch("The contest's end moves with it", initial=True)
+    moves_end = switch("The $contest's end moves with it", initial=True)
     offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -66,7 +66,7 @@ class TakingBack(TimeChange, Reason):
     """The interruption whose time counts after all."""
 
     interruption = forms.ModelChoiceField(Interruption.objects.none(), label="Interruption", widget=UnfoldAdminSelectWidget)
-    ends_sooner = switch("The contest ends sooner by as much")
+    ends_sooner = switch("The $contest ends sooner by as much")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)

@@ -36,27 +36,27 @@ class OptionsForm(forms.Form):
         help_text="A class speaks of pupils, shows dates, and has no balloons, medals or ceremony.",
     )
     joining_code = switch(
-        "Teams join with a code",
-        "The page Teams shows the code. It also creates an account. Switch this off and on again for a new code.",
+        "$Teams join with a code",
+        "The page $Teams shows the code. It also creates an account. Switch this off and on again for a new code.",
     )
     feedback = forms.ChoiceField(
-        label="Teams learn about a submission",
+        label="$Teams learn about a submission",
         choices=Feedback.choices,
         widget=UnfoldAdminSelectWidget,
         help_text="Always also the compiler's messages and, except in an exam, the points where points decide. An exam shows all results "
-        "when the last team's time in a part is over. Without a deadline, it shows them when you choose another level.",
+        "when the last $team's time in a $part is over. Without a deadline, it shows them when you choose another level.",
     )
     simplified_verdicts = switch(
-        "Teams read the World Finals' verdicts",
-        "A memory limit reads Runtime error, an output limit Wrong answer. The jury sees the cause.",
+        "$Teams read the World Finals' verdicts",
+        "A memory limit reads Runtime error, an output limit Wrong answer. The $jury sees the cause.",
     )
     languages = forms.MultipleChoiceField(
         choices=lambda: [(language.id, language.title) for language in languages()],
         widget=UnfoldAdminCheckboxSelectMultipleWidget,
-        help_text="Teams are offered those that the problem takes and a runner can judge.",
+        help_text="$Teams are offered those that the problem takes and a runner can judge.",
         error_messages={"required": "Tick at least one language."},
     )
-    practice_after_end = switch("Teams can practise after the end", "Also after a part's deadline. Their verdicts change no result.")
+    practice_after_end = switch("$Teams can practise after the end", "Also after a $part's deadline. Their verdicts change no result.")
 
     @property
     def option_names(self) -> frozenset[str]:

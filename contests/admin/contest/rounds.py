@@ -38,14 +38,14 @@ class PartForm(TimeChange):
 
     title = forms.CharField(label="Name", max_length=200, widget=UnfoldAdminTextInputWidget({"placeholder": "Day 2"}))
     opens_at = MomentField(label="Start", required=False)
-    closes_at = MomentField(label="Deadline", required=False, help_text="Empty: the end of the contest.")
+    closes_at = MomentField(label="Deadline", required=False, help_text="Empty: the end of the $contest.")
     late_days = forms.IntegerField(
         label="Days for late work",
         required=False,
         min_value=1,
         max_value=MOST_DAYS,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="Submissions still count for so many days after the deadline, even after the contest's end. Empty: none.",
+        help_text="Submissions still count for so many days after the deadline, even after the $contest's end. Empty: none.",
     )
     late_percent = forms.IntegerField(
         label="Percent off for each day",
@@ -55,11 +55,11 @@ class PartForm(TimeChange):
         widget=UnfoldAdminIntegerFieldWidget,
         help_text="With 10, a submission keeps 90% of its points on the first late day, and 80% on the second.",
     )
-    late_in_all_parts = switch("Use these terms of late work in all parts", "Parts with personal windows take no late work.")
+    late_in_all_parts = switch("Use these terms of late work in all $parts", "$Parts with personal windows take no late work.")
     length = LengthField(
         label="Personal window",
         required=False,
-        help_text="Such as 5:00: teams start their five hours when they like, and see the problems only then. Empty: no windows.",
+        help_text="Such as 5:00: $teams start their five hours when they like, and see the problems only then. Empty: no windows.",
     )
     offers_counting = True
 
@@ -73,7 +73,7 @@ class PartForm(TimeChange):
             self._ask_for_first_title()
         window = WindowLength.objects.filter(round=self.part.id).first()
         self.initial.update(forms.model_to_dict(self.part, self.fields), length=window and window.minutes * MINUTE)
-        self.fields["opens_at"].help_text = f"{html.zone_name()}. {worded('Empty: with the contest.', self.own_contest)}"
+        self.fields["opens_at"].help_text = f"{html.zone_name()}. {worded('Empty: with the $contest.', self.own_contest)}"
         self._offer_late_work()
         self.offer_to_keep_extensions(Round.objects.filter(id=self.part.id), after="closes_at")
 
@@ -208,7 +208,7 @@ class RoundPages(Settled):
     @act(
         "Change",
         permission="contests.change_round",
-        text="Teams see it at once. A new length of the window also applies to teams that have started.",
+        text="$Teams see it at once. A new length of the window also applies to $teams that have started.",
         submit="Save",
         form=PartForm,
         icon="edit",
@@ -219,8 +219,8 @@ class RoundPages(Settled):
     @act(
         "Retag",
         permission="contests.retag_round",
-        text="Runners of these pools judge this part, from now on. With none it follows its contest.",
-        submit="Retag this part",
+        text="Runners of these pools judge this $part, from now on. With none it follows its $contest.",
+        submit="Retag this $part",
         form=Routed,
         icon="sell",
         shared=True,
@@ -232,7 +232,7 @@ class RoundPages(Settled):
     @act(
         "Delete",
         permission="contests.add_round",
-        text="For a part that was made by mistake. A part with problems cannot be deleted.",
+        text="For a $part that was made by mistake. A $part with problems cannot be deleted.",
         submit="Delete it",
         form=Note,
         icon="delete",

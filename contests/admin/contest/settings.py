@@ -62,7 +62,7 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         label="Time zone",
         choices=lambda: [(name, name) for name in sorted(available_timezones())],
         widget=UnfoldAdminSelectWidget,
-        help_text="In which teams see the contest's times. You see them in your own.",
+        help_text="In which $teams see the $contest's times. You see them in your own.",
     )
     scoring = forms.ChoiceField(label="Places are decided by", choices=PLACES, widget=UnfoldAdminSelectWidget)
     reason = forms.CharField(
@@ -86,18 +86,18 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
         )
         labels = {
             "title": "Name",
-            "public": "Everybody sees the contest",
+            "public": "Everybody sees the $contest",
             "scoreboard_hidden": "Who sees the scoreboard",
             "enrolment_open": "Anyone may join",
             "penalty_minutes": "Minutes added for a rejected try",
             "compile_errors_cost": "A compilation error counts as a rejected try",
-            "submissions_per_minute": "Submissions of a team in a minute, at most",
+            "submissions_per_minute": "Submissions of a $team in a minute, at most",
         }
         help_texts = {
             "public": "Without logging in: its problems from the start on, and its scoreboard with all names, unless you hide that.",
             "scoreboard_hidden": "",
-            "enrolment_open": "Everybody with an account may take part. Otherwise only the teams that you add.",
-            "penalty_minutes": "Only if the team solves the problem in the end.",
+            "enrolment_open": "Everybody with an account may take part. Otherwise only the $teams that you add.",
+            "penalty_minutes": "Only if the $team solves the problem in the end.",
             "compile_errors_cost": "",
             "submissions_per_minute": "Empty: no limit.",
         }
@@ -119,7 +119,7 @@ class SettingsForm(MergingForm, forms.ModelForm, OptionsForm):
             del self.fields["reason"]
         elif is_class(self.instance):
             make_optional(self.fields["reason"])
-        readers = {"False": "Everybody who sees the contest", "True": "Only the jury"}
+        readers = {"False": "Everybody who sees the $contest", "True": "Only the $jury"}
         self.fields["scoreboard_hidden"].widget.choices = [(value, worded(text, self.instance)) for value, text in readers.items()]
         word_fields(self, self.instance)
 

@@ -76,7 +76,7 @@ class Times(TimeChange, ContestTimes, Reason):
     )
     accepted_loss = forms.IntegerField(required=False, widget=forms.HiddenInput)
     """The number of submissions that will stop counting, once the dialog has said it."""
-    parts_stay = switch("Parts keep their dates", "Otherwise they move by as much as the start.")
+    parts_stay = switch("$Parts keep their dates", "Otherwise they move by as much as the start.")
     field_order = ("title", "opens_at", "parts_stay", "length", "freeze", "reveal")
     while_running = ("length", "freeze", "reveal", "title", "opens_at", "parts_stay")
     offers_counting = True
@@ -219,12 +219,12 @@ class Starting(FixedChange):
 
     def facts(self) -> Iterator[object]:
         problems = many(assignments_of(self.contest).count(), "problem")
-        teams = many(self.contest.participants.count(), "team")
-        yield worded(f"{problems}, {teams}.", self.contest)
+        teams = many(self.contest.participants.count(), worded("$team", self.contest))
+        yield f"{problems}, {teams}."
         if self.change.dates_stay:
             yield "All deadlines stay as they are."
         else:
-            yield worded("The contest keeps its length, and its parts keep their places in it.", self.contest)
+            yield worded("The $contest keeps its length, and its $parts keep their places in it.", self.contest)
 
 
 class Ending(FixedChange, Reason):
@@ -239,7 +239,7 @@ class Revealing(FixedChange, Reason):
     change = Reveal()
 
     def facts(self) -> Iterator[object]:
-        yield f"{who_sees_the_scoreboard(self.contest, at=database_now())} the scoreboard."
+        yield worded(f"{who_sees_the_scoreboard(self.contest, at=database_now())} the scoreboard.", self.contest)
 
 
 class CountingLate(FixedChange, Reason):

@@ -156,7 +156,7 @@ def _languages(contest: Activity) -> Iterator[Matter]:
     used = set(sent.values_list("language", flat=True).distinct()) if lacking else set()
     if names := ", ".join(language.title for language in lacking if any(language.is_called(name) for name in used)):
         address = reverse("admin:runners_runner_changelist")
-        rest = worded("Teams have sent such programs.", contest)
+        rest = worded("$Teams have sent such programs.", contest)
         yield Matter("languages", f"No runner can judge {names}.", rest, "Open runners", address, red=False)
 
 
@@ -189,7 +189,7 @@ def _packages(contest: Activity, versions: Versions) -> Iterator[Matter]:
         what = "got another verdict than expected" if tally.broken else "could not be judged"
         rest = f"{tally.broken or tally.unjudged} of {tally.total} {what}."
         address = reverse("admin:judging_verification_change", args=[trial.id])
-        bold = worded("Jury solutions of {}:", contest).format(task.slug)
+        bold = worded("$Jury solutions of {}:", contest).format(task.slug)
         yield Matter(f"trial {task.id}", bold, rest, "Look at them", address, red=False)
     for task, version in versions.items():
         if count := not_rejudged(task, version):

@@ -69,7 +69,7 @@ def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Ch
         if row.readability.state is State.INCOMPLETE:
             yield Check(WARNING, f"The statement of {row.balloon.letter} is incomplete. {' '.join(row.readability.notes[:3])}", *show)
     if without := [row.balloon.letter for row in rows if row.readability.state is State.MISSING]:
-        words = worded("No statement in the package of {}: teams need it on paper", contest)
+        words = worded("No statement in the package of {}: $teams need it on paper", contest)
         yield Check(WARNING, words.format(", ".join(without)), *show)
     yield Check(DONE, many(len(rows), "problem")) if rows else Check(TO_DO, "No problems yet", *show)
 
@@ -86,13 +86,13 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     tally = tried(with_some)
     again = ("Try all", reverse("jury_try", args=[contest.slug]), "post", "judging.verify_problemversion")
     if tally.open:
-        yield Check(BUSY, worded(f"Jury solutions: {tally.over} of {tally.total} tried", contest))
+        yield Check(BUSY, worded(f"$Jury solutions: {tally.over} of {tally.total} tried", contest))
     elif untried:
-        yield Check(TO_DO, worded("Jury solutions not tried yet", contest), *again)
+        yield Check(TO_DO, worded("$Jury solutions not tried yet", contest), *again)
     for row in with_some:
         yield from _surprises(contest, row)
     if with_some and not untried and tally.total and tally.kept == tally.total:
-        yield Check(DONE, worded(f"All {tally.total} jury solutions fared as expected", contest))
+        yield Check(DONE, worded(f"All {tally.total} $jury solutions fared as expected", contest))
     without = [row.balloon.letter for row in rows if not row.statement.solutions]
     # A teacher often has only tests, so a class does not need solutions.
     if without and not is_class(contest):
@@ -106,15 +106,15 @@ def _surprises(contest: Activity, row: Row) -> Iterator[Check]:
     kinds = ((WRONG, row.tally.broken, "got another verdict than expected"), (WARNING, row.tally.unjudged, "could not be judged"))
     for state, count, words in kinds:
         if count:
-            yield Check(state, f"{row.balloon.letter}: {count} of {row.tally.total} {worded('jury solutions', contest)} {words}", *show)
+            yield Check(state, f"{row.balloon.letter}: {count} of {row.tally.total} {worded('$jury solutions', contest)} {words}", *show)
 
 
 def _teams(contest: Activity, steps: str) -> Iterator[Check]:
     """Teams that join by themselves chose their own passwords, which printing would replace."""
     count, address = Participant.objects.filter(activity=contest).count(), f"{steps}?step=teams"
-    teams = many(count, worded("team", contest))
+    teams = many(count, worded("$team", contest))
     if options_of(contest).joining_code:
-        yield Check(DONE, worded(f"Teams so far: {count}. More can join with a code", contest), "Show the code", address)
+        yield Check(DONE, worded(f"$Teams so far: {count}. More can join with a code", contest), "Show the code", address)
         return
     if contest.enrolment_open:
         yield Check(DONE, f"Anyone may join: {teams} so far", "Show", address)
@@ -122,7 +122,7 @@ def _teams(contest: Activity, steps: str) -> Iterator[Check]:
     if count:
         yield Check(DONE, teams)
     else:
-        yield Check(TO_DO, worded("No teams yet", contest), worded("Add teams", contest), address)
+        yield Check(TO_DO, worded("No $teams yet", contest), worded("Add $teams", contest), address)
     if count and contest.sheet_made_at is None:
         address = reverse("admin:contests_activity_print_passwords", args=[contest.id])
         yield Check(TO_DO, "Passwords not printed", "Print", address, "dialog", "contests.reset_team_password")
@@ -137,7 +137,7 @@ def _machines(contest: Activity, rows: Sequence[Row]) -> Check:
         able[row.balloon.letter] = strength(Need(lane.problem_type, lane.external, frozenset(lane.pools)), fleet)
     lacking = [letter for letter, found in able.items() if not found.available]
     if lacking:
-        what = worded("this contest", contest) if len(lacking) == len(able) else ", ".join(lacking)
+        what = worded("this $contest", contest) if len(lacking) == len(able) else ", ".join(lacking)
         return Check(WRONG, f"No runner that answers can judge {what}", "Runners", machines)
     connected = min((found.connected for found in able.values()), default=sum(squad.connected for squad in fleet))
     if not connected and (rows or any(squad.at_zero for squad in fleet)):
@@ -157,7 +157,7 @@ def _at_zero(in_its_pools: Q, address: str) -> Check:
 def _languages(contest: Activity) -> Iterator[Check]:
     if lacking := missing(contest):
         names = ", ".join(language.title for language in lacking)
-        words = worded(f"No runner can judge {names}: teams cannot choose {'it' if len(lacking) == 1 else 'them'}", contest)
+        words = worded(f"No runner can judge {names}: $teams cannot choose {'it' if len(lacking) == 1 else 'them'}", contest)
         yield Check(WARNING, words, "Runners", reverse("admin:runners_runner_changelist"))
 
 
@@ -201,5 +201,5 @@ def _scoreboard(viewer: Viewer) -> Check:
 
 def _download(contest: Activity) -> Check:
     everything = reverse("jury_everything", args=[contest.slug], query={"background": "start"})
-    words = worded("Sources, results, teams and clarifications as one ZIP", contest)
+    words = worded("Sources, results, $teams and $clarifications as one ZIP", contest)
     return Check(DONE, words, "Download everything", everything, permission=READ_SOURCE, order=70)

@@ -83,7 +83,7 @@ class Adjusting(Reason):
     color = forms.RegexField(HEX, label="Colour of the balloon", widget=forms.TextInput({"type": "color", "class": "az-color"}))
     seconds = _seconds_field(required=False, help_text="Empty: as the package says.")
     tries = forms.IntegerField(
-        label="Tries of a team, at most", required=False, min_value=1, widget=UnfoldAdminIntegerFieldWidget, help_text="Empty: no limit."
+        label="Tries of a $team, at most", required=False, min_value=1, widget=UnfoldAdminIntegerFieldWidget, help_text="Empty: no limit."
     )
     points = forms.FloatField(
         label="Points", min_value=0, widget=UnfoldAdminDecimalFieldWidget, help_text="For solving it, where points decide the places."

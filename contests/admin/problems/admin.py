@@ -123,7 +123,7 @@ class AssignmentPages(WithJuryPage):
     @act(
         "Change",
         permission="contests.change_assignment",
-        text="Teams see it at once. Another time limit holds for what is judged from now on.",
+        text="$Teams see it at once. Another time limit holds for what is judged from now on.",
         submit="Save",
         form=Adjusting,
         icon="edit",
@@ -150,7 +150,7 @@ class AssignmentPages(WithJuryPage):
     @act(
         "Hide output",
         permission="contests.change_assignment",
-        text="Teams no longer read what their programs print, in submissions or in runs. "
+        text="$Teams no longer read what their programs print, in submissions or in runs. "
         "Of the compiler's messages they learn only the line of the first error.",
         submit="Hide it",
         form=Note,
@@ -164,7 +164,7 @@ class AssignmentPages(WithJuryPage):
     @act(
         "Show output",
         permission="contests.change_assignment",
-        text="Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
+        text="$Teams read what their programs print, also in earlier submissions. That can be the problem's included files.",
         submit="Show it",
         icon="visibility",
         fits=lambda row: hidden_output.is_marked(row.id),
@@ -176,9 +176,9 @@ class AssignmentPages(WithJuryPage):
         return f"Problem {row.slug} shows the output of programs."
 
     @act(
-        "Move to another part",
+        "Move to another $part",
         permission="contests.change_assignment",
-        text="The problem gets that part's start and deadline. If the part has begun, teams see it at once.",
+        text="The problem gets that $part's start and deadline. If the $part has begun, $teams see it at once.",
         submit="Move it",
         form=MoveForm,
         icon="drive_file_move",
@@ -192,7 +192,7 @@ class AssignmentPages(WithJuryPage):
     @act(
         "Upload statement",
         permission="contests.change_assignment",
-        text="Teams of this contest read this PDF in place of the package's statement, also after you replace the ZIP.",
+        text="$Teams of this $contest read this PDF in place of the package's statement, also after you replace the ZIP.",
         submit="Save",
         form=StatementPdfForm,
         icon="picture_as_pdf",
@@ -203,7 +203,7 @@ class AssignmentPages(WithJuryPage):
         return f"The statement of problem {row.slug} was changed."
 
     @act(
-        "Remove from the contest",
+        "Remove from the $contest",
         permission="contests.add_assignment",
         text="The problem stays in the library. A problem with submissions cannot be removed.",
         submit="Remove it",

@@ -201,7 +201,7 @@ class ProblemPages(Page):
     @act(
         "New version",
         permission="judging.add_problemversion",
-        text="What is sent from now on is judged by it, unless a contest uses another version. Versions never change.",
+        text="What is sent from now on is judged by it, unless a $contest uses another version. Versions never change.",
         submit="Publish it",
         form=NewVersion,
         icon="upload",
@@ -238,7 +238,7 @@ class ProblemPages(Page):
     @act(
         "Delete",
         permission="judging.add_problem",
-        text="For a problem that was made by mistake: it goes with its versions. A problem that a contest has used cannot be deleted.",
+        text="For a problem that was made by mistake: it goes with its versions. A problem that a $contest has used cannot be deleted.",
         submit="Delete it",
         icon="delete",
         variant=ActionVariant.DANGER,

@@ -19,7 +19,7 @@ class MoveForm(TimeChange):
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         self.fields["part"] = PartField(self.contest.rounds.exclude(assignments__slug=self.row.slug))
-        self.fields["part"].label = worded("Part", self.contest)
+        self.fields["part"].label = worded("$Part", self.contest)
         self.order_fields(["part"])
 
     @property

@@ -52,7 +52,7 @@ ROW_TONES = {
 class Verify(PoolChoice):
     """Ask for the pools and the configuration. The defaults are those of the problem's last use."""
 
-    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own, as a contest's is.")
+    config = JsonField(label="Configuration", help_text="A JSON object laid over the package's own, as a $contest's is.")
     reason = forms.CharField(
         max_length=REASON_LENGTH, widget=UnfoldAdminTextareaWidget({"rows": 2}), help_text="Kept with your name and the time."
     )
@@ -120,9 +120,9 @@ class Verifying:
     """The additions to the page of a version."""
 
     @act(
-        "Try the jury's solutions",
+        "Try the $jury's solutions",
         permission="judging.verify_problemversion",
-        text="The package's own submissions are judged after everything that teams wait for, and compared with the verdicts that the "
+        text="The package's own submissions are judged after everything that $teams wait for, and compared with the verdicts that the "
         "package expects. They count nowhere.",
         submit="Try them",
         form=Verify,

@@ -101,7 +101,7 @@ class RejudgingPages(WithJuryPage, FoundById):
     @act(
         "Undo",
         permission="judging.apply_rejudging",
-        text="The verdicts from before count again, all at once, and teams see them. You can apply the new ones again.",
+        text="The verdicts from before count again, all at once, and $teams see them. You can apply the new ones again.",
         submit="Let the old verdicts count",
         form=Reason,
         icon="undo",

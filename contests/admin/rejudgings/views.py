@@ -16,7 +16,6 @@ from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin.actions import Reason, actor, go
-from config.shared.admin.dialog_wording import word_fields
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
 from contests.admin.shared.page import contest_page, shown
@@ -50,7 +49,7 @@ class RejudgeHere(Reason):
         required=False,
         initial=True,
         widget=UnfoldBooleanSwitchWidget,
-        help_text="No team sees a new verdict until you apply the rejudging. You see its effect on the ranking first.",
+        help_text="No $team sees a new verdict until you apply the rejudging. You see its effect on the ranking first.",
     )
     field_order = ("reason", "aside")
 
@@ -92,7 +91,6 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             return go(request, reverse("jury_rejudging", args=[viewer.contest.slug, made]))
         except Refusal as refusal:
             refused = refusal.detail
-    word_fields(form, viewer.contest)
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
     return TemplateResponse(

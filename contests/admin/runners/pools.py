@@ -69,7 +69,7 @@ class PoolsOfContests(PoolPages):
     @act(
         "Rename or merge",
         permission="runners.change_pool",
-        text="Every runner, contest and part that carries the name carries the new one afterwards. Waiting work follows at once.",
+        text="Every runner, $contest and $part that carries the name carries the new one afterwards. Waiting work follows at once.",
         submit="Rename it",
         form=NewName,
         icon="drive_file_rename_outline",

@@ -38,7 +38,7 @@ class Room(Note):
         label="Name of the pool",
         max_length=64,
         widget=UnfoldAdminTextInputWidget({"id": "id_reserved_pool"}),
-        help_text="Of this contest alone.",
+        help_text="Of this $contest alone.",
     )
     runners = forms.TypedMultipleChoiceField(label="Runners", coerce=UUID, widget=UnfoldAdminCheckboxSelectMultipleWidget)
     anyway = forms.BooleanField(

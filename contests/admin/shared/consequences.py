@@ -107,23 +107,23 @@ def _contest(plan: Plan, contest: Activity | None) -> Iterator[str]:
     if after.opens_at != before.opens_at:
         if has_started(after, at=now) and not has_started(before, at=now):
             if after.opens_at in (None, now):
-                yield worded("The contest starts now.", contest)
+                yield worded("The $contest starts now.", contest)
             else:
-                yield _at(worded("The contest has run since {}.", contest), after.opens_at)
+                yield _at(worded("The $contest has run since {}.", contest), after.opens_at)
         else:
-            yield _at(worded("The contest starts at {}.", contest), clock_start(after))
+            yield _at(worded("The $contest starts at {}.", contest), clock_start(after))
     if after.closes_at == before.closes_at:
         return
     if after.closes_at is None:
-        yield worded("The contest never ends.", contest)
+        yield worded("The $contest never ends.", contest)
     elif after.closes_at == now:
-        yield worded("The contest ends now.", contest)
+        yield worded("The $contest ends now.", contest)
     elif has_ended(after, at=now):
-        yield _at(worded("The contest ends at {}. That has passed already.", contest), after.closes_at)
+        yield _at(worded("The $contest ends at {}. That has passed already.", contest), after.closes_at)
     elif has_ended(before, at=now):
-        yield _at(worded("The contest is over, but will run again until {}.", contest), after.closes_at)
+        yield _at(worded("The $contest is over, but will run again until {}.", contest), after.closes_at)
     else:
-        yield _at(worded("The contest ends at {}.", contest), after.closes_at)
+        yield _at(worded("The $contest ends at {}.", contest), after.closes_at)
 
 
 def _parts(plan: Plan) -> Iterator[str]:

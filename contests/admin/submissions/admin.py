@@ -40,7 +40,7 @@ from judging.queue import exclude
 class LeavingOut(Reason):
     """Why a submission does not count."""
 
-    readers = "The team reads this beside the submission. Readers of the final results find it in the audit log."
+    readers = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
 
 
 def _can_be_rejudged(row: Submission) -> bool:
@@ -153,7 +153,7 @@ class SubmissionPages(WithJuryPage, Downloads):
         return f"The verdict was set to {said['verdict']} by hand."
 
     @act(
-        "Take back the jury's verdict",
+        "Take back the $jury's verdict",
         permission="judging.exclude_submission",
         text="The verdict of the runners counts again.",
         submit="Take it back",
@@ -167,7 +167,7 @@ class SubmissionPages(WithJuryPage, Downloads):
     @act(
         "Do not count",
         permission="judging.exclude_submission",
-        text="It no longer counts for the team, and the scoreboard changes at once. You can count it again later.",
+        text="It no longer counts for the $team, and the scoreboard changes at once. You can count it again later.",
         submit="Do not count it",
         form=LeavingOut,
         icon="person_off",
@@ -196,7 +196,7 @@ class SubmissionPages(WithJuryPage, Downloads):
         "Delete for ever",
         permission="judging.delete_submission",
         text="The submission no longer counts and will not be judged. If it is being judged, that is cancelled. "
-        "The jury can still read its program. This cannot be undone.",
+        "The $jury can still read its program. This cannot be undone.",
         submit="Delete it for ever",
         form=Reason,
         icon="delete",

@@ -224,7 +224,7 @@ def _worth(viewer: Viewer, row: Row, lateness: Lateness | None) -> str:
     """Return what a verdict means for the team's place."""
     sent, contest = row.submission, viewer.contest
     if row.is_disqualified:
-        return worded("Not counted: the team is disqualified", contest)
+        return worded("Not counted: the $team is disqualified", contest)
     if sent.kind != SubmissionKind.COUNTING or sent.verdict is None:
         return ""
     if contest.scoring in POINTS and ManualGrade.objects.filter(team=sent.team_id, assignment__lane=sent.lane_id).exists():

@@ -37,7 +37,7 @@ def can_be_overruled(row: Submission) -> bool:
 class SetVerdict(Reason):
     """The verdict, the points where they decide, and the reason."""
 
-    readers = "The team reads this beside the submission. Readers of the final results find it in the audit log."
+    readers = "The $team reads this beside the submission. Readers of the final results find it in the audit log."
     verdict = forms.ChoiceField(
         choices=[("", "Choose one"), *((word, word) for word in (ACCEPTED, *VERDICTS) if word != SKIPPED)], widget=UnfoldAdminSelectWidget
     )

@@ -28,7 +28,7 @@ class MoreFilters(forms.Form):
         super().__init__(data)
         self.contest = contest
         self.fields["teams"] = TeamsField(contest)
-        self.fields["teams"].label = worded("Teams", contest)
+        self.fields["teams"].label = worded("$Teams", contest)
         self.order_fields(NAMES)
 
     def condition(self) -> Q:

@@ -48,7 +48,7 @@ class TeamForm(forms.ModelForm):
 class Disqualifying(Reason):
     """Why a team is disqualified."""
 
-    readers = "The team reads this. Other teams do not."
+    readers = "The $team reads this. Other $teams do not."
 
 
 @admin.register(Participant)
@@ -123,7 +123,7 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Extra time",
         permission="contests.change_participant",
-        text="This team's deadline, and its window if it has one, end later.",
+        text="This $team's deadline, and its window if it has one, end later.",
         submit="Save",
         form=ExtraTimeForm,
         icon="more_time",
@@ -134,7 +134,7 @@ class ParticipantPages(WithJuryPage):
     @act(
         "New password",
         permission="contests.reset_team_password",
-        text="The team gets a new password, which you see once. The old one no longer works, and a team that is logged in has to log in "
+        text="The $team gets a new password, which you see once. The old one no longer works, and a $team that is logged in has to log in "
         "again.",
         submit="Make a new password",
         form=Renewing,
@@ -147,9 +147,9 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Disqualify",
         permission="contests.change_participant",
-        text="The team leaves every scoreboard at once, gets no award and can no longer submit. Its submissions and verdicts are kept, "
+        text="The $team leaves every scoreboard at once, gets no award and can no longer submit. Its submissions and verdicts are kept, "
         "and you can reinstate it.",
-        submit="Disqualify the team",
+        submit="Disqualify the $team",
         form=Disqualifying,
         icon="block",
         variant=ActionVariant.DANGER,
@@ -162,8 +162,8 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Reinstate",
         permission="contests.change_participant",
-        text="The team returns to the scoreboard with all its results, and can submit again.",
-        submit="Reinstate the team",
+        text="The $team returns to the scoreboard with all its results, and can submit again.",
+        submit="Reinstate the $team",
         icon="undo",
         fits=lambda row: disqualification_of(row) is not None,
     )
@@ -174,7 +174,7 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Delete",
         permission="contests.add_participant",
-        text="For a team that was added by mistake. Its account stays. A team that has sent something cannot be deleted.",
+        text="For a $team that was added by mistake. Its account stays. A $team that has sent something cannot be deleted.",
         submit="Delete it",
         icon="delete",
         variant=ActionVariant.DANGER,
@@ -190,8 +190,8 @@ class ParticipantPages(WithJuryPage):
     @act(
         "Erase",
         permission="contests.delete_participant",
-        text="The team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
-        submit="Erase the team",
+        text="The $team is deleted for ever, with all that it has sent, also what arrives at this moment. This cannot be undone.",
+        submit="Erase the $team",
         form=ErasingTeam,
         icon="person_remove",
         variant=ActionVariant.DANGER,

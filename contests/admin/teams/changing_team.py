@@ -42,7 +42,7 @@ class Changing(Reason):
     school_id = forms.CharField(label="Student ID", max_length=64, required=False, widget=UnfoldAdminTextInputWidget)
     email = forms.CharField(max_length=254, required=False, widget=UnfoldAdminTextInputWidget, help_text="Only for the export of grades.")
     ranked = forms.BooleanField(
-        label="Takes a place", required=False, widget=UnfoldBooleanSwitchWidget, help_text="Without it the team is a guest."
+        label="Takes a place", required=False, widget=UnfoldBooleanSwitchWidget, help_text="Without it the $team is a guest."
     )
     penalty_minutes = forms.IntegerField(
         label="Penalty minutes",
@@ -50,7 +50,7 @@ class Changing(Reason):
         min_value=-MOST_MINUTES,
         max_value=MOST_MINUTES,
         widget=UnfoldAdminIntegerFieldWidget,
-        help_text="They count against the team on the scoreboard. It gets no more time to solve problems.",
+        help_text="They count against the $team on the scoreboard. It gets no more time to solve problems.",
     )
     penalty_reason = forms.CharField(
         label="Why it gets them",

@@ -30,7 +30,7 @@ class Erasing(Sworn):
         count, judged = numbers["count"], numbers["judged"]
         yield f"{many(count, 'submission')} {'is' if count == 1 else 'are'} deleted, {judged} of them with a verdict."
         if isinstance(self.row, Activity) and self.row.personal_times.filter(started_at__isnull=False).exists():
-            yield worded("All teams can start their windows again.", self.row)
+            yield worded("All $teams can start their windows again.", self.row)
         contest = self.row if isinstance(self.row, Activity) else self.row.activity
         published = contest.publications.filter(withdrawal=None).only("activity", "number").first()
         if published is not None and count:

@@ -36,15 +36,15 @@ class ExtraTimeForm(TimeChange, Reason):
         widget=UnfoldAdminIntegerFieldWidget,
         help_text="In place of those given before. 0 takes them back.",
     )
-    from_now = switch("Count the minutes from now", "A team whose time is over can work again for so long.")
+    from_now = switch("Count the minutes from now", "A $team whose time is over can work again for so long.")
     offers_counting = True
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         parts = self.contest.rounds.all()
         self.has_parts = len(parts) > 1
-        each_part = worded("Each part, also those that are added later", self.contest)
-        label = worded("Part", self.contest)
+        each_part = worded("Each $part, also those that are added later", self.contest)
+        label = worded("$Part", self.contest)
         self.fields["part"] = PartField(parts, label=label, required=False, empty_label=each_part)
         if not asks_for_part(parts, self.data):
             # The minutes are for this part, even if another one is added while the dialog is open.
@@ -53,7 +53,7 @@ class ExtraTimeForm(TimeChange, Reason):
         # A pupil was ill in one week. In a contest, extra time more often makes up for a disability.
         if self.has_parts and is_class(self.contest) and (nearest := self._nearest_part()):
             self.initial["part"] = nearest.id
-        way_back = worded("The part's own deadline takes an extension back.", self.contest)
+        way_back = worded("The $part's own deadline takes an extension back.", self.contest)
         self.fields["until"].help_text = f"{html.zone_name()}. {way_back}"
         if is_class(self.contest) and not parts.filter(window_length__isnull=False).exists():
             # Homework is due on a date. Programs can still post minutes.
@@ -120,6 +120,6 @@ def save_extra_time(team: Participant, said: Said) -> str:
     minutes = times.extra(given_in, str(team.id)) // MINUTE if given_in else said["minutes"] or 0
     where = ""
     if len(times.parts) > 1:
-        where = f" in {part.title}" if part else worded(" in each part", team.activity)
+        where = f" in {part.title}" if part else worded(" in each $part", team.activity)
     message: str = saved.message(f"{team.name} has {_in_words(minutes)}{where}.")
     return message

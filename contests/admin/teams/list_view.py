@@ -17,7 +17,7 @@ from contests.site.wording import worded
 @contest_page("contests.view_participant")
 def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Show every team."""
-    return shown(request, "operators/teams/list.html", viewer, worded("Teams", viewer.contest), **facts(request, viewer))
+    return shown(request, "operators/teams/list.html", viewer, worded("$Teams", viewer.contest), **facts(request, viewer))
 
 
 def facts(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:

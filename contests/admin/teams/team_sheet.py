@@ -59,7 +59,7 @@ def renew_all(request: HttpRequest, contest: Activity) -> Secret:
     teams = list(teams_of(contest))
     made = renew(teams, only=limit_in(request))
     got = "has a new password" if len(made) == 1 else "have new passwords"
-    words = f"{many(len(made), worded('team', contest))} of {contest.title} {got}."
+    words = f"{many(len(made), worded('$team', contest))} of {contest.title} {got}."
     kept = [team.user.username for team in teams if team.id not in made]
     if kept:
         words += f" Unchanged: {listed_logins(kept)}."
@@ -81,4 +81,4 @@ def sheet(request: HttpRequest, contest: Activity, words: str, passwords: Mappin
     slips = tuple((team, password) for team, password in passwords.items())
     table = csv_table(("team", "login", "password"), ((team.name, team.user.username, password) for team, password in slips))
     file_name = f"{contest.slug}-passwords.csv"
-    return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("team", contest))
+    return Secret(words, table, slips=slips, heading=contest.title, address=address, file_name=file_name, holder=worded("$team", contest))

@@ -68,7 +68,7 @@ class Answer(Dialog):
 
     ready = forms.ChoiceField(choices=READY, required=False, label="Ready answer", widget=UnfoldAdminSelectWidget)
     text = TypedText(required=False, label="Or in your own words")
-    to_all = forms.BooleanField(required=False, label="Show question and answer to all teams", widget=UnfoldBooleanWidget)
+    to_all = forms.BooleanField(required=False, label="Show question and answer to all $teams", widget=UnfoldBooleanWidget)
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -131,7 +131,7 @@ class Message(Dialog):
 class Announcement(Dialog):
     """The text of an announcement to every team."""
 
-    contest = forms.ModelChoiceField(Activity.objects.none(), label="Contest", widget=UnfoldAdminSelectWidget)
+    contest = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)
     text = TypedText(label="Announcement")
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
@@ -156,9 +156,9 @@ class Announcement(Dialog):
     def effects(self) -> Iterable[object]:
         """Yield who reads it when."""
         if not self.waiting:
-            yield worded("Every team of the contest sees this at once.", self.own_contest)
+            yield worded("Every $team of the $contest sees this at once.", self.own_contest)
             return
-        yield worded("Teams see this at once, except those that have yet to start a personal window.", self.own_contest)
+        yield worded("$Teams see this at once, except those that have yet to start a personal window.", self.own_contest)
         for contest, count in self.waiting.items():
             yield f"{contest.title}: {_who_waits(count)}"
 
@@ -184,7 +184,7 @@ class ClarificationPages(WithJuryPage, Watched):
     @act(
         "Answer",
         permission="contests.answer_clarification",
-        text="The team sees the answer at once. It cannot be changed afterwards.",
+        text="The $team sees the answer at once. It cannot be changed afterwards.",
         submit="Answer",
         form=Answer,
         icon="reply",
@@ -198,7 +198,7 @@ class ClarificationPages(WithJuryPage, Watched):
     @act(
         "Change category",
         permission="contests.answer_clarification",
-        text="Teams see the change. An answer to all about a problem is hidden from teams that cannot see the problem yet.",
+        text="$Teams see the change. An answer to all about a problem is hidden from $teams that cannot see the problem yet.",
         submit="Change category",
         form=ChangeCategory,
         icon="label",
@@ -212,7 +212,7 @@ class ClarificationPages(WithJuryPage, Watched):
     @act(
         "Announce",
         permission="contests.answer_clarification",
-        text="A message to the teams of a contest. It cannot be changed afterwards.",
+        text="A message to the $teams of a $contest. It cannot be changed afterwards.",
         submit="Announce",
         form=Announcement,
         icon="campaign",
@@ -222,7 +222,7 @@ class ClarificationPages(WithJuryPage, Watched):
         before_start = said.get("before_start", False)
         clarifications.announce(said["contest"], said["text"], by=actor(request), before_start=before_start)
         waiting = 0 if before_start else clarifications.teams_yet_to_start(said["contest"])
-        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all teams.", said["contest"])
+        return f"Announced. {_who_waits(waiting)}" if waiting else worded("Announced to all $teams.", said["contest"])
 
     says = column("Question", str)
     sender = column("Team", lambda row: row.team.name if row.team else "The jury, to all")

@@ -16,9 +16,9 @@ class MessagesToTeams(ParticipantPages):
     actions_detail = ["message"]
 
     @act(
-        "Message this team",
+        "Message this $team",
         permission="contests.answer_clarification",
-        text="This team alone sees it, at once, among its clarifications.",
+        text="This $team alone sees it, at once, among its $clarifications.",
         submit="Send",
         form=Message,
         icon="chat",

@@ -52,7 +52,7 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
     oldest = open_.first()
     if oldest is not None:
         count = open_.count()
-        bold = "1 clarification waits for an answer," if count == 1 else f"{count} clarifications wait for an answer,"
+        bold = "1 $clarification waits for an answer," if count == 1 else f"{count} $clarifications wait for an answer,"
         bold = worded(bold, contest)
         address = reverse("admin:contests_clarification_answer", args=[oldest.id])
         waits = f"the oldest for {length(now - oldest.asked_at)}."
@@ -62,8 +62,8 @@ def matters(contest: Activity, now: datetime) -> Iterator[Matter]:
 def final_checks(viewer: Viewer) -> Iterator[Check]:
     questions = _open_in(viewer.contest)
     if not questions:
-        yield Check(DONE, worded("No clarification is open", viewer.contest), order=30)
+        yield Check(DONE, worded("No $clarification is open", viewer.contest), order=30)
         return
     address = reverse("admin:contests_clarification_answer", args=[questions[0].id])
-    unanswered = many(len(questions), worded("clarification", viewer.contest))
+    unanswered = many(len(questions), worded("$clarification", viewer.contest))
     yield Check(TO_DO, f"{unanswered} without an answer", "Answer", address, "dialog", ANSWER, order=30)

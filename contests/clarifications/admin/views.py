@@ -53,4 +53,4 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         "questions": [(one, matter_of(one), taken.get(matter_of(one))) for one in found.filter(answered_at=None).order_by("asked_at")],
         "told": [(one, names[one.answered_by].name) for one in told],
     }
-    return shown(request, "clarifications/operators/list.html", viewer, worded("Clarifications", viewer.contest), **facts)
+    return shown(request, "clarifications/operators/list.html", viewer, worded("$Clarifications", viewer.contest), **facts)

@@ -3,6 +3,7 @@
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any
 
 from django import forms
@@ -53,9 +54,12 @@ class CellDialog(Dialog):
 
     row: GradedCell
 
+    @cached_property
+    def own_contest(self) -> Activity:
+        return self.row.contest
+
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        self.own_contest = self.row.contest
         # Read with each form: that of a change must see what another teacher has just saved.
         self.grade = ManualGrade.objects.filter(team=self.row.team, assignment=self.row.assignment).first()
         self.named = f"{self.row.team.name}, {self.row.assignment.problem.title}"
@@ -74,7 +78,7 @@ class GradeForm(CellDialog):
 
     points = forms.CharField(required=False, max_length=20, widget=UnfoldAdminTextInputWidget({"inputmode": "decimal"}))
     excused = forms.BooleanField(
-        required=False, widget=UnfoldBooleanSwitchWidget, help_text="The problem is left out of this team's points and possible points."
+        required=False, widget=UnfoldBooleanSwitchWidget, help_text="The problem is left out of this $team's points and possible points."
     )
     whole_part = forms.BooleanField(
         label="Excuse the whole week",
@@ -87,7 +91,7 @@ class GradeForm(CellDialog):
         required=False,
         max_length=MOST_CHARACTERS,
         widget=UnfoldAdminTextareaWidget({"rows": 2}),
-        help_text="The team reads this. Other teams do not.",
+        help_text="The $team reads this. Other $teams do not.",
     )
     shows_stored_values = True
 

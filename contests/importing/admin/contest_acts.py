@@ -27,7 +27,7 @@ class ImportingContests(ActivityPages):
     actions_detail = ["import_package", "take_in", "copy_teams", "copy_problems", "copy_contest"]
 
     @act(
-        "Add teams",
+        "Add $teams",
         permission="contests.add_participant",
         text="Paste a table or choose a file. Names alone will do, one in a line. Without a login or password, new ones are made. "
         "Nothing is saved before you have seen every line.",
@@ -38,13 +38,13 @@ class ImportingContests(ActivityPages):
     )
     def take_in(self, request: HttpRequest, row: Activity, said: Said) -> Done:
         taken, generated = participant_import.take_in(row.id, said["lines"], only=self.limit(request))
-        words = f"{many(taken, worded('team', row))} joined {row.title}."
+        words = f"{many(taken, worded('$team', row))} joined {row.title}."
         return after_import(request, row, words, lines=said["lines"], generated=generated)
 
     @act(
-        "Import contest package",
+        "Import $contest package",
         permission="contests.add_activity",
-        text="The ZIP of another contest system: contest.json or contest.yaml with problems, teams, organizations and groups, and the "
+        text="The ZIP of another contest system: contest.json or contest.yaml with problems, $teams, organizations and groups, and the "
         "problems' packages beside them. Nothing is saved before you have seen what is in it.",
         submit="Go on",
         form=Importing,
@@ -63,22 +63,22 @@ class ImportingContests(ActivityPages):
         return after_import(request, row, words, lines=said["lines"], generated=generated)
 
     @act(
-        "Copy teams from another contest",
+        "Copy $teams from another $contest",
         permission="contests.add_participant",
-        text="Its teams take part in this contest too, with their numbers, logins, passwords and all other details.",
-        submit="Copy its teams",
+        text="Its $teams take part in this $contest too, with their numbers, logins, passwords and all other details.",
+        submit="Copy its $teams",
         form=Source,
         icon="content_copy",
     )
     def copy_teams(self, request: HttpRequest, row: Activity, said: Said) -> str:
         """Let the teams of an earlier contest take part."""
         joined = copying.copy_teams(row.id, source=said["source"])
-        return f"{many(joined, worded('team', row))} joined {row.title}."
+        return f"{many(joined, worded('$team', row))} joined {row.title}."
 
     @act(
-        "Copy problems from another contest",
+        "Copy problems from another $contest",
         permission="contests.add_assignment",
-        text="Its problems are used in this contest too, with their limits and colours.",
+        text="Its problems are used in this $contest too, with their limits and colours.",
         submit="Copy its problems",
         form=ProblemSource,
         icon="content_copy",
@@ -94,10 +94,10 @@ class ImportingContests(ActivityPages):
         return saved.message(f"{many(added, 'problem')} added to {row.title}.")
 
     @act(
-        "Copy this contest",
+        "Copy this $contest",
         permission="contests.add_activity",
-        text="The copy has the same settings, parts and problems, and its times count from its own start. "
-        "It has no teams and no submissions. A joining code is replaced by a new one.",
+        text="The copy has the same settings, $parts and problems, and its times count from its own start. "
+        "It has no $teams and no submissions. A joining code is replaced by a new one.",
         submit="Copy it",
         form=Copying,
         icon="content_copy",

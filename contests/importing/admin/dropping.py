@@ -46,7 +46,7 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
             refused.status_code = NOT_DONE
             return refused
     else:
-        advice = worded("Choose the part that gets the problems", viewer.contest)
+        advice = worded("Choose the $part that gets the problems", viewer.contest)
         messages.error(request, f"Nothing was added. {advice}, and drop the files again.")
     back = back_to_list(request, viewer)
     # The page's script would follow a redirect, and use up the messages unseen.

@@ -41,7 +41,7 @@ class Roster(Reason):
         label="Table",
         required=False,
         strip=False,
-        help_text="Its first line names the columns: number, team, affiliation, login, password, seat, group.",
+        help_text="Its first line names the columns: number, $team, affiliation, login, password, seat, group.",
         widget=UnfoldAdminTextareaWidget(
             {
                 "rows": 6,
@@ -55,7 +55,7 @@ class Roster(Reason):
         label="Or a file",
         required=False,
         widget=UnfoldAdminFileFieldWidget,
-        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of teams, accounts, groups and organizations together.",
+        help_text="Excel, CSV, or the ICPC's TSV, JSON or YAML. Choose its files of $teams, accounts, groups and organizations together.",
     )
     sure = forms.BooleanField(required=False, widget=forms.HiddenInput)
     seen = forms.CharField(required=False, widget=forms.HiddenInput)
@@ -84,7 +84,7 @@ class Roster(Reason):
     @property
     def submit(self) -> str:
         """Return what the button says: it saves only what was shown."""
-        return f"Save {many(len(self.lines), worded('team', self.row))}" if self.data.get("sure") and self.lines else ""
+        return f"Save {many(len(self.lines), worded('$team', self.row))}" if self.data.get("sure") and self.lines else ""
 
     def is_preview(self) -> bool:
         """Return True for a table without faults that was sent to be shown."""
@@ -95,9 +95,9 @@ class Roster(Reason):
             yield "Nothing is saved yet. Look at the lines, then save them."
         yield from self.notes
         if joining := sum(line.joins for line in self.lines):
-            yield f"{many(joining, worded('team', self.row))} will use an account that exists already. Look at the lines marked below."
+            yield f"{many(joining, worded('$team', self.row))} will use an account that exists already. Look at the lines marked below."
         if doubled := sum(line.gets_second_account for line in self.lines):
-            yield f"{many(doubled, worded('team', self.row))} will get a second account. To use the first, name it in a column Login."
+            yield f"{many(doubled, worded('$team', self.row))} will get a second account. To use the first, name it in a column Login."
         if ordered := sorted(self.lines, key=lambda line: (not line.faults, not line.joins, not line.gets_second_account)):
             has_affiliations = not is_class(self.row) or any(line.affiliation for line in ordered)
             facts = {"lines": ordered[:MOST_SHOWN], "contest": self.row, "has_affiliations": has_affiliations}
@@ -179,7 +179,7 @@ class Roster(Reason):
         mark = hashlib.sha256(repr(dict(enumerate(first.cells))).encode()).hexdigest()[:8]
 
         label = "The first line" if first is table.rows[0] else f"Line {first.number}"
-        kinds = {"headings": "Headings", "team": worded("A team", self.row)}
+        kinds = {"headings": "Headings", "team": worded("A $team", self.row)}
         if doubtful:
             answer = self._ask(f"first_{mark}", label, {"": "Choose…", **kinds}, "")
         else:
@@ -195,7 +195,7 @@ class Roster(Reason):
 
     def _ask_columns(self, table: Table, first: Row, mark: str, *, guessed: list[str], has_headings: bool) -> None:
         cells, guesses, used = dict(enumerate(first.cells)), dict(enumerate(guessed)), table.used
-        choices = {"": "Choose…", **TITLES, "name": worded(TITLES["name"], self.row), "-": "Leave it out"}
+        choices = {"": "Choose…", **TITLES, "name": worded("$Team", self.row), "-": "Leave it out"}
         table.columns = [""] * (used[-1] + 1)
         left_out = []
         for place in used:

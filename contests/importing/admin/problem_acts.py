@@ -21,7 +21,7 @@ class ImportedProblems(AssignmentPages):
     @act(
         "Replace ZIP",
         permission="judging.add_problemversion",
-        text="Once the new package is read, it judges what teams send. Earlier verdicts stay until you rejudge the problem.",
+        text="Once the new package is read, it judges what $teams send. Earlier verdicts stay until you rejudge the problem.",
         submit="Replace it",
         form=Replacing,
         icon="upload",
@@ -33,7 +33,7 @@ class ImportedProblems(AssignmentPages):
     @act(
         "Convert again",
         permission="judging.add_problemversion",
-        text="The kept original becomes a new version, which judges what teams send from now on. Earlier verdicts stay until you rejudge.",
+        text="The kept original becomes a new version, which judges what $teams send from now on. Earlier verdicts stay until you rejudge.",
         submit="Convert it again",
         form=ConvertAgainForm,
         icon="sync",

@@ -19,7 +19,7 @@ from judging.errors import Refusal
 class Source(Dialog):
     """Another contest that this account may see."""
 
-    source = forms.ModelChoiceField(Activity.objects.none(), label="Contest", widget=UnfoldAdminSelectWidget)
+    source = forms.ModelChoiceField(Activity.objects.none(), label="$Contest", widget=UnfoldAdminSelectWidget)
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -36,15 +36,15 @@ class ProblemSource(TimeChange, Source):
     """Also asks whether the parts come along, or which part gets the problems, and says which of them open now."""
 
     with_parts = switch(
-        "Its parts come along",
-        "If it has several days or weeks, their times count from the start of this contest. Otherwise all problems go into one part.",
+        "Its $parts come along",
+        "If it has several days or weeks, their times count from the start of this $contest. Otherwise all problems go into one $part.",
         initial=True,
     )
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
         if asks_for_part(self.row.rounds.all(), self.data):
-            label = worded("Or into the part", self.row)
+            label = worded("Or into the $part", self.row)
             self.fields["part"] = PartField(self.row.rounds.all(), label=label, required=False)
 
     def clean(self) -> dict[str, Any]:
@@ -52,10 +52,10 @@ class ProblemSource(TimeChange, Source):
         said = self.cleaned_data
         if "source" in said and takes_parts(said):
             if not self.request.user.has_perm("contests.add_round"):
-                refusal = "Your account cannot add parts. Switch off Its parts come along."
+                refusal = "Your account cannot add $parts. Switch off Its $parts come along."
                 raise forms.ValidationError(worded(refusal, self.row))
         elif "part" in self.fields and "part" not in self.errors and not said.get("part"):
-            self.add_error("part", worded("Choose the part that gets the problems.", self.row))
+            self.add_error("part", worded("Choose the $part that gets the problems.", self.row))
         try:
             return super().clean()
         except Refusal as refusal:

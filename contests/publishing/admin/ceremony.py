@@ -17,6 +17,7 @@ from contests.publishing.admin.ceremony_script import Json, script_of
 from contests.schedule import prepare
 from contests.scoreboard.board import Board, board_of
 from contests.site.viewer import Viewer
+from contests.site.wording import worded
 from contests.submissions.rejudgings import held_rejudgings
 from judging.errors import Refusal
 from judging.models import Job
@@ -55,7 +56,7 @@ def reveal(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         prepare.reveal(viewer.contest.id)
     except Refusal as refusal:
         return _refused(refusal.detail)
-    words = f"{who_sees_the_scoreboard(viewer.contest, at=viewer.now)} the final scoreboard now."
+    words = worded(f"{who_sees_the_scoreboard(viewer.contest, at=viewer.now)} the final scoreboard now.", viewer.contest)
     note(request, viewer.contest, f"{words} Revealed at the end of the ceremony.")
     return JsonResponse({"message": words})
 

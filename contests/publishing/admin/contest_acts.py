@@ -32,7 +32,7 @@ class PublishingContests(ActivityPages):
     @act(
         "Publish final results",
         permission="contests.publish_results",
-        text="What counts now becomes a document that is never changed. Teams can read it unless the scoreboard is hidden or frozen.",
+        text="What counts now becomes a document that is never changed. $Teams can read it unless the scoreboard is hidden or frozen.",
         submit="Publish them",
         form=Publishing,
         icon="verified",

@@ -39,7 +39,7 @@ class Publishing(Seen, Reason):
     """Why they are final, beside what they rest on; what is not finished must be overridden by name."""
 
     despite_open = forms.BooleanField(
-        label="Publish although the contest still takes submissions",
+        label="Publish although the $contest still takes submissions",
         help_text="The document says so. Publish again when it is over: uploads can arrive for half a minute after the end.",
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
@@ -51,7 +51,7 @@ class Publishing(Seen, Reason):
         error_messages=LATER,
     )
     despite_unanswered = forms.BooleanField(
-        label="Publish although a clarification has no answer",
+        label="Publish although a $clarification has no answer",
         help_text="The document says so, and the results are shown as not final.",
         widget=UnfoldBooleanSwitchWidget,
         error_messages=LATER,
@@ -59,7 +59,7 @@ class Publishing(Seen, Reason):
     gold = medals_field("Gold medals")
     silver = medals_field("Silver medals")
     bronze = medals_field("Bronze medals")
-    extra_bronze = medals_field("Extra bronze medals", "Tied teams get the same medal. With no medals at all, there are no honors either.")
+    extra_bronze = medals_field("Extra bronze medals", "Tied $teams get the same medal. With no medals at all, there are no honors either.")
     field_order = ("despite_open", "despite_unjudged", "despite_unanswered", "gold", "silver", "bronze", "extra_bronze", "reason")
 
     def __init__(self, *given: Any, **about: Any) -> None:
@@ -97,7 +97,7 @@ class Publishing(Seen, Reason):
         yield from _replaced(self.row)
         yield from _audited(ready)
         yield worded(
-            "Everybody who reads the results can download the contest's audit log. It shows the reasons that the jury gave for "
+            "Everybody who reads the results can download the $contest's audit log. It shows the reasons that the $jury gave for "
             "verdicts by hand, exclusions and rejudgings, and the reason below. If subtasks count, it can quote compilers' messages.",
             self.row,
         )

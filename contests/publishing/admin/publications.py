@@ -114,7 +114,7 @@ class PublicationPages(Watched):
     @act(
         "Withdraw",
         permission="contests.publish_results",
-        text="Teams no longer see these results. They stay on record as they are, marked as withdrawn with your reason. "
+        text="$Teams no longer see these results. They stay on record as they are, marked as withdrawn with your reason. "
         "This cannot be undone; you can publish again.",
         submit="Withdraw them",
         icon="unpublished",

@@ -26,7 +26,7 @@ class MedalOptions(OptionsForm):
     silver_medals = medals_field("Silver medals")
     bronze_medals = medals_field("Bronze medals", "These numbers apply until you publish the results, where you confirm or change them.")
     medal_shares = forms.CharField(
-        label="Or medals as shares of the teams",
+        label="Or medals as shares of the $teams",
         required=False,
         max_length=60,
         widget=UnfoldAdminTextInputWidget,

@@ -9,7 +9,7 @@ from typing import Any
 from django.template.loader import render_to_string
 
 from contests.models import Activity
-from contests.models.options import is_class
+from contests.models.options import kind_of
 from contests.scoreboard.board import Board
 from contests.scoreboard.ranking import Entry
 from contests.site.board_rows import affiliations_at, looks_of, results_at
@@ -62,7 +62,7 @@ class RenderedRows:
 
     def states(self, contest: Activity, board: Board, pages: Sequence[Sequence[int]]) -> list[RowsState]:
         """Return each page, given by the positions of its rows."""
-        head_key = board.head, board.scoring, is_class(contest)
+        head_key = board.head, board.scoring, kind_of(contest)
         if head_key != self._head_key:
             self._head = render_to_string("site/board_head.html", {"board": board, "contest": contest})
             self._head_key = head_key

@@ -36,8 +36,8 @@ class ProblemForm(forms.Form):
         super().__init__(data)
         self.shown = shown
         part_field: Any = self.fields["part"]
-        part_field.label = worded("Part", contest)
-        part_field.empty_label = worded("Choose a part", contest)
+        part_field.label = worded("$Part", contest)
+        part_field.empty_label = worded("Choose a $part", contest)
         part_field.queryset = contest.rounds.order_by("position")
         part_field.label_from_instance = lambda part: part.title
         if not is_new or not asks_for_part(part_field.queryset, data):

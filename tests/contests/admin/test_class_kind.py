@@ -3,10 +3,11 @@
 import pytest
 
 from config.shared.admin.actions import NO_REASON
+from config.shared.words import filled
 from contests.access import Role
 from contests.models import Activity, ContestOptions, Disqualification, Feedback, Participant
 from contests.publishing.medals import proposed_medals
-from contests.site.wording import class_text, translated, worded
+from contests.site.wording import WORDS, translated, worded
 from contests.standings.awards import Medals
 from tests.support.classes import as_class
 from tests.support.open_forms import OpenForm
@@ -16,16 +17,18 @@ SETTINGS = "/admin/contest/cup/settings/"
 
 
 @pytest.mark.parametrize(
-    ("text", "expected"),
+    ("text", "kind", "expected"),
     [
-        ("The jury to your team:", "The teacher to you:"),
-        ("Place %(place)s of %(teams)s teams, {team}", "Place %(place)s of %(teams)s pupils, {team}"),
-        ("The contest's contest.yaml for the Contest API", "The class's contest.yaml for the Contest API"),
-        ("Teams without steam", "Pupils without steam"),
+        ("The $jury to $your_team:", "class", "The teacher to you:"),
+        ("The $jury to $your_team:", "olympiad", "The jury to you:"),
+        ("The $jury to $your_team:", "", "The jury to your team:"),
+        ("Place %(place)s of %(teams)s $teams, {team}", "class", "Place %(place)s of %(teams)s pupils, {team}"),
+        ("The $contest's contest.yaml for the Contest API", "class", "The class's contest.yaml for the Contest API"),
+        ("$Teams without steam", "olympiad", "Contestants without steam"),
     ],
 )
-def test_a_text_in_a_classs_words(text, expected):
-    assert class_text(text) == expected
+def test_a_text_in_the_words_of_a_kind(text, kind, expected):
+    assert filled(text, WORDS[kind]) == expected
 
 
 @pytest.mark.parametrize(("kind", "runs"), [("icpc", False), ("olympiad", True), ("class", True)])
@@ -43,9 +46,9 @@ def test_operators_read_a_classs_parts_as_weeks(cup):
     lesson = as_class(cup).activity
     other_meanings = "Who takes part, or took no part, writes a part of a program, partly in {part}."
 
-    assert worded("Parts end at the part's deadline.", lesson) == "Weeks end at the week's deadline."
+    assert worded("$Parts end at the $part's deadline.", lesson) == "Weeks end at the week's deadline."
     assert worded(other_meanings, lesson) == other_meanings
-    assert translated("The team's part", lesson) == "The pupil's part"
+    assert translated("The $team's part", lesson) == "The pupil's part"
 
 
 def settings_of(page):

@@ -13,9 +13,10 @@ from django.test import Client
 from django.utils.translation import trans_real
 from django.utils.translation.template import templatize
 
+from config.shared.words import filled
 from contests.access import Role
 from contests.models.options import ContestOptions
-from contests.site.wording import class_text
+from contests.site.wording import WORDS
 from runners.agent.judging.language_table import languages
 from runners.models import Runner
 from tests import factories
@@ -24,18 +25,16 @@ from tests.support.reading import attributes, elements, texts, words
 pytestmark = pytest.mark.slow
 
 MARKED = re.compile(r"""\b(?:_|n?gettext(?:_lazy|_noop)?)\(\s*u?(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)')""")
-WITH_CLASS_WORDS = re.compile(r"load .*\bwording\b|wording import .*\btranslated\b")
 OTHERS = [code for code, _ in settings.LANGUAGES if code != "en"]
 
 
 def words_of(path: Path) -> Iterator[str]:
-    """Return every text that a page or a module marks for translation, also in a class's words where it uses them."""
+    """Return every text that a page or a module marks for translation, in the words of each kind of contest."""
     text = templatize(path.read_text()) if path.suffix == ".html" else path.read_text()
     for one, other in MARKED.findall(text):
         message = ast.literal_eval(f'"{one}"' if one else f"'{other}'")
-        yield message
-        if WITH_CLASS_WORDS.search(path.read_text()):
-            yield class_text(message)
+        for vocabulary in WORDS.values():
+            yield filled(message, vocabulary)
 
 
 def test_a_team_reads_how_its_programs_are_compiled_and_run(cup):
