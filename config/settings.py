@@ -100,9 +100,11 @@ INSTALLED_APPS = [
     "django.contrib.auth",
 ]
 
+# For the calls of runners, health checks and metrics (config/handlers.py). The middleware for people would cost a claim
+# a third of its time, and answer a stray cookie with another one.
+RUNNER_MIDDLEWARE = ["judging.api.errors.ProblemDetails"]
+
 MIDDLEWARE = [
-    # Runners go past all the rest, which is for people.
-    "judging.api.middleware.Direct",
     # Under /api/v1 the errors of other middleware become problem documents too.
     "judging.api.errors.ProblemDetails",
     "django.middleware.security.SecurityMiddleware",
@@ -369,9 +371,9 @@ _handshakes = None if TESTING else f"{HANDSHAKES_A_MINUTE}/min"
 REST_FRAMEWORK: dict[str, Any] = {
     "DEFAULT_AUTHENTICATION_CLASSES": [],
     "DEFAULT_PERMISSION_CLASSES": ["rest_framework.permissions.IsAuthenticated"],
-    "DEFAULT_RENDERER_CLASSES": ["rest_framework.renderers.JSONRenderer"],
-    "DEFAULT_PARSER_CLASSES": ["rest_framework.parsers.JSONParser"],
-    "DEFAULT_SCHEMA_CLASS": "drf_spectacular.openapi.AutoSchema",
+    "DEFAULT_RENDERER_CLASSES": ["judging.api.parsers.Renderer"],
+    "DEFAULT_PARSER_CLASSES": ["judging.api.parsers.PeoplesParser"],
+    "DEFAULT_SCHEMA_CLASS": "judging.api.schema.Schema",
     "EXCEPTION_HANDLER": "judging.api.errors.answer",
     "DEFAULT_THROTTLE_RATES": dict.fromkeys(("register", "challenge", "token"), _handshakes),
     "TEST_REQUEST_DEFAULT_FORMAT": "json",
@@ -384,6 +386,8 @@ SPECTACULAR_SETTINGS: dict[str, Any] = {
     "DESCRIPTION": "What runners and other programs say to Assize. Every error is a problem document (RFC 9457) with a stable `code`.",
     "SERVE_INCLUDE_SCHEMA": False,
     "COMPONENT_SPLIT_REQUEST": True,
+    # A member that a method gives may be absent.
+    "COMPONENT_NO_READ_ONLY_REQUIRED": True,
     # From the sidecar, not from a CDN: contest halls have no internet.
     "SWAGGER_UI_DIST": "SIDECAR",
     "SWAGGER_UI_FAVICON_HREF": "SIDECAR",

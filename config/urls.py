@@ -23,6 +23,7 @@ OF_APPS = [f"{app.name}.urls" for app in apps.get_app_configs() if isinstance(ap
 urlpatterns: list[URLPattern | URLResolver] = [
     # First, because Django tries addresses in turn: behind the others, that was a fifth of a runner's call.
     path("api/v1/", include("judging.api.urls")),
+    path("api/v1/", include("runners.api.urls")),
     # Before the admin, which answers for every address below its own.
     *(path("", include(module)) for module in OF_APPS),
     path("admin/setup/", first_administrator.create, name="first_administrator"),

@@ -7,6 +7,7 @@ import django
 from django.conf import settings
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
+from config.handlers import TwoMiddlewareLists
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
 from db_backend import call
@@ -26,9 +27,11 @@ class Request(WSGIRequest):
             super()._set_content_type_params(meta)  # type: ignore[misc]
         except ValueError:
             self.content_type, self.content_params = "", {}
+            # Django REST framework reads the header again.
+            meta["CONTENT_TYPE"] = ""
 
 
-class Site(WSGIHandler):
+class Site(TwoMiddlewareLists, WSGIHandler):
     """Django's handler, making those requests, each with its own limit for waiting on the database."""
 
     request_class = Request

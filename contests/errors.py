@@ -99,10 +99,6 @@ class LanguageRefused(Unprocessable, code="submission.language"):
     """This problem does not take programs in this language."""
 
 
-class CrossSite(Refusal, code="request.crossSite", status=HTTPStatus.FORBIDDEN):
-    """Another site's page may not do this in your name."""
-
-
 class NothingSaid(Unprocessable, code="clarification.empty"):
     """The text is empty."""
 

@@ -11,13 +11,12 @@ from typing import Any
 from uuid import UUID
 
 from django.apps import apps
-from django.conf import settings
 from django.contrib.auth.models import Permission, User
 from django.db import transaction
 from django.db.models import Prefetch, Q, QuerySet
 
 from config.shared.database import database_now
-from config.shared.limit import Limit, reaches
+from config.shared.limit import Limit, may, reaches
 from config.shared.prepared import Parameter, prepared
 from config.shared.signing import sign
 from contests.access import Role, access_to, ended_now, has_ended, is_over
@@ -43,13 +42,6 @@ JUDGING_FOR_COLLEAGUES = (
     *("view_rejudging", "rejudge_submission", "apply_rejudging"),
     *("view_problemversion", "add_problemversion", "verify_problemversion", "view_verification"),
 )
-
-
-def may(user: Any, permission: str) -> bool:
-    """Return True if this account may do what operators do under this permission, second factor included where one is due."""
-    if not (user.is_authenticated and user.is_staff and user.has_perm(permission)):
-        return False
-    return not settings.OPERATOR_2FA or bool(getattr(user, "is_verified", bool)())
 
 
 def limit_of(user: Any) -> Limit | None:
@@ -217,8 +209,7 @@ def counting_result(sent: ContestSubmission) -> Result | None:
 
 def unjudgeable_because(job: Job | None) -> str | None:
     """Return the sentence with which a runner said that no runner can judge this attempt; None if none said so."""
-    result = getattr(job, "result", None)
-    return result.failure_reason if result and not result.verdict and not result.infrastructure_failure else None
+    return job.unjudgeable_because if job else None
 
 
 def is_open(sent: ContestSubmission) -> bool:

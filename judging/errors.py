@@ -39,6 +39,10 @@ class NotAllowed(Refusal, code="forbidden", status=HTTPStatus.FORBIDDEN):
     """This account may not do that."""
 
 
+class CrossSite(Refusal, code="request.crossSite", status=HTTPStatus.FORBIDDEN):
+    """Another site's page may not do this in your name."""
+
+
 class MalformedJson(Refusal, code="malformed_json", status=HTTPStatus.BAD_REQUEST):
     """The body is not JSON."""
 

@@ -1,6 +1,6 @@
 """JSON documents that the server stores and passes on without reading them: props, config, machine, extra.
 
-They are kept as they were written. Nothing here turns a number into one: 1e999 and five thousand digits stay text.
+They are kept as they were written. Their numbers stay text, also 1e999 and five thousand digits.
 
 msgspec does the work. It refuses a lone surrogate anywhere, and a result must not be lost to half a character in its
 log, so what it refuses for that is read again by the standard library.
@@ -35,20 +35,16 @@ class NotJson(ValueError):
     """The text is not JSON, or is nested too deeply."""
 
 
-class Number:
-    """Placeholder for a JSON number; its value is never used."""
-
-    __slots__ = ("text",)
-
-    def __init__(self, text: str) -> None:
-        self.text = text
-
-
-def _refuse(constant: str) -> NoReturn:
+def refuse_constant(constant: str) -> NoReturn:
     raise NotJson(f"{constant} is not JSON.")
 
 
-_DECODER = json.JSONDecoder(parse_int=Number, parse_float=Number, parse_constant=_refuse)
+def _whole_number(text: str) -> int | float:
+    """Return a long number as a float, which may be infinite. Python refuses a very long int."""
+    return int(text) if len(text) < 20 else float(text)
+
+
+_DECODER = json.JSONDecoder(parse_int=_whole_number, parse_constant=refuse_constant)
 
 
 def members(text: str) -> dict[str, str] | None:
@@ -66,7 +62,7 @@ def members(text: str) -> dict[str, str] | None:
 
 
 def value(text: str) -> Any:
-    """Return what a JSON text says, its numbers as Numbers. Raises NotJson."""
+    """Return what a JSON text says. Raises NotJson."""
     try:
         return _DECODER.decode(text)
     except ValueError as error:

@@ -3,12 +3,19 @@
 import re
 import unicodedata
 from datetime import UTC, datetime
+from uuid import UUID
 
 CUT = "… [cut]"
 FORMULA = re.compile(r"'*[-=+@\t\r]")
 """Exports put an apostrophe before such a cell, so that no spreadsheet runs it."""
 REORDERING = frozenset("\u202a\u202b\u202c\u202d\u202e\u2066\u2067\u2068\u2069\u200e\u200f\u061c")
 """Characters that would move the text beside a name."""
+_UUID = re.compile(r"[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}", re.IGNORECASE)
+
+
+def identifier(text: str | None) -> UUID | None:
+    """The id a text names, or None when it names none: hyphenated, as the server writes them."""
+    return UUID(text) if text is not None and _UUID.fullmatch(text) else None
 
 
 def storable(text: str) -> str:

@@ -12,6 +12,7 @@ import pytest
 from django.core.signals import request_finished
 from django.db import connection
 from django.test import TransactionTestCase
+from django.test import client as test_client
 
 from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from config.shared.apps import load_pages_and_hooks
@@ -42,6 +43,11 @@ def _set_up() -> None:
     django.setup()
     # Some tests take their cases from the registered pages.
     load_pages_and_hooks()
+    # The test client gives runners' calls their own middleware, as the site does.
+    from config.handlers import TwoMiddlewareLists, runners_handler
+
+    runners_handler()
+    test_client.ClientHandler = type("ClientHandler", (TwoMiddlewareLists, test_client.ClientHandler), {})
     # Hashing for real makes every test with a login slow and proves nothing about ours.
     from config.shared.accounts.passwords import PasswordHasher
 

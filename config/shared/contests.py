@@ -24,6 +24,10 @@ class Contests:
         """Return what this account is limited to; None if it may see all."""
         return None
 
+    def reaches_submission(self, user: Any, submission: UUID) -> bool:
+        """Return False if the account has a limit, and no such submission is within it."""
+        return True
+
     def permissions_of(self, user: Any) -> set[str]:
         """Return the permissions that an account has without a role, for the contests of its limit."""
         return set()

@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 from uuid import UUID
 
+from django.conf import settings
 from django.db.models import Q
 
 NO_ORGANIZATION = UUID(int=0)
@@ -26,6 +27,13 @@ class Limit:
             return Q(**{f"{path}__in": tuple(sorted(self.contests))})
         prefix = "" if path == "pk" else f"{path}__"
         return Q(**{f"{prefix}organization": self.organization})
+
+
+def may(user: Any, permission: str) -> bool:
+    """Return True if this account may do what operators do under this permission, second factor included where one is due."""
+    if not (user.is_authenticated and user.is_staff and user.has_perm(permission)):
+        return False
+    return not settings.OPERATOR_2FA or bool(getattr(user, "is_verified", bool)())
 
 
 def reaches(limit: Limit | None, contest: Any) -> bool:

@@ -22,6 +22,7 @@ from contests.models import Activity, Round
 from contests.models.options import is_class
 from contests.site.wording import worded
 from contests.visibility import limit_of, permissions_as_colleague
+from judging.models import Submission
 
 T = TypeVar("T")
 
@@ -31,6 +32,15 @@ class WithContests(Contests):
 
     def limit_of(self, user: Any) -> Limit | None:
         return limit_of(user)
+
+    def reaches_submission(self, user: Any, submission: UUID) -> bool:
+        limit = limit_of(user)
+        if limit is None:
+            return True
+        found = Submission.objects.filter(id=submission)
+        if limit.contests:
+            return found.filter(limit.on_contest("lane__assignment__round__activity")).exists()
+        return found.filter(organization=limit.organization).exists()
 
     def permissions_of(self, user: Any) -> set[str]:
         return permissions_as_colleague(user)

@@ -1,30 +1,35 @@
 """List contests, and join one."""
 
 from http import HTTPStatus
-from typing import Any
 from uuid import UUID
 
 from drf_spectacular.utils import extend_schema
+from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests import visibility
 from contests.accounts.login_addresses import note_login
-from contests.api.base import PeopleView, account, is_operator, only_of, operator
-from contests.api.requests import Tags
+from contests.api.base import is_operator, only_of
 from contests.api.responses import ActivityList, ActivityWithRounds, EnrolmentDocument
 from contests.pools import routing
 from contests.schedule.parts import start_window
 from contests.submissions.submit import participant_of
+from judging.api.base import PeopleViewSet, account
+from judging.api.documents import Tags
+from judging.api.permissions import IsOperatorOfSite
 
 VIEW = "contests.view_activity"
 
 
-class Activities(PeopleView):
+class ActivityViewSet(PeopleViewSet):
     """Contests and courses."""
 
+    lookup_url_kwarg = "slug"
+    lookup_value_converter = "slug"
+
     @extend_schema(operation_id="activities_list", responses=ActivityList)
-    def browse(self, request: Request) -> Response:
+    def list(self, request: Request) -> Response:
         """Those I take part in or may join; for operators all."""
         found = visibility.visible_to(account(request), everything=is_operator(request, VIEW), only=only_of(request))
         return Response(ActivityList({"activities": found}, context=_enrolled(request)).data)
@@ -37,27 +42,44 @@ class Activities(PeopleView):
         return Response(ActivityWithRounds(seen.activity, context=_enrolled(request) | own).data)
 
     @extend_schema(request=None, responses=ActivityWithRounds)
+    @action(detail=True, methods=["post"], url_path="rounds/<int:number>/start")
     def start(self, request: Request, slug: str, number: int) -> Response:
         """Start my window in the round at this position; saying it again changes nothing."""
         start_window(participant_of(account(request).pk, slug), position=number)
         return self.retrieve(request, slug)
 
     @extend_schema(request=None, responses={200: EnrolmentDocument, 201: EnrolmentDocument})
-    def enrol(self, request: Request, slug: str) -> Response:
+    @action(detail=True, methods=["post"])
+    def enrolment(self, request: Request, slug: str) -> Response:
         """Take part; saying it again changes nothing."""
-        participant, created = visibility.enrol(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
-        if created:
-            note_login(request._request, account(request), contest=participant.activity)
-        status = HTTPStatus.CREATED if created else HTTPStatus.OK
-        return Response(EnrolmentDocument(participant).data, status=status)
+        return _enrol(request, slug)
 
-    @extend_schema(request=Tags, responses=Tags)
-    def retag(self, request: Request, slug: str) -> Response:
+    @extend_schema(request=None, responses={200: EnrolmentDocument, 201: EnrolmentDocument})
+    @action(detail=True, methods=["post"])
+    def enrollment(self, request: Request, slug: str) -> Response:
+        """The same as `enrolment`."""
+        return _enrol(request, slug)
+
+    @action(
+        detail=True,
+        methods=["post"],
+        serializer_class=Tags,
+        permission_classes=[IsOperatorOfSite],
+        required_permission="contests.retag_activity",
+    )
+    def tags(self, request: Request, slug: str) -> Response:
         """Say which pools judge it, where a round has none of its own; work that waits already is redirected."""
-        operator(request, "contests.retag_activity")
-        tags: Any = Tags.read(request)["tags"]
+        tags = self.validated(request.data)["tags"]
         activity = visibility.activity_of(slug)
         return Response({"tags": routing.retag_activity(activity.id, pools=tags)})
+
+
+def _enrol(request: Request, slug: str) -> Response:
+    participant, created = visibility.enrol(account(request), slug, everything=is_operator(request, VIEW), only=only_of(request))
+    if created:
+        note_login(request._request, account(request), contest=participant.activity)
+    status = HTTPStatus.CREATED if created else HTTPStatus.OK
+    return Response(EnrolmentDocument(participant).data, status=status)
 
 
 def _enrolled(request: Request) -> dict[str, set[UUID]]:

@@ -1,11 +1,14 @@
 """Read a new submission: a program with a name, and the document about it."""
 
 import re
-from dataclasses import dataclass
+from typing import Any
 
 from django.conf import settings
 from django.core.exceptions import RequestDataTooBig
 from django.http import UnreadablePostError
+from drf_spectacular.types import OpenApiTypes
+from drf_spectacular.utils import extend_schema_field
+from rest_framework import serializers
 from rest_framework.request import Request
 
 from contests.api.multipart import Part, Unreadable, boundary_of, parts
@@ -27,27 +30,40 @@ FRAMING_BYTES = 64 * 1024
 _FORBIDDEN = re.compile(r"[/\\\x00-\x1f\x7f-\x9f\ud800-\udfff\u2028\u2029]")
 
 
-@dataclass(frozen=True, slots=True)
-class Sent:
-    """One program as it came in, its main file first. `props` is compact JSON or empty."""
+@extend_schema_field(str)
+class Parts(serializers.Field):
+    """All parts of a form that have this field's name, with their bytes as they were sent."""
 
-    sources: list[Source]
-    props: str
+    def get_value(self, dictionary: Any) -> list[Part]:
+        return [part for part in dictionary["parts"] if part.name == self.field_name]
+
+    def to_internal_value(self, data: list[Part]) -> list[Part]:
+        return data
 
 
-def sent(request: Request) -> Sent:
-    """Return what the request's body holds.
+@extend_schema_field(OpenApiTypes.BINARY)
+class Files(Parts):
+    pass
 
-    Raises NotMultipart, PayloadTooLarge, RequestMalformed, FileRequired, FileTooMany, FileName, ChecksumMismatch,
-    and what `json_documents.compact` raises.
-    """
-    form = form_of(request)
-    first, *others = _sources(form)
-    # The server reads nothing in the document about the program.
-    props = json_documents.compact(_field(form, "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
-    sources = [Source(_name(first, text_of(form, "fileName")), first.content, _sha256(text_of(form, "sha256")))]
-    sources += [Source(_name(part), part.content) for part in others]
-    return Sent(checked_sources(sources), props)
+
+class ProgramSerializer(serializers.Serializer):
+    """A program: files, or pasted code with its name."""
+
+    props = Parts(required=False, help_text="A JSON object, for the problem's type to read.")
+    file = Files(required=False, help_text="Up to ten times. `fileName` and `sha256` are about the first.")
+    code = Parts(required=False, help_text="Pasted source, instead of a file.")
+    fileName = Parts(required=False, help_text="The source's name; required with `code`.")
+    sha256 = Parts(required=False, help_text="Of the source, 64 hexadecimal digits.")
+
+    def validate(self, attrs: dict[str, list[Part]]) -> dict[str, Any]:
+        """Return `sources`, the main one first, and `props` as compact JSON."""
+        first, *others = _sources(attrs["file"] + attrs["code"])
+        # The server reads nothing in the document about the program.
+        props = json_documents.compact(_field(attrs["props"], "props") or None, most_bytes=settings.LIMITS.opaque_bytes)
+        name = _name(first, text_of(attrs["fileName"], "fileName"))
+        sources = [Source(name, first.content, _sha256(text_of(attrs["sha256"], "sha256")))]
+        sources += [Source(_name(part), part.content) for part in others]
+        return {"sources": checked_sources(sources), "props": props}
 
 
 def checked_sources(sources: list[Source]) -> list[Source]:
@@ -91,7 +107,7 @@ def _too_large() -> PayloadTooLarge:
 
 def _sources(form: list[Part]) -> list[Part]:
     """The one program: files, or pasted code. A file field left empty by a page is none."""
-    given = [part for part in form if part.name in ("file", "code") and part.content]
+    given = [part for part in form if part.content]
     if not given:
         raise FileRequired
     if len(given) > (MAX_FILES if all(part.name == "file" for part in given) else 1):

@@ -5,18 +5,18 @@ teams read the problem, and any submission would bring the runner the package. B
 the jury's own submissions, gets one.
 """
 
-from uuid import UUID
-
 from django.db.models import Q
-from django.http import HttpResponse, HttpResponseBase
+from django.http import HttpResponseBase
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
+from rest_framework import serializers
 from rest_framework.request import Request
+from rest_framework.response import Response
 
 from contests.access import ended_now, started_now
 from contests.models import Assignment
-from judging.api.base import RunnerView, caller, document, path_id
-from judging.api.files import sent
-from judging.api.openapi import AUTHENTICATED, BYTES, NOT_MODIFIED, described
-from judging.api.responses import Document, Sha256
+from judging.api.base import ProtocolViewSet, path_id
+from judging.api.fields import Sha256
+from judging.api.files import DOWNLOAD, sent
 from judging.models import StoredFile, present_versions
 from judging.models.facts import lacks_tests
 from judging.notify import Concerns, announce
@@ -27,42 +27,42 @@ MOST = 50
 """A runner is told of so many packages, those of the latest contests: practice contests may have thousands."""
 
 
-class Package(Document, frozen=True, kw_only=True):
+class PackageSerializer(serializers.Serializer):
     """A package, and the problem type by which it is read."""
 
-    problem_type: str
-    file_id: UUID
-    sha256: Sha256
-    size_bytes: int
+    problemType = serializers.CharField(source="type")
+    fileId = serializers.UUIDField(source="file.id")
+    sha256 = Sha256(source="file.sha256")
+    sizeBytes = serializers.IntegerField(source="file.size_bytes")
 
 
-class PackageList(Document, frozen=True, kw_only=True):
+@extend_schema_serializer(many=False)
+class PackageListSerializer(serializers.Serializer):
     """Packages that the caller may fetch now."""
 
-    packages: list[Package]
+    packages = PackageSerializer(many=True)
 
 
-class Packages(RunnerView):
+class PackageViewSet(ProtocolViewSet):
     """The packages of the contests that are on."""
 
-    @described("listPackages", answers={200: PackageList}, problems=AUTHENTICATED)
-    def browse(self, request: Request) -> HttpResponse:
+    lookup_url_kwarg = "file"
+
+    @extend_schema(operation_id="listPackages", responses=PackageListSerializer)
+    def list(self, request: Request) -> Response:
         """List the packages that this runner may fetch without a job."""
-        runner = caller(request).runner
+        runner = self.caller.runner
         if note_second_generation(runner):
             announce(Concerns(runner.id))
-        found = packages_for(runner)
-        return document(PackageList(packages=[_described(problem_type, file) for problem_type, file in found]))
+        packages = [{"type": problem_type, "file": file} for problem_type, file in packages_for(runner)]
+        return Response(PackageListSerializer({"packages": packages}).data)
 
-    @described("downloadPackage", answers={**BYTES, **NOT_MODIFIED}, problems=(401, 403, 404, 405, 416, 500, 503), path_ids=["file"])
-    def download(self, request: Request, file: str) -> HttpResponseBase:
+    @extend_schema(operation_id="downloadPackage", responses=DOWNLOAD)
+    def retrieve(self, request: Request, file: str) -> HttpResponseBase:
         """Send one of the listed packages. Any other id is a 404."""
         wanted = path_id(file)
-        return sent(request, next((found for _, found in packages_for(caller(request).runner) if found.id == wanted), None))
-
-
-def _described(problem_type: str, file: StoredFile) -> Package:
-    return Package(problem_type=problem_type, file_id=file.id, sha256=file.sha256, size_bytes=file.size_bytes)
+        listed = {found.id: found for _, found in packages_for(self.caller.runner)}
+        return sent(request, listed.get(wanted))
 
 
 def packages_for(runner: Runner) -> list[tuple[str, StoredFile]]:

@@ -1,56 +1,14 @@
 """The JSON documents that go out: camelCase, absent instead of null, instants with six digits."""
 
-from datetime import UTC, datetime
 from typing import Any
 
-from django.contrib.auth.models import User
-from drf_spectacular.extensions import OpenApiSerializerExtension
-from drf_spectacular.utils import Direction, extend_schema_field
+from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
 from rest_framework import serializers
 
 from contests.models import Activity, Round
 from contests.standings.compute import MINUTE
-
-
-class Instant(serializers.DateTimeField):
-    """UTC, `Z`, always six fractional digits: clients compare them as text."""
-
-    def to_representation(self, value: Any) -> Any:
-        """The moment as text."""
-        return value.astimezone(UTC).strftime("%Y-%m-%dT%H:%M:%S.%fZ") if isinstance(value, datetime) else value
-
-
-class Document(serializers.Serializer):
-    """A document without the members that have no value."""
-
-    def to_representation(self, instance: Any) -> dict[str, Any]:
-        """Return what is there to say."""
-        return {name: value for name, value in super().to_representation(instance).items() if value is not None}
-
-
-class DocumentSchema(OpenApiSerializerExtension):
-    """How the published schema describes documents: any member may be absent, none is null."""
-
-    target_class = Document
-    match_subclasses = True
-
-    def map_serializer(self, auto_schema: Any, direction: Direction) -> dict[str, Any]:
-        """The members, none of them required."""
-        schema: dict[str, Any] = auto_schema._map_serializer(self.target, direction, bypass_extensions=True)
-        return {name: value for name, value in schema.items() if name != "required"}
-
-
-class AccountDocument(Document):
-    """The account that is logged in."""
-
-    id = serializers.IntegerField()
-    email = serializers.CharField(source="username")
-    name = serializers.SerializerMethodField()
-    isOperator = serializers.BooleanField(source="is_staff")
-
-    def get_name(self, user: User) -> str:
-        """The full name, or the login name."""
-        return user.get_full_name() or user.get_username()
+from judging.api.documents import Document
+from judging.api.fields import Instant
 
 
 class EnrolmentDocument(Document):
@@ -109,7 +67,7 @@ class RoundDocument(Document):
         return dict(WindowDocument(own | moments).data) if any(own.values()) else None
 
     @extend_schema_field(LateWorkDocument)
-    def get_lateWork(self, round_: Round) -> dict[str, Any] | None:  # noqa: N802 - named by the member
+    def get_lateWork(self, round_: Round) -> dict[str, Any] | None:
         """Present where work counts after the deadline."""
         times, team = self.context["timetable"], str(self.context["team"])
         part = times.part(round_.id)
@@ -148,21 +106,8 @@ class ActivityWithRounds(ActivityDocument):
     rounds = RoundDocument(many=True)
 
 
+@extend_schema_serializer(many=False)
 class ActivityList(Document):
     """The contests that an account may see."""
 
     activities = ActivityDocument(many=True)
-
-
-class JobOpened(Document):
-    """The job of a new attempt."""
-
-    jobId = serializers.UUIDField()
-
-
-class MaintenanceDocument(Document):
-    """The level of maintenance, since when, and why."""
-
-    level = serializers.CharField()
-    since = Instant()
-    reason = serializers.CharField()

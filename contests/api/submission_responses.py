@@ -1,108 +1,23 @@
 """The documents of what was sent in and of the attempts at judging it."""
 
-from typing import Any
-
+from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 
-from contests.api.responses import Document, Instant
 from contests.models import ContestSubmission
 from contests.standings.late import Lateness
 from contests.standings.points import Problem
-from contests.submissions.simplified import SIMPLIFIED
-from contests.visibility import counting_job, is_aside, shows_verdict, unjudgeable_because
+from contests.visibility import counting_job, shows_verdict, unjudgeable_because
+from judging.api.documents import AttemptDocument, Document, Judged
+from judging.api.fields import Instant
 from judging.health.why_waiting import WAITS_FOR
-from judging.models import Job, Result
 from judging.rules.states import JobState
 
 
-class DeliveryDocument(Document):
-    """One delivery of an attempt, for operators. `ending` is absent while the runner holds it."""
-
-    number = serializers.IntegerField(source="fence")
-    runner = serializers.CharField(source="runner.name", default=None)
-    runnerId = serializers.UUIDField(source="runner_id")
-    claimedAt = Instant(source="claimed_at")
-    endedAt = Instant(source="ended_at")
-    ending = serializers.SerializerMethodField()
-
-    def get_ending(self, delivery: Any) -> str | None:
-        """How it ended, in the ledger's word."""
-        return delivery.ending or None
-
-
-class Judged:
-    """Of a document with the members verdict, score and maxScore: what they say."""
-
-    context: Any
-
-    def judged(self, instance: Any) -> Result | ContestSubmission | None:
-        """Return the result with the verdict and the scores; None without a verdict that counts."""
-        raise NotImplementedError
-
-    def get_verdict(self, instance: Any) -> str | None:
-        """The runner's word, while it counts."""
-        verdict = getattr(self.judged(instance), "verdict", None) or None
-        return SIMPLIFIED.get(verdict, verdict) if verdict and self.context.get("simplified") else verdict
-
-    def get_score(self, instance: Any) -> float | None:
-        """Points, if the problem's type gives any and the contest's level of feedback shows them."""
-        return getattr(self.judged(instance), "score", None) if self.context.get("scores", True) else None
-
-    def get_maxScore(self, instance: Any) -> float | None:  # noqa: N802 - named by the member
-        """The most there could be."""
-        return getattr(self.judged(instance), "max_score", None) if self.context.get("scores", True) else None
-
-
-class AttemptDocument(Judged, Document):
-    """One attempt at judging a submission. History is the operators' (`evidence` in the context), and so is any reason but the
-    sentence with which a runner said that no runner can judge the attempt: that one is for its author too."""
-
-    jobId = serializers.UUIDField(source="id")
-    attempt = serializers.IntegerField()
-    state = serializers.CharField()
-    verdict = serializers.SerializerMethodField()
-    score = serializers.SerializerMethodField()
-    maxScore = serializers.SerializerMethodField()
-    voided = serializers.SerializerMethodField()
-    aside = serializers.SerializerMethodField()
-    deliveries = serializers.IntegerField()
-    createdAt = Instant(source="created_at")
-    finishedAt = Instant(source="finished_at")
-    reason = serializers.SerializerMethodField()
-    history = DeliveryDocument(source="delivery_set", many=True)
-
-    def get_fields(self) -> dict[str, Any]:
-        """Without what only operators see, for everybody else."""
-        fields = super().get_fields()
-        if not self.context.get("evidence", True):
-            del fields["history"]
-        return fields
-
-    def get_reason(self, job: Job) -> str | None:
-        """Why it came back or ended, as far as the reader may know."""
-        return job.reason if self.context.get("evidence", True) else unjudgeable_because(job)
-
-    def judged(self, instance: Job) -> Result | None:
-        """Return the attempt's own result, unless it was voided."""
-        return getattr(instance, "result", None) if instance.voided_at is None else None
-
-    def get_voided(self, job: Job) -> bool | None:
-        """Present when an operator took the result out of the count."""
-        return True if job.voided_at else None
-
-    def get_aside(self, job: Job) -> bool | None:
-        """Present while a rejudging keeps the result on hold, which only operators are told of."""
-        return True if is_aside(job) else None
-
-
-class SubmissionDocument(Judged, Document):
+class SubmissionDocument(Judged):
     """A submission: what the attempt that counts says, and all attempts, newest first."""
 
     id = serializers.UUIDField()
     state = serializers.SerializerMethodField()
-    verdict = serializers.SerializerMethodField()
-    score = serializers.SerializerMethodField()
-    maxScore = serializers.SerializerMethodField()
     points = serializers.SerializerMethodField()
     maxPoints = serializers.SerializerMethodField()
     activity = serializers.CharField(source="contest.slug")
@@ -139,12 +54,12 @@ class SubmissionDocument(Judged, Document):
         points = None if problem is None else sent.points(problem)
         return lateness.deduct(points) if points and lateness else points
 
-    def get_daysLate(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+    def get_daysLate(self, sent: ContestSubmission) -> int | None:
         """Present when it counts as late work: the begun days since its deadline."""
         lateness = self._lateness(sent)
         return lateness.days if lateness else None
 
-    def get_deductionPercent(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+    def get_deductionPercent(self, sent: ContestSubmission) -> int | None:
         """Beside `daysLate`: the share of its points that it loses."""
         lateness = self._lateness(sent)
         return lateness.percent if lateness else None
@@ -153,7 +68,7 @@ class SubmissionDocument(Judged, Document):
         lateness: Lateness | None = self.context.get("lateness", {}).get(sent.id)
         return lateness
 
-    def get_maxPoints(self, sent: ContestSubmission) -> float | None:  # noqa: N802 - named by the member
+    def get_maxPoints(self, sent: ContestSubmission) -> float | None:
         """Beside `points`: what the problem gives. Absent if it has no highest score."""
         problem = self._problem(sent)
         return None if problem is None else problem.worth
@@ -162,7 +77,7 @@ class SubmissionDocument(Judged, Document):
         problem: Problem | None = self.context.get("problems", {}).get(sent.lane_id)
         return problem if sent.score is not None and shows_verdict(sent) else None
 
-    def get_byHand(self, sent: ContestSubmission) -> bool | None:  # noqa: N802 - named by the member
+    def get_byHand(self, sent: ContestSubmission) -> bool | None:
         """Present when the jury set the verdict and the score by hand. The attempts keep what the runners reported."""
         return True if sent.by_hand else None
 
@@ -178,24 +93,25 @@ class SubmissionDocument(Judged, Document):
         """Present when the attempt that counts can never be judged, or the jury set the verdict: a sentence for the author."""
         return sent.manual_verdict.reason if sent.manual_verdict else unjudgeable_because(counting_job(sent))
 
-    def get_queuePlace(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+    def get_queuePlace(self, sent: ContestSubmission) -> int | None:
         """While it waits: 1 is judged next. Absent while later submissions pass it. Lists do not tell."""
         return getattr(self.context.get("waiting"), "place", None)
 
-    def get_expectedSeconds(self, sent: ContestSubmission) -> int | None:  # noqa: N802 - named by the member
+    def get_expectedSeconds(self, sent: ContestSubmission) -> int | None:
         """While it waits: about how long until its verdict, if anything was judged lately."""
         return getattr(self.context.get("waiting"), "seconds", None)
 
-    def get_waitsFor(self, sent: ContestSubmission) -> str | None:  # noqa: N802 - named by the member
+    def get_waitsFor(self, sent: ContestSubmission) -> str | None:
         """Present while no runner can take it: `problem`, `language`, `runner` or `pause`. The time at which it was sent counts."""
         obstacle = getattr(self.context.get("waiting"), "obstacle", None)
         return WAITS_FOR[obstacle].value if obstacle else None
 
-    def get_fileName(self, sent: ContestSubmission) -> str | None:  # noqa: N802 - named by the member
+    def get_fileName(self, sent: ContestSubmission) -> str | None:
         """The source's name."""
         return next((file.file_name for file in sent.submission.files.all()), None)
 
 
+@extend_schema_serializer(many=False)
 class SubmissionList(Document):
     """A page of submissions, newest first; `before` asks for the next one, absent at the end."""
 

@@ -10,9 +10,8 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests.access import Role, clock_start, feedback_for
-from contests.api.base import PeopleView, account, asked_wait, is_operator, only_of
-from contests.api.new_submission import sent
-from contests.api.requests import Program
+from contests.api.base import asked_wait, is_operator, only_of
+from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
 from contests.models import Activity, ContestSubmission, options_of
@@ -22,8 +21,10 @@ from contests.secrecy import OwnSubmissions
 from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
 from contests.submissions import submit
+from contests.submissions.simplified import SIMPLIFIED
 from contests.submissions.sources import store_sources
 from contests.visibility import PAGE, activity_of, is_open, one_of, page_before, queued_job, submissions_in
+from judging.api.base import PeopleViewSet, account
 from judging.errors import MalformedRequest, NotFound
 from judging.health.place_in_queue import waiting
 from judging.notify import Poll
@@ -36,12 +37,12 @@ WAIT = OpenApiParameter("waitSeconds", float, description="Answer when it is jud
 BEFORE = OpenApiParameter("before", UUID, description="The last submission of the page before.")
 
 
-class Submissions(PeopleView):
-    """Programs sent in to be judged."""
+class NewSubmissionViewSet(PeopleViewSet):
+    serializer_class = ProgramSerializer
 
     @extend_schema(
-        request={"multipart/form-data": Program},
-        responses={200: SubmissionDocument, 201: SubmissionDocument},
+        request={"multipart/form-data": ProgramSerializer},
+        responses={200: SubmissionDocument, 201: SubmissionDocument, 422: None, 429: None},
         parameters=[KEY],
     )
     def create(self, request: Request, slug: str, problem: str) -> Response:
@@ -52,18 +53,25 @@ class Submissions(PeopleView):
         key = _key(request)
         # Before the body is read: what is refused stores nothing.
         submit.admit(participant, assignment, key=key, at=arrived)
-        program = sent(request)
-        submit.admit_language(participant, assignment, props=program.props, key=key)
-        stored = store_sources(program.sources, team=participant.id)
-        receipt = submit.submit(participant, assignment, files=stored, props=program.props, key=key, at=arrived)
+        program = self.validated({"parts": form_of(request)})
+        submit.admit_language(participant, assignment, props=program["props"], key=key)
+        stored = store_sources(program["sources"], team=participant.id)
+        receipt = submit.submit(participant, assignment, files=stored, props=program["props"], key=key, at=arrived)
         return Response(
             _told(OwnSubmissions.of(participant).one(receipt.submission), evidence=False),
             status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
-            headers={"Location": reverse("submission", kwargs={"slug": slug, "submission": receipt.submission})},
+            headers={"Location": reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})},
         )
 
+
+class SubmissionViewSet(PeopleViewSet):
+    """Programs that were sent in to be judged."""
+
+    lookup_url_kwarg = "submission"
+    lookup_value_converter = "uuid"
+
     @extend_schema(operation_id="activities_submissions_list", responses=SubmissionList, parameters=[BEFORE])
-    def browse(self, request: Request, slug: str) -> Response:
+    def list(self, request: Request, slug: str) -> Response:
         """Mine in this activity, newest first; for operators everybody's."""
         evidence = _operates(request, slug)
         if evidence:
@@ -101,7 +109,7 @@ def _context(activity: Activity, rows: list[ContestSubmission], *, evidence: boo
     scored = {sent.assignment for sent in rows if sent.score is not None}
     return {
         "evidence": evidence,
-        "simplified": not evidence and options_of(activity).simplified_verdicts,
+        "simpler_verdicts": SIMPLIFIED if not evidence and options_of(activity).simplified_verdicts else {},
         "scores": allowed.subtasks or has_points,
         "problems": problems_of(scored) if has_points and scored else {},
         "lateness": _lateness_of(activity, rows) if times.takes_late_work else {},

@@ -9,15 +9,17 @@ from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
+from rest_framework.response import Response
 
-from contests.api.authentication import refuse_other_sites
 from contests.contest_api.authentication import login_of
 from contests.contest_api.formats import Document
 from contests.contest_api.readers import Reader, reader_of
 from contests.contest_api.versions import CURRENT, Version
 from contests.contest_api.view import View, current_view
-from judging.api.base import ApiView, body_of, document
+from judging.api.authentication import refuse_other_sites
+from judging.api.base import ApiViewSet
 from judging.api.errors import refusal_of
+from judging.api.parsers import body_of
 from judging.errors import MalformedRequest, NotAllowed, ServerMaintenance
 from judging.models import Maintenance
 from judging.text import storable
@@ -27,10 +29,11 @@ PREFIXES = ("/api/ccs/", "/api/contests")
 MAX_BODY_BYTES = 64 * 1024
 
 
-class ContestApiView(ApiView):
+class ContestApiView(ApiViewSet):
     """Sessions open nothing here. The standard has its own schemas, so the views are not in ours."""
 
     schema = None
+    permission_classes = []
 
     def dispatch(self, request: HttpRequest, *args: Any, version: Version = CURRENT, **kwargs: Any) -> Any:
         self.version = version
@@ -65,17 +68,17 @@ class ContestApiView(ApiView):
 
     def answer(self, kind: str, data: Document) -> HttpResponse:
         """Return a document in the version that the address asks for."""
-        return document(self.version.translated(kind, data))
+        return Response(self.version.translated(kind, data))
 
     def created(self, kind: str, data: Document) -> HttpResponse:
-        response = document(data, status=HTTPStatus.CREATED)
+        response = Response(data, status=HTTPStatus.CREATED)
         response["Location"] = self.request.build_absolute_uri(f"{reverse('ccs_contest', args=[self.kwargs['slug']])}/{kind}/{data['id']}")
         return response
 
     def handle_exception(self, exc: Exception) -> Any:
         refusal = refusal_of(exc, path=self.request.path)
         status = HTTPStatus.BAD_REQUEST if refusal.status == HTTPStatus.UNPROCESSABLE_ENTITY else refusal.status
-        response = document({"code": int(status), "message": storable(refusal.detail)}, status=status)
+        response = Response({"code": int(status), "message": storable(refusal.detail)}, status=status)
         if status == HTTPStatus.UNAUTHORIZED:
             response["WWW-Authenticate"] = 'Basic realm="Contest API", charset="UTF-8"'
         if refusal.retry_after is not None:

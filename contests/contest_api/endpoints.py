@@ -6,6 +6,7 @@ from django.contrib.auth.models import User
 from django.core.files.storage import default_storage
 from django.http import FileResponse, HttpResponse, HttpResponseBase, StreamingHttpResponse
 from rest_framework.request import Request
+from rest_framework.response import Response
 
 from config.shared.registry import HELD_ANSWER
 from contests.access import clock_start
@@ -26,7 +27,6 @@ from contests.models import ApiKey, KeyRole
 from contests.problems.statements.cache import ROOT, Download
 from contests.problems.statements.contents import extract_again
 from contests.scoreboard.board import rules_of
-from judging.api.base import document, nothing
 from judging.errors import MalformedRequest, NotFound
 from judging.files import open_file
 
@@ -37,7 +37,7 @@ class Contests(ContestApiView):
     """The API itself and its contests."""
 
     def information(self, request: Request) -> HttpResponse:
-        return document(self.version.information)
+        return Response(self.version.information)
 
     def list(self, request: Request) -> HttpResponse:
         found = []
@@ -48,7 +48,7 @@ class Contests(ContestApiView):
             data = contest.contest_document(row, rules_of(row, clock_start(row)), has_guests=has_guests)
             data = self.version.translated("contest", data)
             found.append(_with_short_name(data) if isinstance(self.login, User) else data)
-        return document(found)
+        return Response(found)
 
     def retrieve(self, request: Request, slug: str) -> HttpResponse:
         return self.answer("contest", contest.contest(self.view))
@@ -56,16 +56,16 @@ class Contests(ContestApiView):
     def partial_update(self, request: Request, slug: str) -> HttpResponse:
         self.reader.require("contest_start")
         is_told = patch_contest(self.reader, slug, read_json(request, ContestPatch))
-        return self.retrieve(request, slug) if is_told else nothing()
+        return self.retrieve(request, slug) if is_told else Response(status=204)
 
     def access(self, request: Request, slug: str) -> HttpResponse:
-        return document(access.access(self.view, self.reader, self.version))
+        return Response(access.access(self.view, self.reader, self.version))
 
     def account(self, request: Request, slug: str) -> HttpResponse:
-        return document(access.account(self.view, self.reader))
+        return Response(access.account(self.view, self.reader))
 
     def state(self, request: Request, slug: str) -> HttpResponse:
-        return document(contest.state(self.view))
+        return Response(contest.state(self.view))
 
     def scoreboard(self, request: Request, slug: str) -> HttpResponse:
         return self.answer("scoreboard", ranking.scoreboard(self.view, request.query_params.get("group_id", "")))
@@ -84,7 +84,7 @@ class Collections(ContestApiView):
 
     def list(self, request: Request, slug: str, kind: str) -> HttpResponse:
         filters = {name: value for name, value in request.query_params.dict().items() if name.endswith("_id")}
-        return document(queries.collection(self.view, self.reader, kind, filters, version=self.version))
+        return Response(queries.collection(self.view, self.reader, kind, filters, version=self.version))
 
     def retrieve(self, request: Request, slug: str, kind: str, code: str) -> HttpResponse:
         return self.answer(kind, queries.element(self.view, self.reader, kind, code))

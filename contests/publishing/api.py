@@ -5,15 +5,17 @@ from typing import Any
 from django.db.models import QuerySet
 from django.http import HttpResponse
 from drf_spectacular.types import OpenApiTypes
-from drf_spectacular.utils import extend_schema
+from drf_spectacular.utils import extend_schema, extend_schema_serializer
 from rest_framework import serializers
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from contests import publishing
-from contests.api.base import PeopleView, account, is_operator, only_of
-from contests.api.responses import Document, Instant
+from contests.api.base import is_operator, only_of
 from contests.models import Publication
+from judging.api.base import PeopleViewSet, account
+from judging.api.documents import Document
+from judging.api.fields import Instant
 from judging.errors import NotFound
 
 VIEW = "contests.view_publication"
@@ -37,17 +39,21 @@ class PublicationDocument(Document):
         return publishing.superseded(row) or None
 
 
+@extend_schema_serializer(many=False)
 class PublicationList(Document):
     """Everything that was published of an activity."""
 
     publications = PublicationDocument(many=True)
 
 
-class Publications(PeopleView):
+class PublicationViewSet(PeopleViewSet):
     """The publications of an activity. One never changes, but a later one can supersede it."""
 
+    lookup_url_kwarg = "number"
+    lookup_value_converter = "int"
+
     @extend_schema(operation_id="activities_publications_list", responses=PublicationList)
-    def browse(self, request: Request, slug: str) -> Response:
+    def list(self, request: Request, slug: str) -> Response:
         """Every publication, newest first; one that no longer is what counts says why."""
         rows = _readable(request, slug).select_related("activity").defer("document", "anchor")
         return Response(PublicationList({"publications": rows}).data)

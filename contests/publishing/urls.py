@@ -3,8 +3,12 @@
 from django.urls import include, path
 
 from contests.publishing.admin import ceremony
-from contests.publishing.api import Publications
+from contests.publishing.api import PublicationViewSet
 from contests.publishing.site import proof, results
+from judging.api.base import Router
+
+router = Router()
+router.register("activities/<slug:slug>/publications", PublicationViewSet, basename="publication")
 
 OF_A_CONTEST = [
     path("/results", results.page, name="results"),
@@ -20,6 +24,5 @@ OF_THE_JURY = [
 urlpatterns = [
     path("contests/<slug:slug>", include(OF_A_CONTEST)),
     path("admin/contest/", include(OF_THE_JURY)),
-    path("api/v1/activities/<slug:slug>/publications", Publications.as_view({"get": "browse"})),
-    path("api/v1/activities/<slug:slug>/publications/<int:number>", Publications.as_view({"get": "retrieve"})),
+    path("api/v1/", include(router.urls)),
 ]

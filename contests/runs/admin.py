@@ -10,8 +10,8 @@ from config.shared.admin.extending import extend
 from contests.runs.upkeep import cancel_waiting
 from judging.admin.jobs import JobPages
 from judging.admin.lanes import LanePages
-from judging.json_body import identifier
 from judging.models import Job, Lane
+from judging.text import identifier
 from runners.agent.running import RUN_TYPE
 
 

@@ -1,1 +1,1 @@
-"""The REST API of runners under /api/v1. docs/reference/runner-protocol.md describes it."""
+"""The REST API under /api/v1, for runners and for operators, and the classes that all its viewsets share."""

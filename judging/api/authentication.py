@@ -1,18 +1,21 @@
-"""Authenticate runners by their token: the runner's row is read again on every call and must be approved."""
+"""Authenticate runners by their token, and people by their session. Neither opens the other's calls."""
 
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any
+from urllib.parse import urlsplit
 
+from django.conf import settings
+from django.contrib.auth.models import User
 from django.http import HttpRequest
 from rest_framework.authentication import BaseAuthentication
+from rest_framework.permissions import SAFE_METHODS
 from rest_framework.request import Request
 
 from config.shared.database import prepared_cursor
-from judging.errors import Unauthenticated
+from judging.errors import CrossSite
 from runners import keys
 from runners.authentication import Bearer, seen
-from runners.errors import RunnerNotApproved
 from runners.models import Runner, RunnerState
 
 STANDING = """
@@ -53,18 +56,61 @@ def bearer_text(meta: Mapping[str, Any]) -> str:
 
 
 class RunnerBearer(BaseAuthentication):
-    """`Authorization: Bearer …`, the scheme in any case. Refuses every call without a live token of an approved runner."""
+    """`Authorization: Bearer …`, the scheme in any case. The runner's row is read again on every call."""
 
-    def authenticate(self, request: Request) -> tuple[Runner, Bearer]:
-        """The runner and its token's facts. Raises Unauthenticated, RunnerNotApproved."""
+    def authenticate(self, request: Request) -> tuple[Runner, Bearer] | None:
         who = standing(request).who
         if who is None:
-            raise Unauthenticated
-        if who.runner.state != RunnerState.APPROVED:
-            raise RunnerNotApproved
-        seen(who, address=request.META.get("REMOTE_ADDR"))
+            return None
+        if who.runner.state == RunnerState.APPROVED:
+            seen(who, address=request.META.get("REMOTE_ADDR"))
         return who.runner, who
 
     def authenticate_header(self, request: Request) -> str:
-        """Return what a 401 asks for."""
         return "Bearer"
+
+
+class SessionLogin(BaseAuthentication):
+    """The active account of the session's cookie. It needs no CSRF token, and no other site can use it."""
+
+    def authenticate(self, request: Request) -> tuple[User, None] | None:
+        """Return the user, or None. Raises CrossSite for anonymous requests too: another site must not log a person in."""
+        refuse_other_sites(request._request)
+        user = getattr(request._request, "user", None)
+        return (user, None) if isinstance(user, User) and user.is_active else None
+
+    def authenticate_header(self, request: Request) -> str:
+        """Return what makes a refusal a 401."""
+        return "Session"
+
+
+def refuse_other_sites(request: HttpRequest) -> None:
+    """Raise CrossSite when a browser says that a page of another origin makes this change.
+
+    Browsers send Origin with every change that crosses origins; who sends neither header is a program, and a program
+    has no other site's cookies. SameSite=Lax keeps the cookie from the browsers that are too old to say anything.
+    """
+    if request.method in SAFE_METHODS:
+        return
+    origin = request.headers.get("Origin")
+    if origin is not None and not _is_ours(origin, request):
+        raise CrossSite
+    if origin is None and request.headers.get("Sec-Fetch-Site", "none") not in ("same-origin", "none"):
+        raise CrossSite
+
+
+def _is_ours(origin: str, request: HttpRequest) -> bool:
+    """Return whether this is the origin the request was sent to, or one that ASSIZE_ORIGINS trusts (`https://*.x` too)."""
+    here = f"{request.scheme}://{request.get_host()}"
+    return origin == here or any(_covers(trusted, origin) for trusted in settings.CSRF_TRUSTED_ORIGINS)
+
+
+def _covers(trusted: str, origin: str) -> bool:
+    if "://*." not in trusted:
+        return trusted == origin
+    scheme, _, domain = trusted.partition("://*")
+    try:
+        asked = urlsplit(origin)
+    except ValueError:
+        return False
+    return asked.scheme == scheme and asked.netloc.endswith(domain)

@@ -1,41 +1,40 @@
-"""Shared by all views for runners: authentication, maintenance, the body, the response.
+"""The base classes of all viewsets: one for the calls of runners, and one for those of people."""
 
-No session, no cookie, no CSRF token, no redirect, and no content negotiation: one form in, one form out.
-"""
-
-from http import HTTPStatus
-from typing import Any, ClassVar
+from typing import Any
 from uuid import UUID
 
-import msgspec
-from django.conf import settings
-from django.db import models
-from django.http import HttpResponse
-from rest_framework.renderers import BaseRenderer
+from django.contrib.auth.models import User
+from django.db.models import TextChoices
+from rest_framework.permissions import IsAuthenticated
 from rest_framework.request import Request
-from rest_framework.viewsets import ViewSet
+from rest_framework.response import Response
+from rest_framework.routers import SimpleRouter
+from rest_framework.viewsets import GenericViewSet
 
-from judging.api.authentication import RunnerBearer, standing
-from judging.errors import NotFound, PayloadTooLarge, ServerMaintenance
-from judging.files.multipart import declared_length
-from judging.json_body import Reading, identifier
+from judging.api.authentication import RunnerBearer, SessionLogin, standing
+from judging.api.parsers import IgnoreAccept, IgnoreContentType, RunnersParser
+from judging.api.permissions import IsApprovedRunner
+from judging.errors import NotFound, ServerMaintenance, Unauthenticated
 from judging.models import Installation, Maintenance
+from judging.text import identifier
 from runners.authentication import Bearer
 
-_CHUNK = 64 * 1024
+
+class Router(SimpleRouter):
+    """Makes addresses with Django's path converters, and without a slash at the end."""
+
+    def __init__(self) -> None:
+        super().__init__(trailing_slash=False, use_regex_path=False)
 
 
-class ApiView(ViewSet):
-    """A view that needs no token; `shut_at` are the levels of maintenance that close it."""
-
-    authentication_classes = []
-    permission_classes = []
-    parser_classes = []
+class ApiViewSet(GenericViewSet):
     metadata_class = None
-    shut_at: ClassVar[frozenset[models.TextChoices]] = frozenset({Maintenance.CLOSED})
+    content_negotiation_class = IgnoreAccept
+    shut_at: frozenset[TextChoices] = frozenset({Maintenance.CLOSED})
+    """The levels of maintenance at which a call is answered 503."""
 
     def initial(self, request: Request, *args: Any, **kwargs: Any) -> None:
-        """Before the body is read: maintenance first, then who calls. Raises ServerMaintenance."""
+        """Check maintenance before who calls: a closed site tells everybody the same."""
         if self.shut_at:
             level, reason = self.maintenance(request)
             if level in self.shut_at:
@@ -47,28 +46,47 @@ class ApiView(ViewSet):
         installation = Installation.read()
         return installation.level, installation.reason
 
-    def perform_content_negotiation(self, request: Request, force: bool = False) -> tuple[BaseRenderer, str]:  # noqa: FBT001, FBT002
-        """Whatever is asked for, the answer has one form."""
-        renderer = self.get_renderers()[0]
-        return renderer, renderer.media_type or ""
+    def validated(self, data: Any) -> dict[str, Any]:
+        """Return what the action's `serializer_class` makes of a body, or refuse the request."""
+        serializer = self.get_serializer(data=data)
+        serializer.is_valid(raise_exception=True)
+        return serializer.validated_data
+
+    def finalize_response(self, request: Request, response: Any, *args: Any, **kwargs: Any) -> Any:
+        if isinstance(response, Response):
+            response["Cache-Control"] = "no-store"
+        return super().finalize_response(request, response, *args, **kwargs)
 
 
-class RunnerView(ApiView):
-    """A view for approved runners alone."""
-
+class ProtocolViewSet(ApiViewSet):
     authentication_classes = [RunnerBearer]
+    permission_classes = [IsApprovedRunner]
+    parser_classes = [RunnersParser]
+    content_negotiation_class = IgnoreContentType
 
     def maintenance(self, request: Request) -> tuple[str, str]:
         """Return the same, and find who calls in the same round trip."""
         found = standing(request)
         return found.level, found.reason
 
+    @property
+    def caller(self) -> Bearer:
+        """The runner that calls, and its token's facts."""
+        assert isinstance(self.request.auth, Bearer)
+        return self.request.auth
 
-def caller(request: Request) -> Bearer:
-    """The runner that calls, and its token's facts."""
-    who = request.auth
-    assert isinstance(who, Bearer), "only a RunnerView has a caller"
-    return who
+
+class PeopleViewSet(ApiViewSet):
+    authentication_classes = [SessionLogin]
+    permission_classes = [IsAuthenticated]
+    shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
+    required_permission = ""
+    """For `IsOperator`. An action can name its own."""
+
+    @property
+    def default_response_headers(self) -> dict[str, str]:
+        """Even a refusal is about one person, so no cache may keep it."""
+        return super().default_response_headers | {"Cache-Control": "no-store"}
 
 
 def path_id(text: str) -> UUID:
@@ -79,35 +97,13 @@ def path_id(text: str) -> UUID:
     return found
 
 
-def reading(request: Request) -> Reading:
-    """The JSON body. Raises PayloadTooLarge, MalformedJson, MalformedRequest.
-
-    The content type is ignored: only JSON is understood here.
-    """
-    return Reading.of(body_of(request, most_bytes=settings.JSON_BODY_BYTES))
-
-
-def body_of(request: Request, *, most_bytes: int) -> bytes:
-    """The body's bytes; one that is declared too long is not read. Raises PayloadTooLarge."""
-    if declared_length(request) > most_bytes:
-        raise PayloadTooLarge(f"The body may have at most {most_bytes} bytes.")
-    body = bytearray()
-    while chunk := request.read(_CHUNK):
-        body += chunk
-        if len(body) > most_bytes:
-            raise PayloadTooLarge(f"The body may have at most {most_bytes} bytes.")
-    return bytes(body)
+def account(request: Request) -> User:
+    """Return the account that is logged in. Raises Unauthenticated."""
+    if not isinstance(request.user, User):
+        raise Unauthenticated
+    return request.user
 
 
-def document(value: object, *, status: HTTPStatus = HTTPStatus.OK) -> HttpResponse:
-    """A JSON response that no cache may keep."""
-    response = HttpResponse(msgspec.json.encode(value), status=status, content_type="application/json")
-    response["Cache-Control"] = "no-store"
-    return response
-
-
-def nothing() -> HttpResponse:
-    """204."""
-    response = HttpResponse(status=HTTPStatus.NO_CONTENT)
-    del response["Content-Type"]
-    return response
+def actor(request: Request) -> str:
+    """Return the account as the ledger names it."""
+    return f"user:{account(request).pk}"

@@ -1,4 +1,4 @@
-"""Files: download while a held job needs them, upload, attach to the delivery or to the runner itself."""
+"""Files: download while a held job needs them, upload, and attach to the runner itself."""
 
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
@@ -7,96 +7,72 @@ from typing import IO
 from django.conf import settings
 from django.http import HttpResponse, HttpResponseBase, StreamingHttpResponse
 from django.utils.http import content_disposition_header
+from drf_spectacular.types import OpenApiTypes
+from drf_spectacular.utils import extend_schema
+from rest_framework.decorators import action
 from rest_framework.request import Request
+from rest_framework.response import Response
 
 from judging import files, queue
-from judging.api import openapi_types, responses
-from judging.api.base import RunnerView, caller, document, nothing, path_id, reading
+from judging.api.base import ProtocolViewSet, path_id
 from judging.api.errors import problem
-from judging.api.openapi import AUTHENTICATED, BYTES, GATED, NOT_MODIFIED, NOTHING, described
 from judging.api.ranges import Span, Unsatisfiable, names, span_of
-from judging.errors import ChecksumMismatch, FileRequired, FileTooMany, MalformedRequest, NotFound, Refusal
-from judging.files import Form, SentFile, clean_name
+from judging.api.serializers import RunnerAttachmentSerializer, StoredFileSerializer, UploadSerializer
+from judging.errors import NotFound, Refusal
+from judging.files import clean_name
 from judging.files.uploads import BLOCK, OCTETS
-from judging.json_body import identifier
 from judging.models import StoredFile
-from judging.text import instant
 from judging.transactions import let_go
 
 SHOWN_INLINE = frozenset({"text/plain", "image/png", "image/jpeg"})
 """Types that a browser may show in place, because they cannot run anything."""
 
-SHA256_DIGITS = 64
+DOWNLOAD = {(200, OCTETS): OpenApiTypes.BINARY, (206, OCTETS): OpenApiTypes.BINARY, 304: None, 416: None}
+"""What `sent` answers, for the schema."""
 
 
 class RangeNotSatisfiable(Refusal, code="range_not_satisfiable", status=HTTPStatus.REQUESTED_RANGE_NOT_SATISFIABLE):
     """The range begins behind the end of the file."""
 
 
-class Files(RunnerView):
+class FileViewSet(ProtocolViewSet):
     """Files that a runner downloads and uploads."""
 
-    @described(
-        "downloadFile",
-        answers={**BYTES, **NOT_MODIFIED},
-        problems=(401, 403, 404, 405, 416, 500, 503),
-        path_ids=["file"],
-    )
-    def download(self, request: Request, file: str) -> HttpResponseBase:
-        """Send a file that a job of this runner needs. Other runners get 404."""
-        return sent(request, files.readable_by(caller(request).runner.id, path_id(file)))
+    lookup_url_kwarg = "file"
+    serializer_class = UploadSerializer
 
-    @described(
-        "uploadFile",
-        request={"multipart/form-data": openapi_types.Upload},
-        answers={201: responses.StoredFile},
-        problems=(*AUTHENTICATED, 422),
+    @extend_schema(operation_id="downloadFile", responses=DOWNLOAD)
+    def retrieve(self, request: Request, file: str) -> HttpResponseBase:
+        """Send a file that a job of this runner needs. Other runners get 404."""
+        return sent(request, files.readable_by(self.caller.runner.id, path_id(file)))
+
+    @extend_schema(
+        operation_id="uploadFile",
+        request={"multipart/form-data": UploadSerializer},
+        responses={201: StoredFileSerializer, 422: None},
     )
-    def upload(self, request: Request) -> HttpResponse:
+    def create(self, request: Request) -> Response:
         """Keep one file whose SHA-256 is what the runner says it is. Who calls was settled before a byte was read."""
-        limits = settings.LIMITS
         let_go()
-        with files.form_of(request._request, most_bytes=limits.upload_bytes) as form:
-            upload, sha256 = _only_file(form), _sha256(form)
+        # Not `request.data`: files go straight into the storage, and the end of this block deletes what was not kept.
+        with files.form_of(request._request, most_bytes=settings.LIMITS.upload_bytes) as form:
+            said = self.validated(form.texts | {"file": form.files})
+            upload = said["file"]
             kept = upload.draft.keep(
                 name=upload.name,
                 mime_type=upload.mime_type,
-                uploaded_by=caller(request).runner.id,
-                sha256=sha256,
+                uploaded_by=self.caller.runner.id,
+                sha256=said["sha256"],
             )
-        response = document(_uploaded(kept), status=HTTPStatus.CREATED)
-        response["Location"] = f"/api/v1/runner/files/{kept.id}"
-        return response
+        location = f"/api/v1/runner/files/{kept.id}"
+        return Response(StoredFileSerializer(kept).data, status=HTTPStatus.CREATED, headers={"Location": location})
 
-    @described(
-        "attachFileToJob",
-        request=openapi_types.JobAttachment,
-        answers=NOTHING,
-        problems=(*GATED, 422),
-        path_ids=["job"],
-    )
-    def attach(self, request: Request, job: str) -> HttpResponse:
-        """Leave an upload on the delivery that the caller is on, under a role of its own."""
-        held, asked = path_id(job), reading(request)
-        token, file, name = (asked.sent_text(member) for member in ("leaseToken", "fileId", "name"))
-        asked.finish()
-        runner = caller(request).runner.id
-        queue.attach(held, token=identifier(token), runner=runner, file=identifier(file), name=name)
-        return nothing()
-
-    @described(
-        "attachFileToRunner",
-        request=openapi_types.RunnerAttachment,
-        answers=NOTHING,
-        problems=(*AUTHENTICATED, 422),
-    )
-    def attach_to_runner(self, request: Request) -> HttpResponse:
+    @extend_schema(operation_id="attachFileToRunner", responses={204: None, 422: None})
+    @action(detail=False, methods=["post"], serializer_class=RunnerAttachmentSerializer)
+    def attach(self, request: Request) -> Response:
         """Leave an upload about the runner itself, in place of what it had under that name."""
-        asked = reading(request)
-        file, name = asked.sent_text("fileId"), asked.sent_text("name")
-        asked.finish()
-        queue.attach_to_runner(caller(request).runner.id, file=identifier(file), name=name)
-        return nothing()
+        queue.attach_to_runner(self.caller.runner.id, **self.validated(request.data))
+        return Response(status=HTTPStatus.NO_CONTENT)
 
 
 def sent(request: Request, stored: StoredFile | None) -> HttpResponseBase:
@@ -116,36 +92,6 @@ def sent(request: Request, stored: StoredFile | None) -> HttpResponseBase:
     response["Accept-Ranges"] = "bytes"
     response["X-Content-Type-Options"] = "nosniff"
     return response
-
-
-def _only_file(form: Form) -> SentFile:
-    """Raises FileTooMany, FileRequired."""
-    if len(form.files) > 1:
-        raise FileTooMany
-    if not form.files or form.files[0].part != "file":
-        raise FileRequired
-    return form.files[0]
-
-
-def _sha256(form: Form) -> str:
-    """Return what the sender says the hash is. Raises MalformedRequest, and ChecksumMismatch for what can be no hash."""
-    said = form.texts.get("sha256")
-    if said is None:
-        raise MalformedRequest(errors={"sha256": ["This member is required."]})
-    if len(said) != SHA256_DIGITS or not said.isascii() or not said.isalnum():
-        raise ChecksumMismatch("The SHA-256 must be 64 hexadecimal digits; nothing was kept.")
-    return said
-
-
-def _uploaded(kept: StoredFile) -> responses.StoredFile:
-    return responses.StoredFile(
-        id=kept.id,
-        name=kept.name,
-        mime_type=kept.mime_type,
-        size_bytes=kept.size_bytes,
-        sha256=kept.sha256,
-        created_at=instant(kept.created_at),
-    )
 
 
 def _content(stored: StoredFile, headers: Mapping[str, str], tag: str) -> HttpResponseBase:

@@ -11,6 +11,7 @@ from prometheus_client import CONTENT_TYPE_PLAIN_0_0_4, generate_latest
 from prometheus_client.registry import Collector
 
 from db_backend.call import limited
+from judging.api.errors import problem, refusal_of
 from judging.health.metrics import InstallationCollector
 
 TEXT = "text/plain; charset=utf-8"
@@ -25,6 +26,9 @@ def metrics(request: HttpRequest, collectors: Iterable[Collector] = ()) -> HttpR
     scheme, _, token = request.headers.get("Authorization", "").partition(" ")
     if scheme.lower() != "bearer" or not constant_time_compare(token.strip(), settings.METRICS_TOKEN):
         return HttpResponse("Send ASSIZE_METRICS_TOKEN as a bearer token.\n", TEXT, status=401, headers={"WWW-Authenticate": "Bearer"})
-    with limited(settings.DATABASE_CALL_SECONDS):
-        texts = [generate_latest(collector) for collector in (InstallationCollector(), *collectors)]
+    try:
+        with limited(settings.DATABASE_CALL_SECONDS):
+            texts = [generate_latest(collector) for collector in (InstallationCollector(), *collectors)]
+    except Exception as error:
+        return problem(refusal_of(error, path=request.path))
     return HttpResponse(b"".join(texts), CONTENT_TYPE_PLAIN_0_0_4)

@@ -1,129 +1,99 @@
-"""How a machine becomes a runner: registration, challenge, handshake."""
+"""The calls of a runner about itself: register, get a token, be seen, leave."""
 
 import re
-from dataclasses import replace
+from http import HTTPStatus
 
-from django.http import HttpResponse
-from msgspec import UNSET
+from drf_spectacular.utils import extend_schema
+from rest_framework.decorators import action
 from rest_framework.request import Request
+from rest_framework.response import Response
 
 from judging import queue
-from judging.api import openapi_types
-from judging.api.authentication import standing
-from judging.api.base import ApiView, document, reading
-from judging.api.openapi import OPEN, described
-from judging.api.openapi_types import NAME_LENGTH, PROBLEM_TYPE_LENGTH, PROBLEM_TYPES, PRODUCT_LENGTH, VERSION_LENGTH
-from judging.api.responses import Challenge, Registered, Token
+from judging.api import serializers
+from judging.api.base import ProtocolViewSet
 from judging.api.throttling import NetworkThrottle
 from judging.errors import NotFound
-from judging.json_body import Reading
 from judging.models import Maintenance
-from judging.text import instant
 from runners import authentication, registration
-
-MACHINE_BYTES = 16 * 1024
 
 _FINGERPRINT = re.compile(r"[0-9a-f]{64}")
 
 
-class Handshake(ApiView):
-    """A call of a runner that has no token yet. A whole fleet can make these at once."""
+class HandshakeViewSet(ProtocolViewSet):
+    """Calls of a runner that has no token yet. A whole fleet can make these at once."""
 
+    authentication_classes = []
+    permission_classes = []
     throttle_classes = [NetworkThrottle]
+    throttle_scope = ""
 
-    def maintenance(self, request: Request) -> tuple[str, str]:
-        """Return the same by the runners' prepared statement, which costs a fraction of the time."""
-        found = standing(request)
-        return found.level, found.reason
-
-
-class Registration(Handshake):
-    """A key introduces itself. Closed while the server drains: what it could do next is closed as well."""
-
-    throttle_scope = "register"
-    shut_at = frozenset({Maintenance.DRAINING, Maintenance.CLOSED})
-
-    @described(
-        "registerRunner",
-        request=openapi_types.Registration,
-        answers={200: Registered},
-        problems=(*OPEN, 403, 409, 422),
+    @extend_schema(operation_id="registerRunner", responses={200: serializers.RegisteredSerializer, 403: None, 409: None, 422: None})
+    @action(
+        detail=False,
+        methods=["post"],
+        serializer_class=serializers.RegistrationSerializer,
+        throttle_scope="register",
+        shut_at=frozenset({Maintenance.DRAINING, Maintenance.CLOSED}),
     )
-    def register(self, request: Request) -> HttpResponse:
+    def register(self, request: Request) -> Response:
         """Enrol a new key, which then waits for an operator, or refresh a known one that signs a challenge.
 
         With `fleetToken` the key joins that fleet, and is approved at once.
         """
-        asked = reading(request)
-        fleet_token = asked.sent_text("fleetToken", default="")
-        wants_channel = bool(fleet_token) and asked.flag("channel")
-        said = _introduction(asked, address=request.META.get("REMOTE_ADDR"))
-        runner = queue.join(said, token=fleet_token) if fleet_token else registration.register(said)
-        channel_key = queue.replace_channel_key(runner.id, by=f"runner:{runner.id}") if wants_channel else UNSET
-        return document(Registered(runner_id=runner.id, fingerprint=runner.fingerprint, state=runner.state, channel_key=channel_key))
+        said = self.validated(request.data)
+        fleet_token, wants_channel = said.pop("fleet_token"), said.pop("channel", False)
+        introduction = registration.Introduction(**said, address=request.META.get("REMOTE_ADDR"))
+        runner = queue.join(introduction, token=fleet_token) if fleet_token else registration.register(introduction)
+        key = queue.replace_channel_key(runner.id, by=f"runner:{runner.id}") if wants_channel else None
+        return Response(serializers.RegisteredSerializer({"runner": runner, "channel_key": key}).data)
 
-
-class Challenges(Handshake):
-    """Something to sign."""
-
-    throttle_scope = "challenge"
-
-    @described(
-        "requestChallenge",
-        request=openapi_types.Fingerprint,
-        answers={200: Challenge},
-        problems=(*OPEN, 404),
+    @extend_schema(operation_id="requestChallenge", responses={200: serializers.ChallengeSerializer, 404: None})
+    @action(
+        detail=False,
+        methods=["post"],
+        url_path="auth/challenge",
+        serializer_class=serializers.FingerprintSerializer,
+        throttle_scope="challenge",
     )
-    def challenge(self, request: Request) -> HttpResponse:
+    def challenge(self, request: Request) -> Response:
         """Return a nonce for a known key in any state."""
-        asked = reading(request)
-        fingerprint = asked.sent_text("fingerprint")
-        asked.finish()
+        fingerprint = self.validated(request.data)["fingerprint"]
         if not _FINGERPRINT.fullmatch(fingerprint):
             raise NotFound
-        secret = authentication.challenge(fingerprint)
-        return document(Challenge(nonce=secret.text, expires_at=instant(secret.expires_at)))
+        return Response(serializers.ChallengeSerializer(authentication.challenge(fingerprint)).data)
 
-
-class Tokens(Handshake):
-    """The handshake."""
-
-    throttle_scope = "token"
-
-    @described(
-        "obtainToken",
-        request=openapi_types.SignedNonce,
-        answers={200: Token},
-        problems=(*OPEN, 403),
+    @extend_schema(operation_id="obtainToken", responses={200: serializers.TokenSerializer, 403: None})
+    @action(
+        detail=False,
+        methods=["post"],
+        url_path="auth/token",
+        serializer_class=serializers.SignedNonceSerializer,
+        throttle_scope="token",
     )
-    def token(self, request: Request) -> HttpResponse:
+    def token(self, request: Request) -> Response:
         """A bearer token for an approved key that signs its nonce."""
-        asked = reading(request)
-        fingerprint, nonce, signature = (asked.sent_text(name) for name in ("fingerprint", "nonce", "signature"))
-        asked.finish()
-        secret = authentication.token(fingerprint, nonce=nonce, signature=signature)
-        return document(Token(token=secret.text, expires_at=instant(secret.expires_at)))
+        secret = authentication.token(**self.validated(request.data))
+        return Response(serializers.TokenSerializer(secret).data)
 
 
-def _introduction(asked: Reading, *, address: str | None) -> registration.Introduction:
-    """Return what a registration says. Raises MalformedRequest, then OpaqueTooLarge and its like."""
-    types = asked.texts("problemTypes", required=True)
-    asked.refuse_unless(
-        "problemTypes",
-        holds=len(types) <= PROBLEM_TYPES and all(len(name) <= PROBLEM_TYPE_LENGTH for name in types),
-        why=f"At most {PROBLEM_TYPES} types of at most {PROBLEM_TYPE_LENGTH} characters.",
-    )
-    said = registration.Introduction(
-        public_key=asked.sent_text("publicKey"),
-        name=asked.text("name", least=1, most=NAME_LENGTH),
-        product=asked.text("product", most=PRODUCT_LENGTH, default=""),
-        version=asked.text("version", most=VERSION_LENGTH, default=""),
-        problem_types=types,
-        external=asked.flag("external"),
-        tags=asked.texts("tags"),
-        nonce=asked.sent_text("nonce", default="") or None,
-        signature=asked.sent_text("signature", default="") or None,
-        address=address,
-    )
-    asked.finish()
-    return replace(said, machine=asked.opaque("machine", most_bytes=MACHINE_BYTES))
+class PresenceViewSet(ProtocolViewSet):
+    """Calls without a body. Authentication has noted by then that the runner was seen."""
+
+    @extend_schema(operation_id="sendHeartbeat", request=None, responses={204: None})
+    @action(detail=False, methods=["post"])
+    def heartbeat(self, request: Request) -> Response:
+        """I am here."""
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    @extend_schema(operation_id="leaveFleet", request=None, responses={204: None, 409: None})
+    @action(detail=False, methods=["post"])
+    def leave(self, request: Request) -> Response:
+        """Sign off as a member of a fleet. The key is forgotten, and a job that it still holds goes back to the queue."""
+        queue.leave(self.caller.runner.id)
+        return Response(status=HTTPStatus.NO_CONTENT)
+
+    @extend_schema(operation_id="claimTrial", request=None, responses={204: None})
+    @action(detail=False, methods=["post"], url_path="trials/claim")
+    def claim_trial(self, request: Request) -> Response:
+        """No trial for you: there are none, and stock runners ask after every empty claim."""
+        return Response(status=HTTPStatus.NO_CONTENT)

@@ -11,10 +11,9 @@ from django.views.decorators.csrf import csrf_exempt
 from judging.api.errors import MethodNotAllowed, problem
 from judging.errors import NotAllowed, NotFound, Refusal, Unauthenticated
 from judging.files import run_outputs
-from judging.json_body import identifier
 from judging.models import Job, LedgerRecord
 from judging.rules.states import JobState, RecordType
-from judging.text import instant
+from judging.text import identifier, instant
 
 READ = "judging.view_job"
 _WORDS = {

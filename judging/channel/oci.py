@@ -18,8 +18,8 @@ from judging.errors import Refusal, StorageUnavailable
 from judging.files.images.job_image import JobImage, image_for
 from judging.files.images.manifest import OCI_MANIFEST, digest_of
 from judging.files.uploads import OCTETS
-from judging.json_body import identifier
 from judging.models import Job, StoredFile
+from judging.text import identifier
 from judging.transactions import let_go
 
 View = Callable[..., HttpResponseBase]

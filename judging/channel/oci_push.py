@@ -13,8 +13,8 @@ from judging.files.images import push
 from judging.files.images.manifest import OCI_MANIFEST, digest_of
 from judging.files.images.push import blob_of
 from judging.files.problem_versions import publish_image
-from judging.json_body import identifier
 from judging.models import JudgeImage
+from judging.text import identifier
 from runners.keys import new_id
 
 __all__ = ["blob_of", "manifests", "refused", "uploads"]

@@ -106,6 +106,12 @@ class Job(models.Model):
     def __str__(self) -> str:
         return f"{self.id} (attempt {self.attempt}, {self.state})"
 
+    @property
+    def unjudgeable_because(self) -> str | None:
+        """The sentence with which a runner said that no runner can judge this attempt; None if none said so."""
+        result = getattr(self, "result", None)
+        return result.failure_reason if result and not result.verdict and not result.infrastructure_failure else None
+
 
 class Delivery(models.Model):
     """A job given to a runner once; its id is the lease token. Kept as evidence after it ended.

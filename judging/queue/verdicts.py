@@ -1,12 +1,13 @@
 """PURE: how the iterations of a run become a verdict."""
 
+import math
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 
 import msgspec
 
+from judging import json_documents
 from judging.errors import Refusal
-from judging.json_body import Reading
 from judging.rules.limits import Limits
 from judging.rules.run_output import Iteration, Output
 
@@ -68,30 +69,39 @@ def _texts(iteration: Iteration) -> Iterator[str]:
     yield from stdout.rstrip().splitlines()[-1:]
 
 
-def _object_with_verdict(text: str) -> Reading | None:
-    """The object a text is, when it has a verdict. Megabytes that cannot name one are not parsed: it takes seconds."""
-    if '"verdict"' not in text and "\\u" not in text:
+def _object_with_verdict(text: str) -> dict[str, str] | None:
+    """The members that are not null, as text, if one is a verdict. Megabytes that cannot name one are not parsed: it takes seconds."""
+    if text.lstrip()[:1] != "{" or ('"verdict"' not in text and "\\u" not in text):
         return None
     try:
-        found = Reading.of(text.encode()) if text.lstrip()[:1] == "{" else None
-    except Refusal:
+        members = json_documents.members(text) or {}
+    except json_documents.NotJson:
         return None
-    return found if found is not None and found.has("verdict") else None
+    given = {name: written for name, written in members.items() if written != "null"}
+    return given if "verdict" in given else None
 
 
-def _report(found: Reading, limits: Limits) -> Verdict:
+def _report(members: dict[str, str], limits: Limits) -> Verdict:
     """The object by the rules a report's members have."""
+    verdict = json_documents.value(members["verdict"])
+    if not isinstance(verdict, str):
+        raise Unreadable("verdict: Must be a string.")
+    score, most = _score(members, "score"), _score(members, "maxScore")
     try:
-        verdict = found.sent_text("verdict")
-        score, most = found.finite_number("score"), found.finite_number("maxScore")
-        found.finish()
-        extra = found.opaque("extra", most_bytes=limits.extra_bytes)
-        props = found.opaque("props", most_bytes=limits.opaque_bytes)
+        extra = json_documents.compact(members.get("extra"), most_bytes=limits.extra_bytes)
+        props = json_documents.compact(members.get("props"), most_bytes=limits.opaque_bytes)
     except Refusal as refused:
-        raise Unreadable(_words(refused)) from refused
+        raise Unreadable(refused.detail) from refused
     return Verdict(verdict=verdict, score=score, max_score=most, extra=extra, props=props)
 
 
-def _words(refused: Refusal) -> str:
-    members = "; ".join(f"{name}: {' '.join(why)}" for name, why in refused.errors.items())
-    return members or refused.detail
+def _score(members: dict[str, str], name: str) -> float | None:
+    if name not in members:
+        return None
+    try:
+        score = float(members[name])
+    except ValueError:
+        raise Unreadable(f"{name}: Must be a number.") from None
+    if not math.isfinite(score):
+        raise Unreadable(f"{name}: Is too large.")
+    return score

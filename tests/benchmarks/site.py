@@ -20,6 +20,7 @@ os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
 django.setup()
 
 from judging.api.authentication import RunnerBearer  # noqa: E402 - needs the apps
+from judging.api.permissions import IsApprovedRunner  # noqa: E402
 
 NOOPS = ("api/v1/noop", "api/v1/runner/noop")
 
@@ -28,7 +29,7 @@ class Noop(APIView):
     """Says that it is there, to a runner with a token."""
 
     authentication_classes = [RunnerBearer]
-    permission_classes = []
+    permission_classes = [IsApprovedRunner]
 
     def post(self, request: Request) -> JsonResponse:
         """Measure the cost of any authenticated call on this server."""

@@ -1,4 +1,4 @@
-"""Logging in: contests/api/login.py and authentication.py."""
+"""Logging in: judging/api/identity.py and authentication.py."""
 
 import json
 

@@ -1,4 +1,4 @@
-"""Operators' decisions: contests/api/runners.py and operators.py."""
+"""Operators' decisions: runners/api/views.py and judging/api/operators.py."""
 
 from uuid import uuid4
 

@@ -9,7 +9,6 @@ from drf_spectacular.generators import SchemaGenerator
 from drf_spectacular.validation import validate_schema
 
 from judging import queue
-from judging.json_body import Reading
 from judging.models import Maintenance
 from tests import factories
 from tests.support.protocol import CALLS
@@ -192,7 +191,7 @@ PATHS = {
 
 
 @pytest.mark.parametrize("name", REQUESTS)
-def test_the_declared_requests_and_the_reader_agree(schema, api, name):
+def test_the_schema_and_the_server_take_the_same_requests(schema, api, name):
     well, ill = REQUESTS[name]
     path = PATHS[name].format(id=factories.submission().job)
 
@@ -239,8 +238,5 @@ def test_every_call_of_the_table_is_described(schema):
     assert described == {path for _, path in CALLS} | {"health", "health/ready"}
 
 
-def test_a_reading_of_nothing_is_an_object_without_members():
-    asked = Reading.of(b"")
-
-    assert asked.number("leaseSeconds") is None
-    asked.finish()
+def test_an_empty_body_is_an_object_without_members(api):
+    assert api.send("POST", "runner/jobs/claim", b"").status_code == 204

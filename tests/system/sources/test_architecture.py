@@ -26,6 +26,7 @@ MAY_IMPORT = {
     "runners": {"runners", "config.shared"},
     # Approving and retagging are verbs of the queue.
     "runners/admin": {"runners", "judging", "config.shared"},
+    "runners/api": {"runners", "judging", "config.shared"},
     "judging": {"judging", "runners", "config.shared", "db_backend"},
     "contests": {"contests", "judging", "runners", "config.shared"},
     "config": {"config", "contests", "judging", "runners", "db_backend"},
@@ -33,7 +34,7 @@ MAY_IMPORT = {
 }
 # The rooms and files of judging/, from the ground up: each may import only those before it.
 JUDGING = [
-    *("rules", "errors", "text", "json_documents", "json_body", "sql", "notify", "models", "transactions"),
+    *("rules", "errors", "text", "json_documents", "sql", "notify", "models", "transactions"),
     *("files", "ledger", "rejudging", "verification", "queue", "health", "api", "channel", "markup", "admin"),
     *("apps", "startup", "hooks", "urls", "management"),
     *("audit", "feed", "replay", "rows", "wake"),  # earlier names, only for programs of others

@@ -82,6 +82,11 @@ with served() as host, httpx.Client(base_url=f"http://{host}/api/v1/runner/", ti
     assert operator.post(f"{page}/retag/", {"more": "hall"}).status_code == 302
     assert Runner.objects.get().tags == ["hall"]
 
+    tagged = operator.post(f"/api/v1/runners/{runner.id}/tags", {"tags": ["hall"]}, content_type="application/json")
+    assert tagged.json() == {"tags": ["hall"]}
+    assert [row["name"] for row in operator.get("/api/v1/runners").json()["runners"]] == ["box"]
+    assert operator.post("/api/v1/maintenance", {"level": "open"}, content_type="application/json").status_code == 200
+
     nonce = authentication.challenge(runner.fingerprint).text
     token = authentication.token(runner.fingerprint, nonce=nonce, signature=base64.b64encode(key.sign(nonce.encode())).decode())
     api.headers["Authorization"] = f"Bearer {token.text}"
@@ -99,7 +104,12 @@ with served() as host, httpx.Client(base_url=f"http://{host}/api/v1/runner/", ti
     until(lambda: Job.objects.filter(id__in=[by_rest, by_channel], result__verdict="Accepted").count() == 2)
     assert [api.get(f"http://{host}{address}").status_code for address in ("/", "/contests/cup/events", "/admin/login/")] == [404, 404, 200]
 
-submitted()
+waiting = Job.objects.get(id=submitted())
+assert (
+    operator.post(f"/api/v1/submissions/{waiting.submission_id}/attempts/{waiting.id}/cancel", {}, "application/json").json()["state"]
+    == "cancelled"
+)
+assert operator.post(f"/api/v1/submissions/{waiting.submission_id}/rejudge", {}, "application/json").status_code == 201
 opened = crawl(operator, "/admin/")
 for address in ("/admin/search/?s=job", f"/admin/judging/job/{by_rest}/change/"):
     assert operator.get(address, follow=True).status_code == 200, address

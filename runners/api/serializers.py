@@ -1,16 +1,16 @@
 """The documents that tell operators of their machines."""
 
-from typing import Any
-
+from drf_spectacular.utils import extend_schema_serializer
 from rest_framework import serializers
 
-from contests.api.responses import Document, Instant
-from judging.health.queries import answers, with_contact
+from judging.api.documents import Document
+from judging.api.fields import Instant
+from judging.health.queries import answers
 from runners.models import Runner
 
 
 class RunnerDocument(Document):
-    """A machine, for operators; read with `runners_now`."""
+    """A machine, for operators."""
 
     id = serializers.UUIDField()
     fingerprint = serializers.CharField()
@@ -35,11 +35,7 @@ class RunnerDocument(Document):
         return answers(runner)
 
 
-def runners_now() -> Any:
-    """All runners, newest first, each with what tells whether it answers."""
-    return with_contact(Runner.objects.all()).order_by("-registered_at", "-id")
-
-
+@extend_schema_serializer(many=False)
 class RunnerList(Document):
     """All machines."""
 

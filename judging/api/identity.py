@@ -8,48 +8,57 @@ from django.http import HttpRequest
 from django_otp.models import Device
 from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework import status
+from rest_framework.decorators import action
+from rest_framework.permissions import AllowAny
 from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.accounts.login import device_for
-from contests.api.base import PeopleView, account, refuse_in_maintenance
-from contests.api.requests import Credentials
-from contests.api.responses import AccountDocument
-from judging.errors import RateLimited, Unauthenticated
+from judging.api.base import PeopleViewSet, account
+from judging.api.documents import AccountDocument, Credentials
+from judging.errors import RateLimited, ServerMaintenance, Unauthenticated
+from judging.models import Maintenance
 
 SESSION_COOKIES = OpenApiParameter(
     "useSessionCookies", bool, description="The login ends with the browser's session. An operator's ends after a shift."
 )
 
 
-class Identity(PeopleView):
+class IdentityViewSet(PeopleViewSet):
     """Log in, log out, and read one's own account."""
 
-    @extend_schema(request=Credentials, responses={200: AccountDocument}, parameters=[SESSION_COOKIES])
+    shut_at = frozenset()
+
+    @extend_schema(responses={200: AccountDocument, 429: None}, parameters=[SESSION_COOKIES])
+    @action(detail=False, methods=["post"], serializer_class=Credentials, permission_classes=[AllowAny])
     def login(self, request: Request) -> Response:
         """Log in by name and password; the session cookie comes with the answer.
 
         Operators can log in at every level of maintenance, because they must be able to end it.
         """
-        said = Credentials.read(request)
+        said = self.validated(request.data)
         raw = request._request
-        user = _known(raw, str(said["email"]), str(said["password"]), str(said.get("otp", "")))
+        user = _known(raw, said["email"], said["password"], said.get("otp", ""))
         if not user.is_staff:
-            refuse_in_maintenance()
+            level, reason = self.maintenance(request)
+            if level != Maintenance.OPEN:
+                raise ServerMaintenance(reason)
         if "otp" in said:
-            user.otp_device = _device(user, str(said["otp"]))  # type: ignore[attr-defined] # login keeps it in the session
+            user.otp_device = _device(user, said["otp"])  # type: ignore[attr-defined] # login keeps it in the session
         login(raw, user)
         if request.query_params.get("useSessionCookies", "").lower() == "true":
             raw.session.set_expiry(0)
         return Response(AccountDocument(user).data)
 
     @extend_schema(request=None, responses={204: None})
+    @action(detail=False, methods=["post"], permission_classes=[AllowAny])
     def logout(self, request: Request) -> Response:
         """End the session, if there is one."""
         logout(request._request)
         return Response(status=status.HTTP_204_NO_CONTENT)
 
     @extend_schema(responses=AccountDocument)
+    @action(detail=False)
     def me(self, request: Request) -> Response:
         """Return the account that is logged in."""
         return Response(AccountDocument(account(request)).data)

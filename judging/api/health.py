@@ -1,0 +1,47 @@
+"""Tell how the server is, at every level of maintenance and with any part broken."""
+
+from drf_spectacular.utils import extend_schema
+from rest_framework.decorators import action
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from db_backend import availability
+from db_backend.call import limited
+from judging import files
+from judging.api.base import ApiViewSet
+from judging.api.serializers import HealthSerializer, ReadySerializer
+from judging.errors import StorageUnavailable
+from judging.models import Installation, Maintenance
+
+DATABASE_SECONDS, STORAGE_SECONDS = 0.5, 0.25
+"""The time limit of each check: together well below the second in which health answers."""
+
+PROOF_SECONDS = 1.5
+
+
+@extend_schema(tags=["runner"])
+class HealthViewSet(ApiViewSet):
+    permission_classes = []
+    shut_at = frozenset()
+
+    @extend_schema(operation_id="readHealth", responses=HealthSerializer)
+    def list(self, request: Request) -> Response:
+        """Return whether files can be kept and the database answers, and what maintenance is under way. Answers within a second."""
+        if trouble := availability.trouble():
+            raise StorageUnavailable(trouble.sentence)
+        with limited(DATABASE_SECONDS):
+            site = Installation.read()
+        if sentence := files.storage_trouble(within=STORAGE_SECONDS):
+            raise StorageUnavailable(sentence)
+        health: dict[str, object] = {"status": "ok", "storage": "ok"}
+        if site.level != Maintenance.OPEN:
+            health["maintenance"] = {"level": site.level, "since": site.since, "reason": site.reason or None}
+        return Response(HealthSerializer(health).data)
+
+    @extend_schema(operation_id="readReadiness", responses=ReadySerializer)
+    @action(detail=False)
+    def ready(self, request: Request) -> Response:
+        """For load balancers: whether the database has just taken a write. Answers within two seconds, 503 when it has not."""
+        if trouble := availability.ask(within=PROOF_SECONDS):
+            raise StorageUnavailable(trouble.sentence)
+        return Response(ReadySerializer({"status": "ok"}).data)

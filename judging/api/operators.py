@@ -1,0 +1,64 @@
+"""Operators' decisions about jobs and maintenance."""
+
+from http import HTTPStatus
+from uuid import UUID
+
+from drf_spectacular.utils import extend_schema
+from rest_framework.decorators import action
+from rest_framework.request import Request
+from rest_framework.response import Response
+
+from config.shared.contests import contests
+from judging import queue
+from judging.api.base import PeopleViewSet, actor
+from judging.api.documents import AttemptDocument, JobOpened, Level, MaintenanceDocument, Rejudge, WithReason
+from judging.api.permissions import IsOperator, IsOperatorOfSite
+from judging.errors import NotFound
+from judging.models import Job, Maintenance
+
+
+class AttemptViewSet(PeopleViewSet):
+    """The attempts at judging a submission."""
+
+    permission_classes = [IsOperator]
+    lookup_url_kwarg = "submission"
+    lookup_value_converter = "uuid"
+
+    @extend_schema(responses={201: JobOpened})
+    @action(detail=True, methods=["post"], serializer_class=Rejudge, required_permission="judging.rejudge_submission")
+    def rejudge(self, request: Request, submission: UUID) -> Response:
+        """Open another attempt; one that waits gives way to it, one that is held goes on."""
+        if not contests().reaches_submission(request.user, submission):
+            raise NotFound
+        job = queue.rejudge(submission, by=actor(request), **self.validated(request.data))
+        return Response(JobOpened({"jobId": job}).data, status=HTTPStatus.CREATED)
+
+    @extend_schema(responses=AttemptDocument)
+    @action(
+        detail=True,
+        methods=["post"],
+        url_path="attempts/<uuid:job>/cancel",
+        serializer_class=WithReason,
+        required_permission="judging.cancel_job",
+    )
+    def cancel(self, request: Request, submission: UUID, job: UUID) -> Response:
+        """End an open attempt; who holds it is told that its lease is stale."""
+        attempt = Job.objects.filter(id=job, submission=submission)
+        if not contests().reaches_submission(request.user, submission) or not attempt.exists():
+            raise NotFound
+        queue.cancel(job, by=actor(request), **self.validated(request.data))
+        return Response(AttemptDocument(attempt.get()).data)
+
+
+class MaintenanceViewSet(PeopleViewSet):
+    permission_classes = [IsOperatorOfSite]
+    required_permission = "judging.maintain_installation"
+    serializer_class = Level
+    shut_at = frozenset()
+
+    @extend_schema(responses={200: MaintenanceDocument})
+    def create(self, request: Request) -> Response:
+        """Open, drain or close the installation; saying it again keeps the first time and reason."""
+        said = self.validated(request.data)
+        installation = queue.switch_maintenance(Maintenance(said["level"]), reason=said["reason"])
+        return Response(MaintenanceDocument(installation).data)

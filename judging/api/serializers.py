@@ -1,0 +1,366 @@
+"""What runners send, and what they are answered. Each class both validates and describes.
+
+Fields have the protocol's names. `source` gives the name that the queue has for one.
+"""
+
+from typing import Any
+
+from django.conf import settings
+from django.core.validators import MaxValueValidator, MinValueValidator
+from drf_spectacular.utils import extend_schema_field, extend_schema_serializer
+from rest_framework import serializers
+
+from judging import json_documents, queue
+from judging.api.fields import Flag, Id, Instant, List, Number, Opaque, Sha256, StorableText, Text, Texts, WholeNumber, finite
+from judging.errors import BatchSize, ChecksumMismatch, FileRequired, FileTooMany
+from judging.files import SentFile
+from judging.queue.give_way import gives_way
+from judging.rules.states import JobState
+from judging.text import storable
+from runners.models import RunnerState
+
+MAX_TESTS, MAX_RUNS, MAX_STATUS_LENGTH, MAX_RUN_MS = 1_000_000, 2000, 64, 10**9
+MACHINE_BYTES = 16 * 1024
+SHA256_DIGITS = 64
+
+
+class RequestSerializer(serializers.Serializer):
+    def get_fields(self) -> dict[str, Any]:
+        """Every optional member may be null."""
+        fields = super().get_fields()
+        for field in fields.values():
+            field.allow_null = not field.required
+        return fields
+
+    def to_internal_value(self, data: Any) -> Any:
+        """Compact the opaque documents last: a wrong member is a 400, which goes before their 422."""
+        values = super().to_internal_value(data)
+        for field in self.fields.values():
+            if isinstance(field, Opaque):
+                written = values.get(field.source)
+                values[field.source] = json_documents.compact(written, most_bytes=field.most_bytes())
+        return values
+
+
+class AnswerSerializer(serializers.Serializer):
+    def to_representation(self, instance: Any) -> dict[str, Any]:
+        """Leave out the members that have no value. None is ever null."""
+        members = super().to_representation(instance)
+        return {name: value for name, value in members.items() if value is not None}
+
+
+class RegistrationSerializer(RequestSerializer):
+    """A machine introduces itself; a known key must sign a challenge."""
+
+    name = StorableText(min_length=1, max_length=128)
+    product = StorableText(max_length=128, default="")
+    version = StorableText(max_length=64, default="")
+    publicKey = Text(source="public_key", help_text="Base64 of the raw 32-byte Ed25519 key.")
+    problemTypes = Texts(
+        source="problem_types",
+        child=StorableText(max_length=128),
+        max_length=256,
+        error_messages={"max_length": "At most 256 types of at most 128 characters."},
+    )
+    external = Flag(default=False)
+    tags = Texts(default=tuple)
+    machine = Opaque(most_bytes=lambda: MACHINE_BYTES, help_text="At most 16 kB; shown to operators.")
+    nonce = Text(default=None)
+    signature = Text(default=None, help_text="Base64.")
+    fleetToken = Text(source="fleet_token", default="", help_text="Joins that fleet; `tags` are ignored.")
+    channel = Flag(default=False, help_text="With `fleetToken`: asks for a new `channelKey`.")
+
+    def to_internal_value(self, data: Any) -> Any:
+        # Before there were fleets, this was an unknown member, which may hold anything.
+        token = data.get("fleetToken")
+        if not (isinstance(token, str) and token):
+            del self.fields["channel"]
+        return super().to_internal_value(data)
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        return attrs | {"nonce": attrs["nonce"] or None, "signature": attrs["signature"] or None}
+
+
+class RegisteredSerializer(AnswerSerializer):
+    """A runner's row after its registration."""
+
+    runnerId = serializers.UUIDField(source="runner.id")
+    fingerprint = Sha256(source="runner.fingerprint")
+    state = serializers.ChoiceField(RunnerState.values, source="runner.state")
+    channelKey = serializers.CharField(source="channel_key", required=False)
+
+
+class FingerprintSerializer(RequestSerializer):
+    """The key that will sign the challenge."""
+
+    fingerprint = Text()
+
+
+class ChallengeSerializer(AnswerSerializer):
+    """A nonce to sign, once, within two minutes."""
+
+    nonce = Text(source="text")
+    expiresAt = Instant(source="expires_at")
+
+
+class SignedNonceSerializer(FingerprintSerializer):
+    """A signed challenge."""
+
+    nonce = Text()
+    signature = Text(help_text="Base64 Ed25519 over the UTF-8 bytes of the nonce.")
+
+
+class TokenSerializer(AnswerSerializer):
+    """A bearer token."""
+
+    token = Text(source="text")
+    expiresAt = Instant(source="expires_at")
+
+
+class ClaimSerializer(RequestSerializer):
+    """The wanted length of the lease, and of waiting for work. Numbers out of range are clamped, never refused."""
+
+    leaseSeconds = Number(source="lease_seconds", default=None)
+    waitSeconds = Number(source="wait_seconds", default=None)
+
+
+class ClaimedFileSerializer(AnswerSerializer):
+    """One file of a submission under its role."""
+
+    name = Text()
+    fileName = Text()
+    fileId = serializers.UUIDField()
+    sha256 = Sha256()
+    sizeBytes = WholeNumber()
+
+
+class ClaimedJobSerializer(AnswerSerializer):
+    """A job that was handed out. Without a package its two members are empty."""
+
+    jobId = serializers.UUIDField(source="row.id")
+    submissionId = serializers.UUIDField(source="row.submission")
+    attempt = WholeNumber(source="row.attempt")
+    leaseToken = serializers.UUIDField(source="row.token")
+    leaseExpiresAt = Instant(source="until")
+    problemType = Text(source="problem_type")
+    problemVersionId = serializers.UUIDField(source="row.version")
+    packageFileId = Text(source="package")
+    packageSha256 = Text(source="package_sha256")
+    files = ClaimedFileSerializer(many=True)
+    props = Opaque()
+    problemVersionProps = Opaque(source="version_props")
+    config = Opaque()
+    outsideId = Text(source="outside_id", required=False, help_text="Forwarded already, under this id: resume, do not submit again.")
+    givesWay = serializers.SerializerMethodField(help_text="The runner may pause it for more urgent jobs: see giveWay.")
+
+    @extend_schema_field(bool)
+    def get_givesWay(self, job: queue.ClaimedJob) -> bool | None:
+        return gives_way(job.problem_type, job.row.priority) or None
+
+    def to_representation(self, instance: queue.ClaimedJob) -> dict[str, Any]:
+        return super().to_representation(instance) | {"packageFileId": str(instance.package or "")}
+
+
+class HeldLeaseSerializer(RequestSerializer):
+    """The lease a runner believes it holds."""
+
+    leaseToken = Id(source="token")
+
+
+class RenewalSerializer(HeldLeaseSerializer):
+    """The wanted length of a held lease from now on; without one, the length that was granted before."""
+
+    leaseSeconds = Number(source="lease_seconds", default=None)
+
+
+class LeaseSerializer(AnswerSerializer):
+    """A lease after its renewal."""
+
+    jobId = serializers.UUIDField(source="job")
+    leaseToken = serializers.UUIDField(source="token")
+    leaseExpiresAt = Instant(source="until")
+
+
+class GivingWaySerializer(RenewalSerializer):
+    """The wanted length of the second job's lease, and for how long the runner has paused the held job."""
+
+    pausedSeconds = Number(source="paused_seconds", default=0)
+
+
+class TestResultSerializer(RequestSerializer):
+    """The result of one test."""
+
+    no = WholeNumber(validators=[MinValueValidator(1), MaxValueValidator(MAX_RUNS)])
+    status = Text()
+    timeMs = Number(source="time_ms", validators=[MinValueValidator(0), MaxValueValidator(MAX_RUN_MS)])
+
+    def validate_status(self, status: str) -> str:
+        if not (status.isprintable() and 0 < len(status) <= MAX_STATUS_LENGTH):
+            raise serializers.ValidationError("Must be a word.")
+        return status
+
+
+class ProgressSerializer(HeldLeaseSerializer):
+    """Still working; a runner that forwards the work says once under which id. Pages show which test it is at."""
+
+    outsideId = Text(source="outside_id", default="", help_text="At most 200 characters.")
+    testsDone = Number(source="done", default=None, help_text="0 to `tests`; other numbers are left out.")
+    tests = Number(default=None, help_text="The number of all tests.")
+    runs = List(
+        child=TestResultSerializer(),
+        first=lambda: MAX_RUNS,
+        default=list,
+        help_text="With `testsDone`: new results. Wrong ones are left out.",
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        done, tests = attrs["done"], attrs["tests"]
+        # Only pages show these numbers, so wrong ones must not cost the runner its call.
+        attrs["has_count"] = done is not None and tests is not None and 0 <= done <= tests <= MAX_TESTS
+        return attrs
+
+
+class RunnerAttachmentSerializer(RequestSerializer):
+    """An upload and the role it gets."""
+
+    fileId = Id(source="file")
+    name = Text(help_text="1 to 128 characters.")
+
+
+class JobAttachmentSerializer(HeldLeaseSerializer, RunnerAttachmentSerializer):
+    """An upload and the role it gets on the delivery."""
+
+
+class ReportSerializer(HeldLeaseSerializer):
+    """A result, or an infrastructure failure. A judged result needs a verdict."""
+
+    infrastructureFailure = Flag(source="infrastructure_failure", default=False)
+    unjudgeable = Flag(
+        default=False,
+        help_text="No runner can ever judge this job as it is: it is not handed out again, and its author reads failureReason.",
+    )
+    failureReason = Text(source="failure_reason", default="")
+    score = Number(default=None, validators=[finite])
+    maxScore = Number(source="max_score", default=None, validators=[finite])
+    verdict = Text(default="")
+    runnerVersion = StorableText(source="runner_version", max_length=64, default="")
+    extra = Opaque(most_bytes=lambda: settings.LIMITS.extra_bytes, help_text="At most 2 KiB, public on boards.")
+    props = Opaque(most_bytes=lambda: settings.LIMITS.opaque_bytes, help_text="At most 256 KiB, for this participant.")
+    files = List(
+        child=RunnerAttachmentSerializer(),
+        first=lambda: settings.LIMITS.batch_items,
+        default=list,
+        help_text="None of them can fail the report.",
+    )
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        if attrs["unjudgeable"]:
+            attrs["infrastructure_failure"] = True
+            # Without a sentence for its author it is an infrastructure failure like any other.
+            attrs["unjudgeable"] = bool(attrs["failure_reason"].strip())
+        attrs["files"] = tuple((item["name"], item["file"]) for item in attrs["files"])
+        return attrs
+
+
+class ReportedSerializer(AnswerSerializer):
+    """A report that was taken; no result when the job went back to the queue."""
+
+    resultId = serializers.UUIDField(source="result", required=False)
+    state = serializers.ChoiceField([state.value for state in JobState if state != JobState.RUNNING])
+    duplicate = Flag()
+
+
+class ReleasesSerializer(RequestSerializer):
+    """Many held jobs; a bad item never fails the rest."""
+
+    jobs = List(help_text="At most 512, each with `jobId` and `leaseToken`.")
+
+    def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
+        """Make `jobs` pairs of an id as it was sent and a token of any type. Of a repeated id, the first counts."""
+        most = settings.LIMITS.batch_items
+        if len(attrs["jobs"]) > most:
+            raise BatchSize(f"A batch call names at most {most} jobs.")
+        pairs: dict[str, tuple[str, object]] = {}
+        for item in attrs["jobs"]:
+            members = item if isinstance(item, dict) else {}
+            sent = members.get("jobId")
+            name = storable(sent) if isinstance(sent, str) else ""
+            pairs.setdefault(name.lower(), (name, members.get("leaseToken")))
+        return attrs | {"jobs": list(pairs.values())}
+
+
+class RenewalsSerializer(ReleasesSerializer):
+    """Many held jobs with the wanted length of their leases."""
+
+    leaseSeconds = Number(source="lease_seconds", default=None)
+
+
+class BatchItemSerializer(AnswerSerializer):
+    """The outcome of a batch call for one job, with a `code` when it was refused. `jobId` is as it was sent."""
+
+    jobId = Text(source="name")
+    leaseExpiresAt = Instant(source="until", required=False)
+    code = serializers.CharField(required=False)
+
+
+class BatchAnswerSerializer(AnswerSerializer):
+    """The outcomes of a batch call, in the order of the jobs in the request."""
+
+    results = BatchItemSerializer(many=True)
+
+
+class OnlyFile(serializers.FileField):
+    """The one file of a form. It gets all of them."""
+
+    def to_internal_value(self, data: Any) -> Any:
+        sent: list[SentFile] = data
+        if len(sent) > 1:
+            raise FileTooMany
+        if not sent or sent[0].part != self.field_name:
+            raise FileRequired
+        return sent[0]
+
+
+class UploadSerializer(RequestSerializer):
+    """One file and its SHA-256, in either order."""
+
+    file = OnlyFile()
+    sha256 = Text(help_text="64 hexadecimal digits.")
+
+    def validate_sha256(self, digest: str) -> str:
+        if len(digest) != SHA256_DIGITS or not digest.isascii() or not digest.isalnum():
+            raise ChecksumMismatch("The SHA-256 must be 64 hexadecimal digits; nothing was kept.")
+        return digest
+
+
+class StoredFileSerializer(AnswerSerializer):
+    """An upload that was kept."""
+
+    id = serializers.UUIDField()
+    name = Text()
+    mimeType = Text(source="mime_type")
+    sizeBytes = WholeNumber(source="size_bytes")
+    sha256 = Sha256()
+    createdAt = Instant(source="created_at")
+
+
+class MaintenanceNoticeSerializer(AnswerSerializer):
+    """Why the server is in maintenance, and since when."""
+
+    level = serializers.ChoiceField(["draining", "closed"])
+    since = Instant(required=False)
+    reason = serializers.CharField(required=False)
+
+
+class ReadySerializer(AnswerSerializer):
+    """The server can serve."""
+
+    status = serializers.ChoiceField(["ok"])
+
+
+@extend_schema_serializer(many=False)
+class HealthSerializer(ReadySerializer):
+    """How the server is."""
+
+    storage = serializers.ChoiceField(["ok"])
+    maintenance = MaintenanceNoticeSerializer(required=False)
