@@ -230,7 +230,7 @@ def _database(url: str) -> dict[str, Any]:
     """Return Django's description of a libpq URL; members that Django does not know go to libpq as they are."""
     given = _address("DATABASE_URL", url)
     return {
-        "ENGINE": "db_backend",
+        "ENGINE": "config.db_backend",
         "NAME": given.pop("dbname", "assize"),
         "USER": given.pop("user", ""),
         "PASSWORD": given.pop("password", ""),

@@ -7,11 +7,11 @@ import django
 from django.conf import settings
 from django.core.handlers.wsgi import WSGIHandler, WSGIRequest
 
+from config.db_backend import call
+from config.db_backend.call import Call
 from config.handlers import TwoMiddlewareLists
 from config.shared.apps import load_pages_and_hooks
 from config.shared.registry import COMPANIONS
-from db_backend import call
-from db_backend.call import Call
 
 os.environ.setdefault("DJANGO_SETTINGS_MODULE", "config.settings")
 

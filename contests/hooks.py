@@ -7,7 +7,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.admin.side_bar import MENU, Group, MenuEntry
 from config.shared.contests import ANSWERS
-from config.shared.registry import COMPANIONS, METRICS, PANELS, WARM_UP, Panel
+from config.shared.registry import COMPANIONS, METRICS, PANELS, SERVICES, WARM_UP, Panel
 from contests.admin.answers import WithContests
 from contests.admin.overview.waits import alarms_of_contests
 from contests.models import Activity, Assignment, Operator, Organization, PersonalTime
@@ -16,6 +16,7 @@ from contests.models.practice import is_only_practice
 from contests.pools.awaited import awaited_pools
 from contests.registry import CONTEST_MENU, PERSONAL, ContestPage
 from contests.scoreboard.warm_up import read_running_contests
+from contests.serving.service import OpenPages
 from contests.tasks import supervisor
 from contests.tasks.metrics import TaskCollector
 from contests.visibility import JURY
@@ -26,6 +27,7 @@ from judging.models import Problem, ProblemVersion, Submission, Verification
 ANSWERS.add(WithContests())
 if not settings.FOR_RUNNERS:
     COMPANIONS.add(supervisor)
+SERVICES.add(OpenPages)
 WARM_UP.add(read_running_contests)
 METRICS.add(TaskCollector())
 ALARMS.add(alarms_of_contests)

@@ -19,6 +19,7 @@ from django.http import HttpRequest
 
 from config.shared.admin.side_bar import Mark
 from config.shared.hooks import Hook
+from contests.lines import LineNotes
 from contests.matters import Check, Matter, Trouble
 from contests.models import Activity, ContestSubmission, Participant, Publication
 from judging.models import ProblemVersion
@@ -27,7 +28,6 @@ if TYPE_CHECKING:
     from contests.problems.generating import Generating
     from contests.site.live.subscription import Subscription
     from contests.site.viewer import Viewer
-    from contests.submissions.lines import Place
 
 
 # The jury's pages
@@ -100,13 +100,6 @@ GENERATING: Hook[Callable[[Collection[ProblemVersion]], Mapping[UUID, Generating
 
 
 # The pages of teams and the jury
-
-
-class LineNotes(NamedTuple):
-    """The lines of a program below which a panel has something to show. `facts` are variables for the page."""
-
-    places: Collection[Place]
-    facts: Mapping[str, Any]
 
 
 TEAM_LINE_NOTES = Hook[Callable[[HttpRequest, ContestSubmission], LineNotes]]()

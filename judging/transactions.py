@@ -9,9 +9,9 @@ from django.conf import settings
 from django.db import InterfaceError, OperationalError, connection, transaction
 from django.db.models import Model, ProtectedError, QuerySet
 
+from config.db_backend.call import NotInTime, Unanswered, limited
 from config.shared.database import Forgotten
 from config.shared.signing import sign, signer
-from db_backend.call import NotInTime, Unanswered, limited
 from judging.errors import StillUsed, StorageBusy, StorageUnavailable
 
 _BUSY = {"55P03", "57014", "40P01", "40001", Forgotten.sqlstate, NotInTime.sqlstate}

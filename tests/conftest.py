@@ -14,10 +14,10 @@ from django.db import connection
 from django.test import TransactionTestCase
 from django.test import client as test_client
 
+from config.db_backend.base import lives
+from config.db_backend.call import Call, begin
 from config.launch import OBJECTS_BETWEEN_COLLECTIONS
 from config.shared.apps import load_pages_and_hooks
-from db_backend.base import lives
-from db_backend.call import Call, begin
 from tests.support import needs, own_site
 from tests.support.emptying import empty_tables
 from tests.support.once import Once

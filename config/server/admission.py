@@ -60,6 +60,9 @@ class Admission:
         oldest = min(next(iter(waiting.values()), now) for waiting in self._waiting.values())
         return now - oldest > BUSY_SECONDS
 
+    def refuses_at_once(self, scope: Scope) -> bool:
+        return Rank.of(scope) is Rank.POLL and self.is_busy
+
     @asynccontextmanager
     async def turn(self, rank: Rank, *, line: asyncio.Task[None]) -> AsyncIterator[None]:
         """Wait for a thread. `line` ends when the caller hangs up. Raises ServerBusy, CallerGone."""

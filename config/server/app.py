@@ -1,14 +1,12 @@
 """The ASGI application: holds requests that wait, and gives everything else to Django's WSGI handler in pool threads."""
 
 import asyncio
-import re
 import time
 from collections.abc import Awaitable, Callable
 from concurrent.futures import Executor
 from contextlib import AbstractAsyncContextManager, nullcontext, suppress
 from typing import Any
 
-from django.apps import apps
 from django.conf import settings
 
 from config.server.admission import Rank
@@ -27,7 +25,6 @@ from judging.errors import Refusal, ServerBusy, ServerStopping
 Asgi = Callable[[Scope, Receive, Send], Awaitable[None]]
 
 CLAIM = "/api/v1/runner/jobs/claim"
-EVENTS = re.compile(r"/contests/(?P<contest>[-a-zA-Z0-9_]+)/events")
 
 LOGIN_SECONDS = 0.25
 """A login waits so long before its password is hashed: a caller that hangs up by then costs the server nothing."""
@@ -52,18 +49,15 @@ class Application:
         *,
         websocket: Asgi = refuse,
         client_of: str = "config.server.clients.client_of",
-        newcomers: str = "config.server.clients.newcomers",
         sweep: str = "judging.queue.sweep_if_due",
         undo: str = "judging.queue.undo_delivery",
     ) -> None:
         """`websocket` serves the channel: it finds where to wait in scope["assize.hub"], and the threads for its database
         work in scope["assize.calls"], for polls that the server repeats by itself in scope["assize.again"].
 
-        `client_of`, `newcomers`, `sweep` and `undo` are dotted paths: whose credentials a request has, which sessions are of
-        newcomers, and the verbs called outside requests."""
+        `client_of`, `sweep` and `undo` are dotted paths: whose credentials a request has, and the verbs called outside requests."""
         self._app = app
         self._client_of = client_of
-        self._newcomers = newcomers
         self._websocket = websocket
         self._sweep = sweep
         self._undo = undo
@@ -95,14 +89,11 @@ class Application:
     async def _serve(self, scope: Scope, receive: Receive, send: Send) -> None:
         assert self._process is not None, "the server must speak lifespan"
         await _wait_if_reader(scope, self._process.warming_up)
-        if scope["method"] == "GET" and (events := EVENTS.fullmatch(scope["path"])) and apps.is_installed("contests"):
-            await self._process.page_streams.serve(events["contest"], scope, receive, send)
-            return
-        if Rank.of(scope) is Rank.POLL and self._process.admission.is_busy:
+        for service in self._process.services:
+            if await service(scope, receive, send):
+                return
+        if self._process.admission.refuses_at_once(scope):
             raise ServerBusy
-        if shared := await self._process.shared_pages.answer(scope):
-            await send_whole(shared, send)
-            return
         pool, transfers = self._process.pools.of(scope["method"], scope["path"]), self._process.transfers
         if scope["method"] == "GET" and pool is self._process.pools.pages:
             await self._process.updates.let_pass()
@@ -166,9 +157,7 @@ class Application:
         while True:
             message = await receive()
             if message["type"] == "lifespan.startup":
-                self._process = ServerProcess(
-                    self._app, client_of=self._client_of, newcomers=self._newcomers, sweep=self._sweep, undo=self._undo
-                )
+                self._process = ServerProcess(self._app, client_of=self._client_of, sweep=self._sweep, undo=self._undo)
                 self._process.begin()
                 await send({"type": "lifespan.startup.complete"})
             else:

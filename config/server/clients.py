@@ -1,24 +1,19 @@
-"""Find the account or runner of a request before Django sees it: for the limits of long transfers, and for the page of newcomers."""
+"""Find the account or runner of a request before Django sees it, for the limits of long transfers."""
 
-from collections.abc import Sequence
-
-from django.apps import apps
 from django.conf import settings
 from django.contrib.auth import get_user
 from django.contrib.auth.models import User
 from django.contrib.sessions.middleware import SessionMiddleware
 from django.http import HttpRequest, HttpResponse
-from django.utils.module_loading import import_string
 
+from config.db_backend.call import limited
 from config.server.transfers import Client
 from config.server.wsgi_request import Environ
 from config.shared.accounts.login import unless_published
 from config.shared.registry import UPLOADERS
 from config.wsgi import Request
-from db_backend.call import limited
 from judging.api.authentication import bearer_text, standing
 from judging.channel.tokens import pull_of, push_of
-from judging.errors import Refusal
 from judging.files.multipart import FRAME_BYTES
 from judging.transactions import one_read
 from runners.agent.packages.sizes import max_package_bytes
@@ -71,18 +66,3 @@ def _account(request: HttpRequest) -> Client | None:
     limits = settings.LIMITS
     most = max(limits.image_bytes, max_package_bytes()) if user.is_staff else limits.submission_bytes
     return Client(f"user:{user.pk}", most + FRAME_BYTES)
-
-
-def newcomers(contest: str, sessions: Sequence[str]) -> list[str | None]:
-    """Return, for each session, the name of its team if that is a newcomer of this contest (config/server/shared_pages.py).
-
-    When the database does not answer, this returns None for every session: the application then tells each reader what is wrong.
-    """
-    if not apps.is_installed("contests"):
-        return [None] * len(sessions)
-    names_of = import_string("config.server.newcomers.names_of")
-    try:
-        with limited(settings.DATABASE_CALL_SECONDS), one_read():
-            return names_of(contest, sessions)
-    except Refusal:
-        return [None] * len(sessions)

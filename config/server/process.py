@@ -9,7 +9,7 @@ import threading
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 from datetime import timedelta
-from functools import cached_property, partial
+from functools import partial
 from types import FrameType
 from typing import Any
 
@@ -21,11 +21,10 @@ from django.utils.module_loading import import_string
 from config.server.admission import Admission
 from config.server.long_poll import LongPoll
 from config.server.mass_writing import Updates
-from config.server.shared_pages import SharedPages
 from config.server.threads import Pools, in_thread, run_verb
 from config.server.transfers import Transfers
 from config.server.wsgi_request import Wsgi
-from config.shared.registry import COMPANIONS, WARM_UP, Every
+from config.shared.registry import COMPANIONS, SERVICES, WARM_UP, Every
 from judging.notify import Event, Hub, Listener, attach
 
 COLLECTING = (5_000, 2, 200)
@@ -45,36 +44,35 @@ ENDING = (signal.SIGTERM, signal.SIGINT, signal.SIGQUIT)
 
 
 class OverheardHub(Hub):
-    """A hub that also tells the streams of open pages, once there are any, what is announced and when the process ends."""
+    """A hub that also tells its `overhearers` what is announced, and when the process ends. Each has `hear` and `stop`."""
 
-    streams: Any = None
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        super().__init__(loop)
+        self.overhearers: list[Any] = []
 
     def hear(self, events: Iterable[Event]) -> None:
         heard = list(events)
         super().hear(heard)
-        if self.streams:
-            self.streams.hear(heard)
+        for overhearer in self.overhearers:
+            overhearer.hear(heard)
 
     def stop(self) -> None:
         super().stop()
-        if self.streams:
-            self.streams.stop()
+        for overhearer in self.overhearers:
+            overhearer.stop()
 
 
 class ServerProcess:
-    """One server process. `client_of`, `newcomers`, `sweep` and `undo` are dotted paths: the site's, or a test's."""
+    """One server process. `client_of`, `sweep` and `undo` are dotted paths: the site's, or a test's."""
 
-    def __init__(self, app: Wsgi, *, client_of: str, newcomers: str, sweep: str, undo: str) -> None:
-        self._app = app
+    def __init__(self, app: Wsgi, *, client_of: str, sweep: str, undo: str) -> None:
+        self.app = app
         self._sweep = sweep
         self.pools = Pools.start()
         self.admission = Admission(settings.SERVER_THREADS["pages"], self.pools.submissions.is_busy)
         self.transfers = Transfers(import_string(client_of), disk=self.pools.files)
         self.updates = Updates()
         self._holders: dict[type, Any] = {}
-        self.shared_pages = SharedPages(
-            app, self.pools.shared, newcomers=import_string(newcomers), is_crowded=self._is_crowded, updates=self.updates
-        )
         self.hub = OverheardHub(asyncio.get_running_loop())
         self.listener = Listener(self.hub, listen_parameters)
         self.long_poll = LongPoll(
@@ -83,6 +81,7 @@ class ServerProcess:
             again=self.pools.again,
             undo=lambda job, token: run_verb(undo, job, token=token),
         )
+        self.services = [make(self) for make in SERVICES]
         self._ticker = self.hub.loop.create_task(self._tick())
         self._upkeep = self.hub.loop.create_task(self._keep_up())
         self.warming_up = self.hub.loop.create_task(self.warm_up())
@@ -93,15 +92,6 @@ class ServerProcess:
         if kind not in self._holders:
             self._holders[kind] = kind(self.hub, partial(in_thread, self.pools.shared))
         return self._holders[kind]
-
-    @cached_property
-    def page_streams(self) -> Any:
-        """The streams of open pages. Their module needs models, and this one is imported before there are any."""
-        self.hub.streams = import_string("config.server.page_streams.PageStreams")(self._app, self.pools, self.hub, self.updates)
-        return self.hub.streams
-
-    def _is_crowded(self) -> bool:
-        return self.hub.streams is not None and self.hub.streams.is_crowded
 
     def begin(self) -> None:
         """Listen to the other processes and to the signals that end this one."""

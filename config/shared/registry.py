@@ -1,6 +1,6 @@
 """What an app can add to the site as a whole. `contests/registry.py` has what it can add to contests."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from enum import Enum, auto
 from typing import Any, Protocol
@@ -92,6 +92,12 @@ WARM_UP = Hook[Callable[[], object]]()
 
 METRICS = Hook[Collector]()
 """Further figures for /metrics."""
+
+SERVICES = Hook[Callable[[Any], Callable[..., Awaitable[bool]]]]()
+"""Answer requests on the server's event loop, without a thread.
+
+Each is called once with the `ServerProcess`, and returns an ASGI application that returns whether it has answered.
+"""
 
 HELD_ANSWER = "assize.subscriptions"
 """The key of a list in a request's scope, if the server can keep an answer open. A view appends a subscription to it.

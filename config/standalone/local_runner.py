@@ -6,8 +6,8 @@ import sys
 from pathlib import Path
 
 from config.standalone.parts import Part, Say
-from contests.demo.processes import Child
-from contests.demo.programs import is_free
+from config.standalone.processes import Child
+from config.standalone.waiting import is_free
 from judging import queue
 from runners import conda_forge
 from runners.agent.client.identity import load_identity

@@ -7,7 +7,7 @@ from datetime import timedelta
 from pathlib import Path
 
 from config.standalone.logs import cut_if_long
-from contests.demo.processes import Child
+from config.standalone.processes import Child
 from judging.ledger.replay.exit_codes import DIVERGED, EQUAL, UNKNOWN
 
 Say = Callable[[str], None]

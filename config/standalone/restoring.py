@@ -7,8 +7,8 @@ from django.db import connections
 
 from config.backup import handover
 from config.standalone.parts import ASSIZE, Say
-from contests.demo.processes import Child
-from contests.demo.waiting import wait_until
+from config.standalone.processes import Child
+from config.standalone.waiting import wait_until
 
 
 def restore_handed_over(log: Path, say: Say) -> None:

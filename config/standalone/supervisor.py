@@ -21,14 +21,13 @@ from config.standalone.disk_watch import DiskWatch
 from config.standalone.local_runner import LocalRunner, runner_of
 from config.standalone.logs import cut_if_long
 from config.standalone.network import LOOPBACK, Listener
+from config.standalone.own_python import offer_own_python
 from config.standalone.parts import ASSIZE, Part, PeriodicJobs, Say
+from config.standalone.processes import STOP_SECONDS, Child, Died
 from config.standalone.restoring import restore_handed_over
+from config.standalone.signals import ignore_signals, interrupt_at_signals
 from config.standalone.static_files import collect_if_changed
-from contests.demo.own_python import offer_own_python
-from contests.demo.processes import STOP_SECONDS, Child, Died
-from contests.demo.programs import answers
-from contests.demo.signals import ignore_signals, interrupt_at_signals
-from contests.demo.waiting import POLL_SECONDS, wait_until
+from config.standalone.waiting import POLL_SECONDS, answers, wait_until
 from contests.problems.statements.pandoc import find_pandoc
 from judging import queue
 from runners import conda_forge

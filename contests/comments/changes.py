@@ -11,9 +11,9 @@ from django.utils.translation import gettext as _
 from config.shared.database import database_now
 from contests.comments.threads import BY_JURY, BY_TEAM
 from contests.errors import NothingSaid
+from contests.lines import Place, sharing
 from contests.models import ContestSubmission, Participant
 from contests.models.comments import LineComment
-from contests.submissions.lines import Place, sharing
 from judging.errors import NotFound, PayloadTooLarge, RateLimited, Unprocessable
 from judging.files.file_responses import shown
 from judging.models import Submission

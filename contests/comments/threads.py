@@ -6,9 +6,9 @@ from uuid import UUID
 from django.db.models import Count, F, Min, Q, QuerySet
 
 from config.shared.prepared import Parameter, prepared
+from contests.lines import Place
 from contests.models import Activity
 from contests.models.comments import LineComment
-from contests.submissions.lines import Place
 
 BY_TEAM = Q(by="")
 BY_JURY = ~BY_TEAM

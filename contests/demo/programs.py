@@ -10,12 +10,10 @@ from contextlib import contextmanager
 from pathlib import Path
 from uuid import UUID
 
-import httpx
-
+from config.standalone.processes import Child, Died
+from config.standalone.signals import ignore_signals
+from config.standalone.waiting import answers, is_free, wait_until
 from contests.demo.api_client import Caller
-from contests.demo.processes import Child, Died
-from contests.demo.signals import ignore_signals
-from contests.demo.waiting import wait_until
 from judging import queue
 from runners.agent.client.identity import load_identity
 from runners.agent.errors import EXIT_REFUSED
@@ -190,17 +188,6 @@ def _is_compiled(module: str) -> bool:
     return bool(spec and spec.cached and Path(spec.cached).exists())
 
 
-def answers(server: str) -> bool:
-    """Return whether the server at this URL is up. One that is closed for maintenance is."""
-    # httpx would load all authorities for each try, also for plain HTTP.
-    uses_tls = server.startswith("https:")
-    try:
-        httpx.get(f"{server}/api/v1/health", timeout=5, trust_env=False, verify=uses_tls)
-    except httpx.HTTPError:
-        return False
-    return True
-
-
 @contextmanager
 def alone_in(folder: Path) -> Iterator[None]:
     """Be the only demo of a folder. Raises Died when there is one."""
@@ -211,18 +198,6 @@ def alone_in(folder: Path) -> Iterator[None]:
         except BlockingIOError:
             raise Died(f"Another demo runs in {folder.parent}. End that one, or choose another folder with --data.") from None
         yield
-
-
-def is_free(lock: Path) -> bool:
-    """Return True if no process holds a lock file: the runners of a killed demo take a moment to end."""
-    if not lock.exists():
-        return True
-    with lock.open("ab") as file:
-        try:
-            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except BlockingIOError:
-            return False
-    return True
 
 
 def free_port(asked: int | None, *, usual: int) -> int:

@@ -6,13 +6,13 @@ import time
 from django.core.management import call_command
 from django.db import connections
 
+from config.standalone.processes import Died
+from config.standalone.signals import interrupt_at_signals
 from contests.demo import lakes, seed
 from contests.demo.api_client import Caller
-from contests.demo.processes import Died
 from contests.demo.programs import NAMES, Programs
 from contests.demo.progress_table import Output
 from contests.demo.scenario import Entry, Recovery, name_of, send_all, watch
-from contests.demo.signals import interrupt_at_signals
 from contests.demo.solutions import LANGUAGES, PATIENT, Solution, in_languages
 from contests.models import Activity
 from runners.agent.judging.language_table import languages

@@ -3,7 +3,7 @@
 from collections.abc import Collection
 from dataclasses import dataclass
 
-from contests.submissions.lines import Place, anchor_prefix
+from contests.lines import Place, anchor_prefix
 from judging.files.source_text import MOST_PIECES
 
 

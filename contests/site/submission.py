@@ -9,6 +9,7 @@ from django.shortcuts import get_object_or_404, redirect, render
 from django.views.decorators.http import require_safe
 
 from config.shared.pages.refusals import LoginNeeded
+from contests.lines import notes_on
 from contests.models import ContestSubmission
 from contests.problems.offered import ANSWERS
 from contests.registry import TEAM_LINE_NOTES
@@ -17,7 +18,6 @@ from contests.site.feedback import feedback_of
 from contests.site.listing import listing_of
 from contests.site.submissions import entries
 from contests.site.viewer import Viewer, own_board, viewer_of
-from contests.submissions.lines import notes_on
 from contests.visibility import PAGE
 from judging import files
 from judging.files.file_responses import saved

@@ -5,8 +5,8 @@ from rest_framework.decorators import action
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from db_backend import availability
-from db_backend.call import limited
+from config.db_backend import availability
+from config.db_backend.call import limited
 from judging import files
 from judging.api.base import ApiViewSet
 from judging.api.serializers import HealthSerializer, ReadySerializer

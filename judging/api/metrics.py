@@ -10,7 +10,7 @@ from django.views.decorators.http import require_safe
 from prometheus_client import CONTENT_TYPE_PLAIN_0_0_4, generate_latest
 from prometheus_client.registry import Collector
 
-from db_backend.call import limited
+from config.db_backend.call import limited
 from judging.api.errors import problem, refusal_of
 from judging.health.metrics import InstallationCollector
 

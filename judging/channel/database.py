@@ -11,7 +11,7 @@ import structlog
 from django.conf import settings
 from django.db import InterfaceError, OperationalError, connections
 
-from db_backend.call import limited
+from config.db_backend.call import limited
 from judging import queue
 from judging.channel import messages
 from judging.channel.job_message import job_frame

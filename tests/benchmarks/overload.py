@@ -19,7 +19,7 @@ import uvloop
 from django.conf import settings
 from django.db import connections
 
-from config.server.page_streams import TEAMS_A_SECOND
+from contests.serving.page_streams import TEAMS_A_SECOND
 from tests.benchmarks.large_contest import LETTERS, LargeContest, large_contest
 from tests.benchmarks.measure import Figure, Spread
 from tests.benchmarks.scripted_page import ScriptedPage

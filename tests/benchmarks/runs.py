@@ -17,7 +17,7 @@ from django.conf import settings
 from django.middleware.csrf import CSRF_SECRET_LENGTH
 
 from config.standalone.local_runner import runner_of
-from contests.demo.processes import Child
+from config.standalone.processes import Child
 from contests.models import Activity, ContestOptions, Round
 from contests.pools.routing import assign
 from contests.runs.site.views import WAIT_SECONDS

@@ -6,10 +6,10 @@ from concurrent.futures import ThreadPoolExecutor
 from django.db import connections
 from django.test import Client
 
-from config.server.clients import newcomers
-from config.server.shared_pages import ALONE, SharedPages
 from config.server.wsgi_request import Answer
 from config.wsgi import application
+from contests.serving.newcomers import newcomers
+from contests.serving.shared_pages import ALONE, SharedPages
 
 
 def shared(client: Client, door: str) -> Answer | None:

@@ -10,8 +10,8 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 
 from config.standalone.network import EVERYWHERE, LOOPBACK, Listener
+from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
-from contests.demo.processes import Died
 from runners.agent.errors import Unavailable
 
 

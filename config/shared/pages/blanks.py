@@ -1,6 +1,6 @@
 """Leave the team's name and the forms' token out of shared pages, and put them in for each reader.
 
-A page that many readers share (config/server/shared_pages.py) has a blank for each, which its templates print,
+A page that many readers share (contests/serving/shared_pages.py) has a blank for each, which its templates print,
 and the server keeps the pieces between the blanks.
 
 The token is not replaced by a check of the request's origin, which would need no blank. Pupils share computers, and only a token

@@ -11,7 +11,7 @@ FOR_PROXIES = "s-maxage=1, stale-while-revalidate=1"
 """A proxy asks again after a second, and meanwhile serves the old page for one more.
 
 nginx rounds both up to whole seconds. With the rendering, a page that the jury hides is gone within five seconds.
-A server with a crowd can add two (config/server/shared_pages.py).
+A server with a crowd can add two (contests/serving/shared_pages.py).
 """
 
 DECORATION = ("image/", "text/css")

@@ -24,6 +24,7 @@ from contests.admin.submissions.rows import Row, rows_of, sender_of
 from contests.admin.submissions.runner_details import ROLE, details_of
 from contests.admin.submissions.verdicts import Shown, judged_state_of, points_of, state_of, verdict
 from contests.admin.submissions.waiting import Why, history, why
+from contests.lines import Place, notes_on
 from contests.models import ContestSubmission, ManualGrade, SubmissionKind
 from contests.problems.same_judging import versions_alike
 from contests.registry import JURY_LINE_NOTES
@@ -36,7 +37,6 @@ from contests.standings.late import Lateness
 from contests.standings.points import Problem, format_points
 from contests.submissions.details import Subtask, Test, tests_of
 from contests.submissions.evidence import FailedTest, failed_tests
-from contests.submissions.lines import Place, notes_on
 from contests.submissions.subtask_points import in_points
 from contests.visibility import counting_job, one_of, submissions_in
 from judging.admin.actors import actors

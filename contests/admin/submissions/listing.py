@@ -4,7 +4,7 @@ from collections.abc import Collection
 from dataclasses import dataclass
 
 from contests.admin.submissions.program import Program, Row, plain_rows
-from contests.submissions.lines import Place, anchor_prefix, sharing
+from contests.lines import Place, anchor_prefix, sharing
 from judging.files.file_responses import Shown, shown
 from judging.models import Submission, SubmissionFile
 

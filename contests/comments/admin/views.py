@@ -12,10 +12,9 @@ from contests.admin.shared.page import contest_page, shown
 from contests.comments import changes
 from contests.comments.site.posted import posted_number, posted_place
 from contests.comments.threads import discussion_of
+from contests.lines import LineNotes, Place
 from contests.models import ContestSubmission
-from contests.registry import LineNotes
 from contests.site.viewer import Viewer
-from contests.submissions.lines import Place
 from contests.visibility import JURY, one_of
 from judging.admin.actors import actors
 from judging.errors import Refusal

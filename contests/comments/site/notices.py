@@ -4,8 +4,8 @@ from dataclasses import dataclass
 from uuid import UUID
 
 from contests.comments.threads import unread_comments
+from contests.lines import Place
 from contests.site.viewer import Viewer
-from contests.submissions.lines import Place
 
 
 @dataclass(frozen=True, slots=True)

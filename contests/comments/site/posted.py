@@ -2,7 +2,7 @@
 
 from django.http import HttpRequest
 
-from contests.submissions.lines import Place
+from contests.lines import Place
 from judging.errors import Unprocessable
 
 MAX_DIGITS = 18

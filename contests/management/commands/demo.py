@@ -11,9 +11,9 @@ from django.conf import settings
 from django.core.management.base import BaseCommand, CommandError
 from rich.console import Console
 
+from config.standalone.own_python import offer_own_python
+from config.standalone.processes import Died
 from contests.demo.api_client import Unexpected
-from contests.demo.own_python import offer_own_python
-from contests.demo.processes import Died
 from contests.demo.programs import Programs, alone_in, free_port
 from contests.demo.progress_table import Output
 from contests.demo.run import Demo

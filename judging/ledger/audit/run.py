@@ -8,7 +8,7 @@ from uuid import UUID
 from django.db.models.expressions import RawSQL
 from psycopg import DataError
 
-from db_backend.call import unlimited
+from config.db_backend.call import unlimited
 from judging.errors import StorageUnavailable
 from judging.ledger.audit.about import about
 from judging.ledger.audit.snapshot import Moment, Scope, ThreadView, restored_through, snapshot, threads

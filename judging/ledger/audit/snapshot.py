@@ -15,7 +15,7 @@ from uuid import UUID
 
 from django.db import connection, transaction
 
-from db_backend.call import unlimited
+from config.db_backend.call import unlimited
 from judging.ledger.audit.snapshot_queries import Rows, record, streams, tables
 from judging.ledger.records import Record
 from judging.ledger.replay import Tables

@@ -7,7 +7,7 @@ from django.core.management import CommandError
 from django.core.management.commands import migrate
 from django.db import connection, transaction
 
-from db_backend.call import unlimited
+from config.db_backend.call import unlimited
 
 
 class Command(migrate.Command):

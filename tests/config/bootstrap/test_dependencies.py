@@ -15,7 +15,7 @@ from config import bootstrap
 from config.launch import PROJECT
 from config.pins import generated_files
 
-SERVER = ("config", "contests", "db_backend", "judging", "runners")
+SERVER = ("config", "contests", "judging", "runners")
 
 
 def declared(folder):

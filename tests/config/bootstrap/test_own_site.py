@@ -66,7 +66,7 @@ def checkout():
 
 
 def copy_project(copy):
-    for name in ("config", "contests", "db_backend", "judging", "queue_contract", "runners", "templates", "tests"):
+    for name in ("config", "contests", "judging", "queue_contract", "runners", "templates", "tests"):
         shutil.copytree(PROJECT / name, copy / name)  # with the compiled files
     for name in ("manage.py", "pyproject.toml", "requirements.txt"):
         shutil.copy(PROJECT / name, copy)

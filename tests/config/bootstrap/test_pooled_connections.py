@@ -7,8 +7,8 @@ import pytest
 from django.db import connection
 from django.db.backends.base.base import BaseDatabaseWrapper
 
-from db_backend import base
-from db_backend.base import lives
+from config.db_backend import base
+from config.db_backend.base import lives
 from tests.support.killing import terminate
 
 pytestmark = pytest.mark.django_db(transaction=True)

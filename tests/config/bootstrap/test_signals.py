@@ -11,7 +11,7 @@ pytestmark = pytest.mark.slow
 
 SIGNAL_DURING_A_FORK = """
 import os, signal, subprocess, time
-from contests.demo import signals
+from config.standalone import signals
 
 signals.AGAIN_SECONDS = 0.1
 signals.interrupt_at_signals()

@@ -15,8 +15,8 @@ from config import folders, launch
 from config.admin_site import first_administrator
 from config.shared.accounts import demo_passwords
 from config.standalone import local_runner, network, parts
+from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
-from contests.demo.processes import Died
 from runners import conda_forge
 from runners.agent.client.identity import load_identity
 from runners.agent.sandbox import BoxSettings, Command, Limits, open_box

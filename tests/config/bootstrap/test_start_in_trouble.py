@@ -8,10 +8,9 @@ from types import SimpleNamespace
 import pytest
 
 from config import dev_postgres
-from config.standalone import logs, parts
+from config.standalone import logs, parts, waiting
+from config.standalone.processes import Died
 from config.standalone.supervisor import Supervisor
-from contests.demo import waiting
-from contests.demo.processes import Died
 from tests.support.patience import until
 
 MIB = 1024**2

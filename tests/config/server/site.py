@@ -27,6 +27,9 @@ from psycopg.conninfo import conninfo_to_dict
 from config.server.app import Application
 from config.server.transfers import Client
 from config.server.uvicorn_http import Connection
+from config.server.wsgi_stream import send_whole
+from config.shared.registry import SERVICES
+from contests.serving.shared_pages import SharedPages
 from judging.notify import Everyone, Fits, Judged, Poll, Work, announce
 
 given = conninfo_to_dict(os.environ["DATABASE_URL"])
@@ -281,10 +284,23 @@ urlpatterns = [
     path("contests/cup/<rest>", page),
 ]
 
+
+@SERVICES.add
+def shared_pages(process):
+    pages = SharedPages(process.app, process.pools.shared, newcomers=newcomers, updates=process.updates)
+
+    async def serve(scope, receive, send):
+        page = None if process.admission.refuses_at_once(scope) else await pages.answer(scope)
+        if page:
+            await send_whole(page, send)
+        return page is not None
+
+    return serve
+
+
 application = Application(
     get_wsgi_application(),
     client_of="tests.config.server.site.client_of",
-    newcomers="tests.config.server.site.newcomers",
     sweep="tests.config.server.site.sweep_if_due",
     undo="tests.config.server.site.undo_delivery",
 )

@@ -9,8 +9,8 @@ from config.server import admission
 from config.server.admission import Admission, Rank
 from config.server.busy import busy_answer
 from config.server.threads import Pools
-from config.server.watched_contest import FEWEST_TEAMS_A_POLL, rest_after, teams_after
 from config.server.wsgi_request import CallerGone
+from contests.serving.watched_contest import FEWEST_TEAMS_A_POLL, rest_after, teams_after
 from contests.site.live.watch import MOST_TEAMS_A_POLL
 from judging.errors import ServerBusy
 from tests.support.patience import SOON, until

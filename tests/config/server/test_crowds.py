@@ -6,10 +6,11 @@ from itertools import count
 
 import pytest
 
-from config.server import mass_writing, shared_pages
+from config.server import mass_writing
 from config.server.mass_writing import WRITES_A_TURN, Updates, write_to_all
 from config.server.server_sent import Connection, Event, Update, Version
-from config.server.shared_pages import SharedPages
+from contests.serving import shared_pages
+from contests.serving.shared_pages import SharedPages
 from contests.site.live.rows import RowsState
 
 

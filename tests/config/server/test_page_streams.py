@@ -12,13 +12,13 @@ import httpx
 import pytest
 from django.conf import settings
 
-from config.server import page_streams, watched_contest
 from config.server.mass_writing import Updates
-from config.server.page_streams import CROWD, MOST_OF_A_TEAM
 from config.server.server_sent import Connection, Update, Version
 from contests.access import Role
 from contests.clarifications import questions as clarifications
 from contests.models import Clarification, Participant
+from contests.serving import page_streams, watched_contest
+from contests.serving.page_streams import CROWD, MOST_OF_A_TEAM
 from contests.site.live.rows import RowsState
 from contests.site.live.subscription import PageKind, Reader, Subscription
 from judging.errors import StorageUnavailable

@@ -16,10 +16,8 @@ from django.utils import timezone
 from config.launch import PROJECT
 from config.server import process
 from config.server.app import Application
-from config.server.wsgi_request import Answer
 from config.shared.registry import WARM_UP
 from contests.scoreboard import warm_up
-from judging.errors import ServerBusy
 from tests import factories
 
 
@@ -75,16 +73,15 @@ def test_only_readers_wait_for_the_reading(method, path, waits):
     async def ask():
         reading = asyncio.get_running_loop().create_future()
         application = Application(None)
-        pages = SimpleNamespace(answer=AsyncMock(return_value=answer))
-        application._process = SimpleNamespace(warming_up=reading, shared_pages=pages)
+        service = AsyncMock(return_value=True)
+        application._process = SimpleNamespace(warming_up=reading, services=[service])
         asking = asyncio.create_task(application._serve({"method": method, "path": path, "headers": []}, None, AsyncMock()))
         await asyncio.sleep(0)
-        assert pages.answer.called is not waits
+        assert service.called is not waits
         reading.set_result(None)
         await asking
-        assert pages.answer.called
+        assert service.called
 
-    answer = Answer.refusing(ServerBusy())
     asyncio.run(ask())
 
 

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from contests.demo import own_python
+from config.standalone import own_python
 from runners.agent.judging.language_table import VARIABLE, languages
 from runners.agent.judging.languages import find_toolchains
 

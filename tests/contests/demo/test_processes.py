@@ -1,4 +1,4 @@
-"""The programs of the demo leave nothing behind: contests/demo/processes.py and programs.py."""
+"""The programs of the demo leave nothing behind: config/standalone/processes.py and programs.py."""
 
 import os
 import signal
@@ -10,9 +10,10 @@ from pathlib import Path
 
 import pytest
 
-from contests.demo import processes
-from contests.demo.processes import Child, Died
-from contests.demo.programs import NAMES, Programs, alone_in, free_port, is_free
+from config.standalone import processes
+from config.standalone.processes import Child, Died
+from config.standalone.waiting import is_free
+from contests.demo.programs import NAMES, Programs, alone_in, free_port
 from runners.agent.client.identity import load_identity
 
 SLEEP = "import time; print('ready', flush=True); time.sleep(60)"
@@ -89,7 +90,7 @@ def test_a_demo_that_is_killed_takes_its_programs_along(tmp_path):
     code = f"""
 import os, pathlib, sys, time
 os.environ |= {{"ASSIZE_TESTING": "1", "DJANGO_SETTINGS_MODULE": "config.settings"}}
-from contests.demo.processes import Child
+from config.standalone.processes import Child
 started = Child("It", [sys.executable, "-c", {SLEEP!r}], log=pathlib.Path({str(tmp_path / "log")!r}), env={{}})
 print(started._process.pid, flush=True)
 time.sleep(60)

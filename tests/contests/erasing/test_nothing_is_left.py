@@ -19,6 +19,7 @@ from contests.access import Feedback
 from contests.accounts.reset_mail import send_links
 from contests.clarifications import questions as clarifications
 from contests.comments import changes
+from contests.lines import Place
 from contests.models import Activity, ContestOptions, Operator, Participant, Publication, TeamProfile
 from contests.models.external_ids import GroupProfile
 from contests.models.logins import LoginAddress
@@ -29,7 +30,6 @@ from contests.standings import Scoring
 from contests.standings.__main__ import main as check
 from contests.submissions import rulings
 from contests.submissions.erase import erase_participant, finish_erasing, reset_rehearsal
-from contests.submissions.lines import Place
 from judging import queue
 from judging.files import open_file
 from judging.models import LedgerRecord, Result, StoredFile, Submission, SubmissionFile, Ticket

@@ -15,11 +15,11 @@ from contests.access import Feedback, Role
 from contests.accounts.login_addresses import note_login
 from contests.comments import changes
 from contests.gradebook.grades import give_grade
+from contests.lines import Place
 from contests.models import ContestOptions, ContestSubmission, EventFeed
 from contests.scoreboard import live
 from contests.similarity.reports import request_comparison
 from contests.standings import Scoring
-from contests.submissions.lines import Place
 from judging.models import Job, Problem, Submission, SubmissionFile
 from runners.agent.running import OUTPUT_ROLE, RAN
 from runners.models import Runner

@@ -8,8 +8,8 @@ import pytest
 
 from contests.access import Role
 from contests.comments import changes
+from contests.lines import Place
 from contests.models import Clarification, ContestSubmission
-from contests.submissions.lines import Place
 from judging import rejudging
 from judging.rejudging import Wanted
 from tests import factories

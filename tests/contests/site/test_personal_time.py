@@ -5,7 +5,6 @@ from datetime import timedelta
 
 import pytest
 
-from config.server.clients import newcomers
 from contests import publishing
 from contests.access import EVERYTHING, Role, is_frozen
 from contests.clarifications import questions as clarifications
@@ -16,6 +15,7 @@ from contests.schedule.parts import give_extra_time, start_window
 from contests.schedule.prepare import reveal
 from contests.schedule.store import change_times
 from contests.scoreboard.board import board_of
+from contests.serving.newcomers import newcomers
 from contests.standings.compute import MINUTE
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from judging.ledger.audit import audit

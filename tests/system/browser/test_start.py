@@ -7,8 +7,8 @@ import pytest
 
 from config import dev_postgres
 from config.dev_postgres.paths import reach
+from config.standalone.waiting import answers
 from contests.demo.packages import package
-from contests.demo.programs import answers
 from contests.demo.solutions import Solution
 from tests.support.browser import LAPTOP, PHONE
 from tests.support.patience import until

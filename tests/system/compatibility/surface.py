@@ -25,7 +25,7 @@ from django.test import Client
 from django.urls import get_resolver
 
 STORED = Path(__file__).with_name("released.txt")
-OURS = ("config", "contests", "db_backend", "judging", "queue_contract", "runners", "tests")
+OURS = ("config", "contests", "judging", "queue_contract", "runners", "tests")
 DOCUMENTED = ["config.wsgi:application", "config.asgi:application", "judging.feed:read", "judging.ledger.feed:read"]
 RUNNABLE = ["config/embedded.py", "judging/replay.py"]
 INTERFACES = [f"{folder}/{name}.py" for folder in ("queue_contract", "tests/contract") for name in ("interface", "channel")]

@@ -16,7 +16,7 @@ from psycopg.conninfo import make_conninfo
 from config.launch import PROJECT
 from tests.support import own_site
 
-FOLDERS = ("config", "contests", "db_backend", "docs", "judging", "runners", "templates", "tests/system/features")
+FOLDERS = ("config", "contests", "docs", "judging", "runners", "templates", "tests/system/features")
 PATIENCE_SECONDS = 120
 
 

@@ -9,9 +9,9 @@ import psycopg
 import pytest
 from django.db import connection
 
-from db_backend import availability, call
-from db_backend.call import NotInTime, Unanswered
-from db_backend.connection import Connection
+from config.db_backend import availability, call
+from config.db_backend.call import NotInTime, Unanswered
+from config.db_backend.connection import Connection
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 LARGE = "x" * 2_000_000
@@ -43,8 +43,8 @@ class Relay:
 
 @pytest.fixture
 def relay(monkeypatch):
-    monkeypatch.setattr("db_backend.connection.SUSPICIOUS_SECONDS", 0.01)
-    monkeypatch.setattr("db_backend.connection.CLOSING_SECONDS", 0.05)
+    monkeypatch.setattr("config.db_backend.connection.SUSPICIOUS_SECONDS", 0.01)
+    monkeypatch.setattr("config.db_backend.connection.CLOSING_SECONDS", 0.05)
     monkeypatch.setattr(availability, "suspect", lambda: None)
     monkeypatch.setattr(Connection, "_answered_last", None)
     relay = Relay()

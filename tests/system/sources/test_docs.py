@@ -49,7 +49,7 @@ def test_every_page_is_reached_from_the_readme():
 
 
 def test_files_that_pages_and_comments_name_exist():
-    folders = "config|contests|db_backend|docs|judging|queue_contract|runners|templates|tests"
+    folders = "config|contests|docs|judging|queue_contract|runners|templates|tests"
     named = re.compile(rf"(?<![\w/.])(?:{folders})/[\w./-]*\.(?:py|sql|md|html|toml|yaml)\b")
     texts = [*PAGES, *(path for folder in folders.split("|") for path in (ROOT / folder).rglob("*") if path.suffix in {".py", ".sql"})]
 

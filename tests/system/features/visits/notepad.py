@@ -10,7 +10,7 @@ from contests.notepad.models import Note
 from django.core.management import call_command
 from django.utils import timezone
 
-from config.server.clients import newcomers
+from contests.serving.newcomers import newcomers
 from contests.site.live.fingerprints import read_stored
 from contests.submissions.erase import erase_participant, reset_rehearsal
 from tests import factories

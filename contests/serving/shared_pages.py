@@ -1,7 +1,7 @@
 """Pages that many readers see alike: rendered once for everybody who waits, and sent from memory.
 
 The application is told nothing of a request but its `Variant`, so a shared page cannot contain anything of one reader. Nor is it
-older than the request: what an operator hides is hidden from the next request on (config/server/batches.py). Only a process with
+older than the request: what an operator hides is hidden from the next request on (contests/serving/batches.py). Only a process with
 a crowd of open pages does what it allows any proxy to do, and gives a public page out again for two seconds.
 
 Readers who have not logged in share every page. When a contest opens, all teams want the first problem in the same second. So
@@ -25,13 +25,13 @@ from django.http import HttpRequest, HttpResponse, parse_cookie
 from django.middleware.csrf import CsrfViewMiddleware, get_token
 from django.utils.translation import get_language_from_request
 
-from config.server.batches import Answers, Batches, Turns
 from config.server.mass_writing import Updates
 from config.server.threads import in_thread
 from config.server.wsgi_request import Answer, Scope, Wsgi, declared_length, environ_of, headers_of
 from config.server.wsgi_stream import Stream, begin
 from config.shared.pages.blanks import Blank, Pieces
 from config.shared.pages.theme import THEMES
+from contests.serving.batches import Answers, Batches, Turns
 
 T = TypeVar("T")
 

@@ -1,9 +1,13 @@
 """Wait for the programs of the demo and of `start` to come up. A busy computer can need minutes."""
 
+import fcntl
 import time
 from collections.abc import Callable, Sequence
+from pathlib import Path
 
-from contests.demo.processes import Child, Died
+import httpx
+
+from config.standalone.processes import Child, Died
 
 POLL_SECONDS = 0.1
 REMINDER_SECONDS = 30.0
@@ -38,3 +42,26 @@ def wait_until(
             say(f"Still waiting for {waiting_for} after {waited:.0f} s. Is this computer busy?{logs}")
             next_reminder = waited * 2
         time.sleep(POLL_SECONDS)
+
+
+def answers(server: str) -> bool:
+    """Return whether the server at this URL is up. One that is closed for maintenance is."""
+    # httpx would load all authorities for each try, also for plain HTTP.
+    uses_tls = server.startswith("https:")
+    try:
+        httpx.get(f"{server}/api/v1/health", timeout=5, trust_env=False, verify=uses_tls)
+    except httpx.HTTPError:
+        return False
+    return True
+
+
+def is_free(lock: Path) -> bool:
+    """Return True if no process holds a lock file: the runners of a killed demo take a moment to end."""
+    if not lock.exists():
+        return True
+    with lock.open("ab") as file:
+        try:
+            fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            return False
+    return True

@@ -14,8 +14,8 @@ import psycopg
 import structlog
 from django.db import connections
 
-from db_backend import call
-from db_backend.call import Unanswered
+from config.db_backend import call
+from config.db_backend.call import Unanswered
 
 log = structlog.get_logger()
 

@@ -10,16 +10,16 @@ from django.db.models import CharField, F, QuerySet
 from django.db.models.functions import Cast
 from django.http import parse_cookie
 
-from config.server.batches import Answers, Batches, Turns
-from config.server.logins import logged_in
+from config.db_backend.call import limited
 from config.server.threads import Pools, in_thread
 from config.server.wsgi_request import Scope, Wsgi, environ_of, headers_of
 from config.server.wsgi_stream import ask
 from config.shared.prepared import InArray, Parameter, prepared
 from contests.access import Role
 from contests.models import Participant
+from contests.serving.batches import Answers, Batches, Turns
+from contests.serving.logins import logged_in
 from contests.site.live.subscription import READER, Reader
-from db_backend.call import limited
 from judging.errors import StorageUnavailable
 from judging.transactions import one_read
 

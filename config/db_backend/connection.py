@@ -13,8 +13,8 @@ import psycopg
 from psycopg.errors import ReadOnlySqlTransaction
 from psycopg.pq import TransactionStatus
 
-from db_backend import availability, call
-from db_backend.call import NotInTime, Unanswered
+from config.db_backend import availability, call
+from config.db_backend.call import NotInTime, Unanswered
 
 SUSPICIOUS_SECONDS = 1.0
 """An answer that takes longer is reason to ask, beside it, whether the database answers at all."""

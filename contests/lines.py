@@ -1,12 +1,12 @@
 """The lines of a submission's files, as pages name them."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
+from typing import Any, NamedTuple
 
 from django.http import HttpRequest
 
 from contests.models import ContestSubmission
-from contests.registry import LineNotes
 
 
 @dataclass(frozen=True, slots=True)
@@ -20,6 +20,13 @@ class Place:
     def anchor(self) -> str:
         """Return the line's id on the team's and the jury's page."""
         return f"{anchor_prefix(self.file)}{self.line}"
+
+
+class LineNotes(NamedTuple):
+    """The lines of a program below which a panel has something to show. `facts` are variables for the page."""
+
+    places: Collection[Place]
+    facts: Mapping[str, Any]
 
 
 def anchor_prefix(file: int) -> str:

@@ -15,9 +15,9 @@ from django.db.backends.postgresql import base
 from psycopg import IsolationLevel
 from psycopg_pool import PoolTimeout
 
-from db_backend import availability, call
-from db_backend.call import NotInTime
-from db_backend.connection import SUSPICIOUS_SECONDS, Connection
+from config.db_backend import availability, call
+from config.db_backend.call import NotInTime
+from config.db_backend.connection import SUSPICIOUS_SECONDS, Connection
 
 
 class DatabaseWrapper(base.DatabaseWrapper):
