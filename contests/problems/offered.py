@@ -16,6 +16,7 @@ from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language, languages
 from runners.agent.judging.languages import Language
+from runners.agent.packages.facts import Limits
 from runners.agent.packages.output_only import LANGUAGE
 from runners.agent.packages.output_only import TYPE as OUTPUT_ONLY
 from runners.models import Runner, RunnerState
@@ -61,6 +62,13 @@ def offered_by_problem(tasks: Collection[Assignment], among: Sequence[Language])
         elif limits.languages:
             taken[task.slug] = [language for language in among if language.is_listed(limits.languages)]
     return taken
+
+
+def leaves_no_language(limits: Limits, among: Sequence[Language]) -> bool:
+    """Return True if a problem with these limits wants a program, and takes none of these languages."""
+    if limits.wants_answers:
+        return False
+    return not any(not limits.languages or language.is_listed(limits.languages) for language in among)
 
 
 def require_allowed(task: Assignment, props: str) -> None:

@@ -9,7 +9,7 @@ from contests.models.problems import CheckedWarnings
 from contests.problems.packages import time_limit
 from contests.problems.statements import Statement, statement_of
 from judging.models import ProblemVersion, PromiseState, VerificationItem
-from judging.verification import checker_trial
+from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import has_demands
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.harmless_settings import HARMLESS_KEY, MIN_MEMORY_MB, MIN_TIME_MS
@@ -27,6 +27,10 @@ UNKNOWN_KEY = re.compile(r"(?!warning: ).*: unknown key '(?P<key>.*)'")
 
 NONE_ACCEPTED = "None of its solutions was accepted. Check the tests, and whether it needs a checker, a grader or other files."
 ANSWERS_REJECTED = "The checker does not accept the jury's own answers. That is right only if they are mere hints for it."
+OLD_DRIVER_FAULTS = (
+    "A call does not share the program's global variables, 0 passes for a tiny number, and a large one fails for its last digit."
+)
+OLD_DRIVER = f"It judges calls as an earlier release did. {OLD_DRIVER_FAULTS} Choose Renew on its page."
 
 
 def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
@@ -37,6 +41,7 @@ def notes_on(version: ProblemVersion, task: Assignment) -> list[str]:
     if seconds and own.time_ms and round(seconds * 1000) != own.time_ms:
         notes.append(f"This contest's time limit of {seconds:g} s replaces the package's {own.seconds} s.")
     notes += _on_lost_points(version)
+    notes += [f"{WARNING}{warning}" for warning in ([OLD_DRIVER] if own.has_old_driver else own.weaknesses)]
     return sorted(dict.fromkeys(notes), key=lambda note: not note.startswith(WARNING))
 
 
@@ -61,14 +66,17 @@ def warnings_of_trial(items: Iterable[VerificationItem]) -> list[str]:
     """Return what a finished trial shows beyond its broken promises. A solution of which nothing is expected breaks none."""
     checker = None
     judged = []
+    warnings = []
     for item in items:
         if item.name == checker_trial.NAME:
             checker = item
+        elif item.name.startswith(wrong_programs.PREFIX):
+            if item.found and item.state == PromiseState.BROKEN:
+                warnings.append(item.note)
         elif item.found:
             judged.append(item)
     without_promise = [item for item in judged if not has_demands(item.promise)]
     has_accepted = any(item.found == Verdict.ACCEPTED for item in judged)
-    warnings = []
     if without_promise and not has_accepted:
         warnings.append(NONE_ACCEPTED)
     if uncompiled := [item.name for item in without_promise if item.found == Verdict.COMPILATION_ERROR]:

@@ -65,10 +65,13 @@ def begin(task: Assignment, version: ProblemVersion, *, by: str) -> None:
     verification.begin(version.id, by=by, wanted=_wanted(task, version, f"Before {task.round.activity.title}", task.lane.config))
 
 
-def try_model_solution(assignment: Assignment, *, by: str) -> None:
-    """Have a problem's model solution judged, once it has all its tests. It may be too slow, or contradict a typed output."""
+def try_written(assignment: Assignment, *, by: str) -> None:
+    """Have a problem's model solution and wrong programs judged, once it has all its tests. The model may contradict a typed output."""
     version = present_version(assignment)
-    if version is None or lacks_tests(version) or not statement_of(version).has_model_solution:
+    if version is None or lacks_tests(version):
+        return
+    statement = statement_of(version)
+    if not statement.has_model_solution and not statement.wrong_programs:
         return
     # After a refusal the list offers the button that tries the solutions, and that button tells the reason.
     with suppress(Refusal):
@@ -76,8 +79,8 @@ def try_model_solution(assignment: Assignment, *, by: str) -> None:
 
 
 def can_be_tried(statement: Statement) -> bool:
-    """Return True if a problem has solutions, or a checker that can be given the answers themselves."""
-    return bool(statement.solutions) or _has_checker(statement)
+    """Return True if a problem has programs to try, or a checker that can be given the answers themselves."""
+    return bool(statement.solutions or statement.wrong_programs) or _has_checker(statement)
 
 
 def _has_checker(statement: Statement) -> bool:
@@ -123,8 +126,16 @@ def measure(task: Assignment, version: ProblemVersion, *, by: str) -> None:
 
 def _wanted(task: Assignment, version: ProblemVersion, reason: str, config: str) -> verification.Wanted:
     languages = tuple(options_of(task.round.activity).languages)
-    tries_checker = _has_checker(statement_of(version))
-    return verification.Wanted(reason, tuple(task.lane.pools), config, languages=languages, tries_checker=tries_checker)
+    statement = statement_of(version)
+    return verification.Wanted(
+        reason,
+        tuple(task.lane.pools),
+        config,
+        languages=languages,
+        tries_checker=_has_checker(statement),
+        # A measurement allows far more time, which an empty program may idle away.
+        wrong_programs=() if reason == MEASURING else statement.wrong_programs,
+    )
 
 
 def latest(task: Assignment, batches: Iterable[Verification]) -> tuple[Verification | None, Verification | None]:

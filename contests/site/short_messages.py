@@ -11,7 +11,7 @@ from django.utils.translation import gettext as _
 from contests.problems.statements import statement_of
 from contests.site.sample_runs import without_sandbox_folder
 from judging.models import ProblemVersion
-from runners.agent.judging.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE
+from runners.agent.judging.hidden_code import BEFORE_LINE, ERROR_ELSEWHERE, NAME_TAKEN
 
 # A file of the same name in another folder is a library's. A runner without a sandbox names its own folder before "./".
 BEFORE_NAME = r"(?:(?<![\w./-])\"?(?:\./)?|(?<=/\./))"
@@ -19,9 +19,10 @@ PLACE = re.compile(rf"{BEFORE_NAME}(?P<file>[\w+-]{{1,100}}\.\w{{1,10}}){BEFORE_
 
 
 def in_readers_language(log: str) -> str:
-    """Translate the sentence with which a runner replaces the errors in hidden code."""
+    """Translate a runner's own sentences about hidden code."""
     translated = _("Your code does not fit the hidden code around it. Check its names, its parameters and its brackets.")
-    return log.replace(ERROR_ELSEWHERE, translated)
+    name_taken = _("The hidden code around yours uses this name too. Choose another name, or remove the line.")
+    return log.replace(ERROR_ELSEWHERE, translated).replace(NAME_TAKEN, name_taken)
 
 
 def shortened(log: str, version: ProblemVersion | None) -> str:

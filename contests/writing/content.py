@@ -113,11 +113,13 @@ class WrittenTests:
     written: Written = Written.PROGRAM
     hidden_code: Mapping[str, HiddenCode] = field(default_factory=dict)
     """By the name of a family of languages."""
+    has_old_driver: bool = False
+    """True if an earlier release has written the package's driver. Any change of the tests renews it."""
 
     @property
     def computing(self) -> object:
         """Return all that the computed outputs follow from, beside their inputs."""
-        return self.solution, self.written, self.hidden_code
+        return self.solution, self.written, self.hidden_code, self.has_old_driver
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,6 +5,8 @@ from typing import Any
 from django.template import Context
 
 from config.shared.registry import PANELS, Panel
+from contests.registry import MATTERS
+from contests.writing.admin.renewing import renewal_matters
 from contests.writing.opening import can_edit
 
 
@@ -17,3 +19,5 @@ PANELS.add(Panel("operators/week buttons", "writing/week_button.html"))
 PANELS.add(Panel("operators/problem links", "writing/edit_link.html", _editing))
 PANELS.add(Panel("operators/problem buttons", "writing/edit_button.html", _editing))
 PANELS.add(Panel("importing/failed generating", "writing/edit_solution.html"))
+
+MATTERS.add(renewal_matters)

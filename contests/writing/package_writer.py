@@ -14,7 +14,7 @@ from contests.problems import packages
 from contests.problems.starter_code import folders_for
 from contests.writing.content import WrittenProblem
 from contests.writing.opening import OpenedProblem
-from contests.writing.tests_writer import Files, settings_of, with_known_answers, write_settings, write_tests
+from contests.writing.tests_writer import Files, check_calls, settings_of, with_known_answers, write_settings, write_tests
 from runners.agent.judging.language_table import languages
 from runners.agent.packages.archive import hidden_part, refusing, survey, unpack
 from runners.agent.packages.icpc.limits import TIMELIMIT
@@ -54,6 +54,7 @@ def write_changes(root: Path, before: OpenedProblem, after: WrittenProblem, *, f
     """Make the package at `root` say `after`. Raises PackageRefused, Invalid."""
     old = before.content
     if after.tests and old.tests and after.tests != old.tests:
+        check_calls(after.tests, old.tests, files)
         tests = with_known_answers(after.tests, old.tests)
         write_tests(root, tests, was_written=old.tests.written, title=after.title, files=files, scratch=scratch)
     if after.time_limit and after.time_limit != old.time_limit:

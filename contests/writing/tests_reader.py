@@ -5,6 +5,7 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from contests.problems.functions.signing import DRIVER, has_old_driver
 from contests.problems.statements.contents import MAX_SOLUTION_BYTES, MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
@@ -51,6 +52,7 @@ def read_tests(package: Package) -> WrittenTests:
     _check_data(package)
     solution = _model_solution(package.root)
     tests = replace(_comparison(package), solution=solution, written=written, hidden_code=package.hidden_code)
+    tests = replace(tests, has_old_driver=has_old_driver(package.root))
     rows = {case.name: _row(case, package, can_compute=solution is not None) for case in package.cases}
     if not package.metadata.scoring:
         return replace(tests, rows=tuple(rows.values()))
@@ -84,7 +86,7 @@ def _has_own_generators(package: Package) -> bool:
     # The form's own plan comes with a copy of the model solution, and for functions with one of the driver.
     stems = {path.stem for path in (package.root / FOLDER).iterdir() if path.name != PLAN_NAME}
     if package_files.written_in(package) is Written.FUNCTION:
-        stems.discard(Path(package_files.DRIVER).stem)
+        stems.discard(Path(DRIVER).stem)
     return stems != {MODEL_SOLUTION.name}
 
 

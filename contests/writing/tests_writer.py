@@ -12,6 +12,7 @@ from contests.errors import PackageRefused
 from contests.importing.formats.problem import Group, Problem, Test
 from contests.importing.formats.source import Source
 from contests.importing.formats.writer import MIB, write
+from contests.problems.functions.signing import DRIVER
 from contests.problems.statements.contents import MODEL_SOLUTION
 from contests.writing.content import (
     COMPUTED_MARK,
@@ -88,21 +89,37 @@ def _test_files(tests: WrittenTests, files: Files, folder: Path) -> list[Test]:
         paths = folder / f"{number}.in", folder / f"{number}.ans"
         for data, path in zip((row.input, answer), paths, strict=True):
             _write_data(data, path, files)
-        if tests.written is Written.FUNCTION:
-            _check_call(number, paths[0], paths[1] if row.answer is not None else None)
         found.append(Test(*paths, points=row.points, name=_name(number)))
         if sum(path.stat().st_size for path in folder.iterdir()) > MAX_TESTS_BYTES:
             raise PackageRefused(f"The tests have more than {MAX_TESTS_BYTES >> 20} MB together. Drop so large a problem as a ZIP.")
     return found
 
 
-def _check_call(number: int, call: Path, value: Path | None) -> None:
-    """The form has checked the rows that were typed, but not those with files."""
-    fault = checks.call_fault(call.read_bytes())
-    if value and not fault:
-        fault = checks.value_fault(value.read_bytes())
-    if fault:
-        raise PackageRefused(f"Test {number}: {fault}")
+def check_calls(tests: WrittenTests, earlier: WrittenTests, files: Files) -> None:
+    """Check the uploaded calls and values. The form has checked those that were typed, and an earlier edit its own."""
+    if tests.written is not Written.FUNCTION:
+        return
+    checked = earlier.rows if earlier.written is Written.FUNCTION else ()
+    calls, values = {row.input for row in checked}, {row.answer for row in checked}
+    budget = checks.Budget()
+    for number, row in enumerate(tests.rows, start=1):
+        for data, known, find_fault in ((row.input, calls, budget.call_fault), (row.answer, values, budget.value_fault)):
+            if isinstance(data, TestFile) and data not in known and (fault := find_fault(_content_of(data, files))):
+                raise PackageRefused(f"Test {number}: {fault}")
+
+
+def _content_of(file: TestFile, files: Files) -> bytes:
+    """Return enough of a file to check it."""
+    if not file.size:
+        return b""
+    with _path_of(file, files).open("rb") as content:
+        return content.read(checks.MAX_BYTES + 1)
+
+
+def _path_of(file: TestFile, files: Files) -> Path:
+    if file.sha256 not in files:
+        raise PackageRefused(f"The file {file.name} is no longer on the server. Remove its test, and add the file again.")
+    return files[file.sha256]
 
 
 def _name(number: int) -> str:
@@ -115,10 +132,8 @@ def _write_data(data: TestData, path: Path, files: Files) -> None:
         path.write_bytes(data.encode())
     elif not data.size:
         path.touch()
-    elif data.sha256 in files:
-        shutil.copyfile(files[data.sha256], path)
     else:
-        raise PackageRefused(f"The file {data.name} is no longer on the server. Remove its test, and add the file again.")
+        shutil.copyfile(_path_of(data, files), path)
 
 
 def _problem(tests: WrittenTests, title: str, files: list[Test]) -> Problem:
@@ -226,10 +241,10 @@ def _write_computing_program(root: Path, tests: WrittenTests) -> PlannedProgram:
     language = _language_of(tests.solution)
     source = f"{FOLDER}/{_file_name(tests.solution)}"
     hidden = tests.hidden_code.get(language.family)
-    code = hidden.around(tests.solution.code) if hidden else tests.solution.code
+    code = hidden.around(tests.solution.code, language.family) if hidden else tests.solution.code
     (root / FOLDER).mkdir()
     (root / source).write_bytes(code.encode())
     if tests.written is not Written.FUNCTION:
         return PlannedProgram(source, [language.id], graders=[])
-    driver = Path(shutil.copy(root / package_files.DRIVER, root / FOLDER))
+    driver = Path(shutil.copy(root / DRIVER, root / FOLDER))
     return PlannedProgram(f"{FOLDER}/{driver.name}", [language.id], graders=[source])

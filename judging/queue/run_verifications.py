@@ -16,7 +16,7 @@ from judging.queue.submit import NewSubmission, SourceFile, submit_within
 from judging.queue.unfit import all_lack
 from judging.rules.states import OPEN, JobState
 from judging.transactions import one_read, one_transaction
-from judging.verification import checker_trial
+from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import fallback_language, may_lose_points, not_kept
 from judging.verification.languages import declared_languages, runners_for
 from runners.agent.judging.verdicts import Verdict
@@ -152,6 +152,8 @@ def _outcome(row: VerificationItem, job: Job | None, result: Result | None) -> t
         return state, found, checker_trial.without_verdict(note) if row.name == checker_trial.NAME else note
     if row.name == checker_trial.NAME:
         return checker_trial.outcome(result.verdict, result.props)
+    if row.name.startswith(wrong_programs.PREFIX):
+        return wrong_programs.outcome(row.name, result)
     left = _left(result.token)
     faults = not_kept(row.promise, result.verdict, left.get("details"), left.get("log"))
     if faults:

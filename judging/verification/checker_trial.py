@@ -5,6 +5,7 @@ from typing import Any
 
 from judging.json_documents import read_object
 from judging.models import PromiseState
+from judging.verification.wrong_programs import full_points_for
 from runners.agent.packages.expected import CHECKER_TRIAL
 
 NAME = "the checker itself"
@@ -16,6 +17,11 @@ LANGUAGE, SOURCE_NAME = "python3", "checker_trial.py"
 SOURCE = b"# This job asks a runner to try the package's checker. A runner that cannot do that judges this program.\nraise SystemExit(1)\n"
 
 ACCEPTS_GARBLED = "The checker accepts garbled answers. It may accept everything, or read its files in another order"
+ACCEPTED_EVERYWHERE = {
+    "accepts_nothing": "an empty program",
+    "accepts_first_answer": "a program that always prints the first test's answer",
+}
+"""By the name of the finding, which older runners do not report."""
 
 
 def without_verdict(note: str) -> str:
@@ -33,4 +39,7 @@ def outcome(verdict: str, props: str) -> tuple[PromiseState, str, str]:
         return PromiseState.BROKEN, verdict, f"The checker gives no verdict for {findings['failure']}"
     if not findings.get("rejects_garbled"):
         return PromiseState.BROKEN, verdict, ACCEPTS_GARBLED
+    for finding, description in ACCEPTED_EVERYWHERE.items():
+        if findings.get(finding):
+            return PromiseState.BROKEN, verdict, full_points_for(description)
     return PromiseState.KEPT, verdict, ""

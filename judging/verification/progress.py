@@ -10,7 +10,7 @@ from django.db.models import Count, OuterRef, Subquery
 
 from judging.models import Job, PromiseState, Result, Verification, VerificationItem
 from judging.rules.states import JobState
-from judging.verification import checker_trial
+from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import in_words
 
 
@@ -25,7 +25,7 @@ class Row:
 
     @property
     def is_solution(self) -> bool:
-        return self.item.name != checker_trial.NAME
+        return self.item.name != checker_trial.NAME and not self.item.name.startswith(wrong_programs.PREFIX)
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,7 +64,7 @@ class Tally:
         if self.open:
             return f"{self.over} of {self.total} compared so far: {self.kept} as expected, {self.broken} not."
         if self.kept == self.total:
-            return f"All {self.kept} as expected."
+            return f"All {self.kept} as expected." if self.kept > 1 else "1 as expected."
         return f"{self.kept} as expected, {self.broken} not{f', {self.unjudged} not judged' if self.unjudged else ''}."
 
 
@@ -80,6 +80,7 @@ def tallies(batches: Iterable[Verification]) -> dict[UUID, Tally]:
     """Of many, in one query."""
     by: dict[UUID, dict[str, int]] = {batch.id: {} for batch in batches}
     solutions = VerificationItem.objects.filter(verification__in=list(by)).exclude(name=checker_trial.NAME)
+    solutions = solutions.exclude(name__startswith=wrong_programs.PREFIX)
     counted = solutions.values_list("verification", "state")
     for batch, state, number in counted.annotate(n=Count("id")).order_by():
         by[batch][state] = number
@@ -98,6 +99,8 @@ def progress(batch: Verification) -> Progress:
 
 
 def _expected(item: VerificationItem) -> str:
+    if item.name.startswith(wrong_programs.PREFIX):
+        return wrong_programs.EXPECTED
     return checker_trial.EXPECTED if item.name == checker_trial.NAME else in_words(item.promise)
 
 

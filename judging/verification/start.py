@@ -29,10 +29,13 @@ from judging.models import (
 from judging.rules.states import Priority
 from judging.text import cut, storable
 from judging.transactions import one_read, one_transaction
-from judging.verification import checker_trial
+from judging.verification import checker_trial, wrong_programs
 from judging.verification.expected import stored
 from judging.verification.languages import declared_languages, runners_for
+from judging.verification.wrong_programs import WrongProgram
 from runners.agent.errors import Invalid
+from runners.agent.judging.file_names import pasted_name
+from runners.agent.judging.language_table import find_language
 from runners.agent.packages.examples import opened, thoroughly
 from runners.agent.packages.expected import Promised
 from runners.agent.packages.formats import KINDS
@@ -74,6 +77,9 @@ class Wanted:
 
     tries_checker: bool = False
     """True to also give the package's checker the answers themselves, and garbled ones. The package then needs no submissions."""
+
+    wrong_programs: tuple[WrongProgram, ...] = ()
+    """These are judged too, and must not get full points. The package then needs no submissions either."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,6 +123,7 @@ def begin(version: UUID, *, by: str, wanted: Wanted) -> UUID:
         kept = [_keep(one) for one in promised]
     if wanted.tries_checker:
         kept.insert(0, _keep_checker_trial())
+    kept += map(_keep_wrong_program, wanted.wrong_programs)
     with one_transaction():
         # The version's row is the lock: of two that ask at once the second is told.
         ProblemVersion.objects.select_for_update(no_key=True).get(id=version)
@@ -140,7 +147,7 @@ def _opened(version: ProblemVersion, wanted: Wanted) -> Iterator[Sequence[Promis
             open_file(version.package) as package,
             opened(package, kind, over, scratch=folder, available=available) as promised,
         ):
-            if not promised and not wanted.tries_checker:
+            if not promised and not wanted.tries_checker and not wanted.wrong_programs:
                 raise NothingPromised
             if len(promised) > MOST:
                 raise PackageUnfit(f"It has {len(promised)} submissions; at most {MOST} are judged.")
@@ -188,6 +195,16 @@ def _keep_checker_trial() -> _Kept:
     promise = store(BytesIO(checker_trial.PROMISE.encode()), name=PROMISE_NAME, most_bytes=most)
     files = (("source", checker_trial.SOURCE_NAME, source.id), (PROMISE, PROMISE_NAME, promise.id))
     return _Kept(Promised(checker_trial.NAME, checker_trial.SOURCE_NAME, {}, checker_trial.LANGUAGE), files)
+
+
+def _keep_wrong_program(program: WrongProgram) -> _Kept:
+    language = find_language(program.language)
+    assert language is not None
+    content = program.source.encode(errors="replace")
+    name = pasted_name(content, language)
+    source = store(BytesIO(content), name=name, most_bytes=settings.LIMITS.upload_bytes)
+    promised = Promised(wrong_programs.PREFIX + program.description, name, {}, program.language)
+    return _Kept(promised, (("source", name, source.id),))
 
 
 def _stored(path: Path, name: str) -> UUID:

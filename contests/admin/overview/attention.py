@@ -22,6 +22,7 @@ from contests.admin.submissions.waiting import after_silence
 from contests.matters import Matter
 from contests.models import Activity, Assignment, ContestSubmission, SubmissionKind
 from contests.problems.limits import limits_of
+from contests.problems.offered import leaves_no_language, offered
 from contests.registry import MATTERS
 from contests.scoreboard.board import Balloon, Board, assignments_of
 from contests.site.languages import missing
@@ -65,7 +66,7 @@ def lines(contest: Activity, board: Board, *, now: datetime) -> list[Matter]:
     found += timetable_matters(contest, now)
     found += of_features(contest, now)
     if not has_ended(contest, at=now):  # after the end, the list of what is left to do names rejudgings
-        found += [*_languages(contest), *_on_hold(contest)]
+        found += [*_languages(contest), *_without_language(contest, versions), *_on_hold(contest)]
     return sorted(found, key=lambda line: not line.red)
 
 
@@ -158,6 +159,21 @@ def _languages(contest: Activity) -> Iterator[Matter]:
         address = reverse("admin:runners_runner_changelist")
         rest = worded("$Teams have sent such programs.", contest)
         yield Matter("languages", f"No runner can judge {names}.", rest, "Open runners", address, red=False)
+
+
+def _without_language(contest: Activity, versions: Versions) -> Iterator[Matter]:
+    """Yield a line about the problems that nobody can solve, because they take none of the offered languages."""
+    try:
+        with storage():
+            limits = {task.slug: limits_of(version, task.lane.config) for task, version in versions.items()}
+    except StorageUnavailable:
+        return
+    restricted = {letter: one for letter, one in limits.items() if one.languages}
+    usable = offered(contest) if restricted else []
+    if letters := ", ".join(letter for letter, one in restricted.items() if leaves_no_language(one, usable)):
+        rest = "Nobody can submit a program until the settings allow one that it takes, and a runner has it."
+        address = reverse("jury_settings", args=[contest.slug])
+        yield Matter("no language", f"No language is left for {letters}.", rest, "Open settings", address)
 
 
 def _versions(tasks: list[Assignment]) -> Versions:

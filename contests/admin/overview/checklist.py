@@ -92,7 +92,8 @@ def _solutions(contest: Activity, rows: Sequence[Row]) -> Iterator[Check]:
     for row in with_some:
         yield from _surprises(contest, row)
     if with_some and not untried and tally.total and tally.kept == tally.total:
-        yield Check(DONE, worded(f"All {tally.total} $jury solutions fared as expected", contest))
+        which = f"All {tally.total} $jury solutions" if tally.total > 1 else "The $jury solution"
+        yield Check(DONE, worded(f"{which} fared as expected", contest))
     without = [row.balloon.letter for row in rows if not row.statement.solutions]
     # A teacher often has only tests, so a class does not need solutions.
     if without and not is_class(contest):

@@ -159,8 +159,7 @@ def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 
 def _is_tried(row: Row) -> bool:
     if not row.statement.solutions:
-        item = row.checker_trial
-        has_result = item is not None and item.state not in (PromiseState.SKIPPED, PromiseState.ENDED)
+        has_result = any(item.state not in (PromiseState.SKIPPED, PromiseState.ENDED) for item in row.items)
         return has_result or bool(row.fault) or not trials.can_be_tried(row.statement)
     if row.needs_limit:
         return not row.can_measure or bool(row.proposal.seconds)

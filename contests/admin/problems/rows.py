@@ -12,6 +12,7 @@ from contests.models import Activity, Assignment
 from contests.models.problems import CheckedWarnings
 from contests.problems import trials
 from contests.problems.generating import Generating
+from contests.problems.offered import leaves_no_language, offered
 from contests.problems.review import WARNING, digest_of, notes_on, warnings_of_trial
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import Readability, State, Statement, readability, statement_of
@@ -55,6 +56,9 @@ class Row:
     items: Sequence[VerificationItem] = ()
     """Of the trial, or else of the measurement."""
 
+    lacks_language: bool = False
+    """True if it takes none of the languages that teams are offered."""
+
     @property
     def needs_limit(self) -> bool:
         return self.statement.needs_limit
@@ -64,6 +68,8 @@ class Row:
         """Return why it cannot be judged yet; empty if it can."""
         if self.version is None or (self.task.problem.problem_type in KINDS and not self.statement.tests):
             return "needs a usable package"
+        if self.lacks_language:
+            return "has no language left"
         if self.generating:
             return self.generating.label
         return "needs a time limit" if self.needs_limit else ""
@@ -211,6 +217,7 @@ def rows_of(contest: Activity) -> list[Row]:
     items: defaultdict[UUID, list[VerificationItem]] = defaultdict(list)
     for item in VerificationItem.objects.filter(verification__in=batches).order_by("id"):
         items[item.verification_id].append(item)
+    usable = offered(contest) if tasks else []
     rows = []
     for place, task in enumerate(tasks):
         version = versions.get(task.id)
@@ -223,6 +230,7 @@ def rows_of(contest: Activity) -> list[Row]:
         progress = generating.get(version.id) if version else None
         readable = readability(version, task)
         row = Row(task, version, balloon(task, place), statement, trial, tally, measurement, readable, progress, own)
+        row = replace(row, lacks_language=bool(statement.tests) and leaves_no_language(statement.limits, usable))
         rows.append(replace(row, checked=checked.get(task.id, ()), items=items[newest.id] if newest else ()))
     return rows
 

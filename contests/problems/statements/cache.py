@@ -19,6 +19,7 @@ from django.core.files import File
 from django.core.files.storage import default_storage
 from django.utils import timezone
 
+from contests.problems import functions, wrong_programs
 from judging.files.blobs import local_path
 from judging.files.uploads import draft_file
 from runners.agent import packages
@@ -43,7 +44,8 @@ def folder_of(digest: str) -> str:
 @cache
 def _revision() -> str:
     """Return a digest of the code that reads packages, so that a release which reads them differently shows no stale limit."""
-    code = [path for file in (__file__, packages.__file__) for path in sorted(Path(file).parent.rglob("*"))]
+    beside = (__file__, packages.__file__, functions.__file__, wrong_programs.__file__)
+    code = [path for file in beside for path in sorted(Path(file).parent.rglob("*"))]
     return hashlib.sha256(b"".join(path.read_bytes() for path in code if path.suffix in (".py", ".tex"))).hexdigest()[:8]
 
 

@@ -12,15 +12,18 @@ from typing import Any
 from django.core.files.storage import default_storage
 from django.utils.text import slugify
 
+from contests.problems.functions.signing import has_old_driver
 from contests.problems.statements import cache
 from contests.problems.statements.cache import Download
 from contests.problems.statements.pdf import pdf_fault
 from contests.problems.statements.samples import Sample, has_dialogues, read_samples, sample_files
 from contests.problems.statements.sources import Text, fill_in_constants, texts_in, usable_files
+from contests.problems.wrong_programs.finding import weaknesses_of
 from contests.tasks import scratch
 from judging.files import blob_name
 from judging.json_documents import read_object
 from judging.models import ProblemVersion
+from judging.verification.wrong_programs import WrongProgram
 from runners.agent.errors import AgentError, Invalid
 from runners.agent.judging.language_table import language_of
 from runners.agent.packages.examples import promised_by
@@ -98,6 +101,13 @@ class Statement:
     calls_functions: bool = False
     """True if a test's input is a call of the team's function, and its answer is the value."""
     has_hidden_code: bool = False
+    has_old_driver: bool = False
+    """True if an earlier release has written the program that makes the calls."""
+
+    weaknesses: tuple[str, ...] = ()
+    """For the director: what is plainly wrong, and passes all the same."""
+    wrong_programs: tuple[WrongProgram, ...] = ()
+    """For the trial. Never for teams: they are made of the model solution."""
 
     @property
     def limits(self) -> Limits:
@@ -192,14 +202,21 @@ def _read(root: Path, problem_type: str, folder: str, unpacking_notes: tuple[str
         attachments=tuple(cache.keep(folder, path, str(path.relative_to(root / "attachments"))) for path in attached),
         notes=(NO_DIALOGUE,) if has_dialogues(package) and not samples else tuple(notes),
     )
+    weaknesses = weaknesses_of(package, own_program=statement.own_program, model=_model_solution(root))
+    statement = replace(statement, weaknesses=weaknesses.warnings, wrong_programs=weaknesses.programs)
     return _with_texts(statement, root, folder, list(offered.values()))
 
 
 def _keep_model_solution(root: Path, folder: str) -> Download | None:
+    source = _model_solution(root)
+    return cache.keep(folder, source) if source else None
+
+
+def _model_solution(root: Path) -> Path | None:
     sources = [path for path in sorted(root.glob(f"{MODEL_SOLUTION}.*")) if path.is_file() and language_of(path.name)]
     if not sources or sources[0].stat().st_size > MAX_SOLUTION_BYTES:
         return None
-    return cache.keep(folder, sources[0])
+    return sources[0]
 
 
 def _limits(package: Any) -> Statement:
@@ -223,7 +240,7 @@ def _with_programs(statement: Statement, package: Any) -> Statement:
     if metadata := getattr(package, "metadata", None):
         if FUNCTION_CALLS in package.declared.features and not metadata.interactive:
             # The driver and the validator are Assize's own: they hold no secret, and need no trial.
-            return replace(statement, calls_functions=True)
+            return replace(statement, calls_functions=True, has_old_driver=has_old_driver(package.root))
         interactor, checker = metadata.interactive, package.validators or package.static_validator
         included = [path.name for path in sorted(package.root.glob("include/*/**/*")) if path.is_file()]
         grader = package.grader or [name for name in included if not _gives_only_streams(name, package.root)]

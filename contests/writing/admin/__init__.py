@@ -1,1 +1,3 @@
 """Write a problem on the site, and edit one."""
+
+import contests.writing.admin.renewing

@@ -65,12 +65,12 @@ class TestRow(forms.Form):
     def is_call(self) -> bool:
         return self.data.get("written") == Written.FUNCTION
 
-    def check_call(self) -> None:
+    def check_call(self, budget: checks.Budget) -> None:
         """Note what is wrong with a typed call and its value."""
         call, value = self.data_of("input"), self.data_of("output")
-        if isinstance(call, str) and (fault := checks.call_fault(call.encode())):
+        if isinstance(call, str) and (fault := budget.call_fault(call.encode())):
             self.add_error(None, fault)
-        if value and isinstance(value, str) and (fault := checks.value_fault(value.encode())):
+        if value and isinstance(value, str) and (fault := budget.value_fault(value.encode())):
             self.add_error(None, fault)
 
     def clean(self) -> None:

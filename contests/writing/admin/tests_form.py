@@ -27,11 +27,13 @@ from contests.writing.content import (
     WrittenTests,
     as_file_content,
 )
+from contests.writing.functions import checks
 from runners.agent.judging.hidden_code import HiddenCode
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language
 
 USUAL_TOLERANCE = "0.000001"
+TOLERANCE_HELP = "Absolute or relative. For a function, it is only relative below 0.001, and a whole number must be exact."
 WRITTEN = [
     (Written.PROGRAM, "A whole program"),
     (Written.FUNCTION, "A function in Python"),
@@ -66,7 +68,7 @@ class TestsForm(forms.Form):
     )
     comparison = forms.ChoiceField(label="Compare the output", choices=COMPARISONS)
     tolerance = forms.CharField(
-        label="Allowed error", required=False, widget=forms.TextInput({"inputmode": "decimal"}), help_text="Absolute or relative."
+        label="Allowed error", required=False, widget=forms.TextInput({"inputmode": "decimal"}), help_text=TOLERANCE_HELP
     )
     time_limit = forms.DecimalField(
         label="Time limit in seconds",
@@ -85,6 +87,7 @@ class TestsForm(forms.Form):
         chosen = [language for language in languages() if language in usable or language.id == data.get("solution_language")]
         language_field: Any = self.fields["solution_language"]
         language_field.choices = [(language.id, language.title) for language in chosen]
+        self._earlier = earlier
         self.rows = rows_in(data, {row.input: row.computed for row in earlier.rows})
         self.hidden_code = HiddenCodeForm(data, usable=usable, earlier=earlier.hidden_code)
         self._families = {language.id: language.family for language in chosen}
@@ -119,7 +122,10 @@ class TestsForm(forms.Form):
         tests = replace(tests, written=what, hidden_code=hidden_code)
         if tests.comparison is Comparison.NUMBERS:
             tests = replace(tests, tolerance=self._tolerance())
-        return {**said, "tests": self._with_rows(tests, rows)}
+        tests = self._with_rows(tests, rows)
+        # An edit of the text alone must not change how a problem is judged, so it renews no driver.
+        is_unchanged = replace(tests, has_old_driver=True) == self._earlier
+        return {**said, "tests": self._earlier if is_unchanged else tests}
 
     def _for_functions(self) -> dict[str, str]:
         """Return the values of the fields that the page hides for functions."""
@@ -173,11 +179,12 @@ class TestsForm(forms.Form):
         if len(rows) > MAX_TESTS:
             self.add_error(None, f"The form takes {MAX_TESTS} tests. Drop a larger problem as a ZIP.")
         has_solution = bool(self["solution"].value() and self["solution"].value().strip())
+        budget = checks.Budget()
         for row in rows:
             if row.is_valid() and not row.data_of("output") and not has_solution:
                 row.add_error(None, NO_VALUE if row.is_call else NO_OUTPUT)
             if row.is_call:
-                row.check_call()
+                row.check_call(budget)
         if any(row.errors for row in rows):
             self.add_error(None, "Correct the marked tests.")
         return rows

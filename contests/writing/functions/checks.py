@@ -3,17 +3,42 @@
 import ast
 import builtins
 import sys
-import textwrap
+from dataclasses import dataclass
 
-from contests.writing.functions.shipped.validator import UNREADABLE, value_of
+from contests.problems.functions.shipped.driver import bound_in, parsed
+from contests.problems.functions.shipped.validator import UNREADABLE, value_of
 
 MAX_BYTES = 500_000
 """Of a call or a typed value. Parsing takes some hundred bytes of memory for each."""
 
-TOO_LARGE = f"A call or a value can have {MAX_BYTES // 1000} kB. Let the call build its data, as in total(list(range(10**6)))."
+MAX_TOTAL_BYTES = 1_000_000
+"""Of the calls and values that one request checks. That takes about a second."""
+
+ADVICE = "Let the call build its data, as in total(list(range(10**6)))."
+TOO_LARGE = f"A call or a value can have {MAX_BYTES // 1000} kB. {ADVICE}"
+TOO_MUCH = f"The new calls and values can have {MAX_TOTAL_BYTES // 1_000_000} MB together. {ADVICE}"
 EXAMPLE = "such as warmest([3, 8, 5])"
 USUAL_MODULES = sys.stdlib_module_names - {"array", "code", "numbers", "queue", "token", "types"}
 """Without the names that are more often a pupil's variables."""
+
+
+@dataclass(slots=True)
+class Budget:
+    """Checks calls and values until they are too much for one request."""
+
+    used_bytes: int = 0
+
+    def call_fault(self, content: bytes) -> str:
+        return self._take(content) or call_fault(content)
+
+    def value_fault(self, content: bytes) -> str:
+        return self._take(content) or value_fault(content)
+
+    def _take(self, content: bytes) -> str:
+        if len(content) > MAX_BYTES:
+            return TOO_LARGE
+        self.used_bytes += len(content)
+        return TOO_MUCH if self.used_bytes > MAX_TOTAL_BYTES else ""
 
 
 def call_fault(content: bytes) -> str:
@@ -21,7 +46,7 @@ def call_fault(content: bytes) -> str:
     if len(content) > MAX_BYTES:
         return TOO_LARGE
     try:
-        call = ast.parse(textwrap.dedent(content.decode("utf-8-sig")))
+        call = parsed(content.decode("utf-8-sig"))
     except SyntaxError as error:
         return f"Python cannot read the call: {error.msg}. Type one {EXAMPLE}."
     except UNREADABLE:
@@ -35,6 +60,8 @@ def _why_untestable(call: ast.Module) -> str:
     last = call.body[-1].value
     if isinstance(last, ast.Call) and getattr(last.func, "id", "") == "print":
         return "Leave out print. The test compares the value that the call returns."
+    if isinstance(last, ast.Name) and last.id in vars(builtins) and last.id not in bound_in(call):
+        return f"In a call, {last.id} is Python's own. For the program's variable, begin with: from main import {last.id}"
     from_submission = _free_names(call) - vars(builtins).keys()
     if not from_submission and not _imports_submission(call):
         return "Python has this function itself, so an empty program would pass. Give the function another name."
@@ -58,21 +85,9 @@ def _free_names(call: ast.Module) -> set[str]:
     defined: set[str] = set()
     for line in call.body:
         read = line.value if isinstance(line, ast.Assign) else line
-        free |= _names_in(read) - _defined_in(read) - defined
-        defined |= _defined_in(line)
+        free |= _names_in(read) - bound_in(read) - defined
+        defined |= bound_in(line)
     return free
-
-
-def _defined_in(call: ast.AST) -> set[str]:
-    """Return the names of the call's own variables, functions, parameters and imports."""
-    names = set()
-    for node in ast.walk(call):
-        match node:
-            case ast.Name(id=name, ctx=ast.Store()) | ast.arg(arg=name) | ast.FunctionDef(name=name) | ast.ClassDef(name=name):
-                names.add(name)
-            case ast.alias(name=name, asname=renamed):
-                names.add(renamed or name.partition(".")[0])
-    return names
 
 
 def _imports_submission(call: ast.Module) -> bool:

@@ -1,16 +1,16 @@
 """Write and read what a package has beside its tests if teams write only a part of a program."""
 
-import hashlib
 import shutil
 from pathlib import Path
 
+from contests.problems.functions import shipped
+from contests.problems.functions.signing import DRIVER, heading_of, signed
 from contests.writing.content import FUNCTION_LANGUAGE, Written, WrittenTests
 from runners.agent.packages.features import FUNCTION_CALLS, HIDDEN_CODE
 from runners.agent.packages.icpc import hidden_code
 from runners.agent.packages.icpc.package import NEW_FOLDER, Package
 
-SHIPPED = Path(__file__).parent / "shipped"
-DRIVER = f"include/{FUNCTION_LANGUAGE}/__main__.py"
+SHIPPED = Path(shipped.__file__).parent
 PROGRAMS = {DRIVER: "driver.py", f"{NEW_FOLDER}/validator.py": "validator.py"}
 """The shipped file for each place in a package."""
 
@@ -32,7 +32,7 @@ def write_files(root: Path, tests: WrittenTests) -> None:
             shutil.rmtree(root / folder)
     files = {}
     if tests.written is Written.FUNCTION:
-        files = {place: _signed((SHIPPED / name).read_bytes()) for place, name in PROGRAMS.items()}
+        files = {place: signed((SHIPPED / name).read_bytes()) for place, name in PROGRAMS.items()}
     for family, code in tests.hidden_code.items():
         before, after = hidden_code.paths_of(family)
         files |= {before: code.before.encode(), after: code.after.encode()}
@@ -55,9 +55,4 @@ def has_only_shipped_programs(root: Path) -> bool:
         found.update(path for path in (root / folder).rglob("*") if path.is_file())
     if found != {root / place for place in PROGRAMS}:
         return False
-    contents = [path.read_bytes() for path in found]
-    return all(content == _signed(content.partition(b"\n")[2]) for content in contents)
-
-
-def _signed(program: bytes) -> bytes:
-    return f"# Written by Assize. SHA-256 of the other lines: {hashlib.sha256(program).hexdigest()}\n".encode() + program
+    return all(heading_of(path.read_bytes()) for path in found)

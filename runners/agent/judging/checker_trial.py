@@ -10,6 +10,7 @@ from runners.agent.errors import InfrastructureFailure
 from runners.agent.judging.base import Trial
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
+from runners.agent.judging.evidence import SAMPLE
 from runners.agent.judging.judgement import Test
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.text import printable
@@ -31,6 +32,9 @@ class Findings:
     rejects_garbled: bool = False
     failure: str = ""
     """Why the checker gave no verdict, the first time that it gave none."""
+    accepts_nothing: bool = False
+    accepts_first_answer: bool = False
+    """True if every secret test accepts an empty output, or the first test's answer."""
 
     def document(self) -> dict[str, Any]:
         return asdict(self)
@@ -64,7 +68,22 @@ def try_checker(tests: Sequence[SomeTest], is_right: Callable[[SomeTest, Blob], 
             findings.accepts_answers = False
         if is_accepted(test, garbled(answer), "a garbled answer") is False:
             findings.rejects_garbled = True
+    # A checker that accepts even garbled answers has its warning, and would be run on every test.
+    if findings.rejects_garbled and not findings.failure:
+        findings.accepts_nothing = _passes_all(b"", tests, is_right)
+        with contextlib.closing(open_answer(usable[0])) as blob:
+            findings.accepts_first_answer = len(tests) > 1 and _passes_all(blob.read(), tests, is_right)
     return findings
+
+
+def _passes_all(output: bytes, tests: Sequence[SomeTest], is_right: Callable[[SomeTest, Blob], bool]) -> bool:
+    """Return True if one output gets all points. The last tests come first, since samples are often special cases."""
+    secret = [test for test in tests if test.group != SAMPLE] or tests
+    try:
+        with contextlib.closing(Blob.of(output)) as blob:
+            return all(is_right(test, blob) for test in reversed(secret))
+    except InfrastructureFailure:
+        return False
 
 
 def gives_all(trial: Trial, checker: Program, test: Test, output: Blob) -> bool:

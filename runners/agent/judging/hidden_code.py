@@ -4,8 +4,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from functools import cached_property
+from typing import NamedTuple
+
+from runners.agent.judging.first_lines import moved_lines, package_line
+from runners.agent.judging.taken_names import taken_name
 
 ERROR_ELSEWHERE = "Your code does not fit the hidden code around it. Check its names, its parameters and its brackets."
+NAME_TAKEN = "The hidden code around yours uses this name too. Choose another name, or remove the line."
 LEFT_OUT = "…"
 
 BEFORE_LINE = r"(?::|\(|\"?, lines? | on line | line )"
@@ -23,6 +28,13 @@ TELLING_CHARACTERS = 8
 """A shorter line of code, such as a bracket, can also be a part of anything else."""
 
 
+class Piece(NamedTuple):
+    """Whole lines of a program: the team's own, or hidden ones."""
+
+    text: str
+    is_own: bool
+
+
 @dataclass(frozen=True, slots=True)
 class HiddenCode:
     """The code before and after a team's, in one language."""
@@ -30,9 +42,22 @@ class HiddenCode:
     before: str = ""
     after: str = ""
 
-    def around(self, code: str) -> str:
-        """Return the whole program."""
-        return _whole_lines(self.before) + _whole_lines(code) + _whole_lines(self.after)
+    def around(self, code: str, family: str = "") -> str:
+        """Return the whole program in a family of languages."""
+        return "".join(piece.text for piece in self.pieces(code, family))
+
+    def pieces(self, code: str, family: str) -> list[Piece]:
+        """Return the parts of the whole program in their order. The team's imports go to the top."""
+        before, code, after = _whole_lines(self.before), _whole_lines(code), _whole_lines(self.after)
+        package = package_line(before, family)
+        moved = moved_lines(code, family, before=before)
+        return [
+            Piece(package, is_own=False),
+            Piece(moved, is_own=True),
+            Piece(before.removeprefix(package), is_own=False),
+            Piece(code.removeprefix(moved), is_own=True),
+            Piece(after, is_own=False),
+        ]
 
 
 def _whole_lines(text: str) -> str:
@@ -49,6 +74,14 @@ class OwnCode:
     code: str
     name: str
     compiled_name: str
+    family: str = ""
+
+    def name_fault(self) -> str:
+        """Return a compiler's message if the team's code takes a name from the hidden code; empty if it does not."""
+        if self.family != "python":
+            return ""
+        taken = taken_name(_whole_lines(self.code), before=self.hidden.before, after=self.hidden.after)
+        return f"{self.name}:{taken.line}: error: {taken.name}: {NAME_TAKEN}" if taken else ""
 
     def compiler_log(self, log: str, *, has_failed: bool) -> str:
         """Return the messages about the team's own lines. Any other can quote hidden code, or name its parts."""
@@ -122,12 +155,23 @@ class OwnCode:
 
     def _own_number(self, line: int) -> int | None:
         """Return the number that a line of the program has in the team's file; None for a hidden line."""
-        return line - self._numbers.start + 1 if line in self._numbers else None
+        earlier = 0
+        for numbers in self._numbers:
+            if line in numbers:
+                return earlier + line - numbers.start + 1
+            earlier += len(numbers)
+        return None
 
     @cached_property
-    def _numbers(self) -> range:
-        first = _whole_lines(self.hidden.before).count("\n") + 1
-        return range(first, first + _whole_lines(self.code).count("\n"))
+    def _numbers(self) -> list[range]:
+        """Return the numbers in the program of each piece of the team's."""
+        found, first = [], 1
+        for piece in self.hidden.pieces(self.code, self.family):
+            numbers = range(first, first + piece.text.count("\n"))
+            if piece.is_own:
+                found.append(numbers)
+            first = numbers.stop
+        return found
 
     @cached_property
     def _place(self) -> re.Pattern[str]:

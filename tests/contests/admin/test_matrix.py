@@ -122,6 +122,7 @@ ACTS = {
         "move": "AC",
         "replace": "AC",
         "convert_again": "AC",
+        "renew": "AC",
         "generate_again": "AC",
         "hide_output": "AC",
         "show_output": "AC",

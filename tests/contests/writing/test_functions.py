@@ -13,14 +13,14 @@ from django.core.files.uploadedfile import SimpleUploadedFile
 from django.utils import timezone, translation
 
 from contests.models import Assignment, ContestOptions, Feedback
+from contests.problems.functions.shipped import driver
+from contests.problems.functions.shipped.validator import is_right
 from contests.schedule.kinds import KINDS
 from contests.site.differences import Excerpt
 from contests.site.returned import call_result
 from contests.writing.content import Comparison, Written, WrittenTest, WrittenTests
 from contests.writing.functions.checks import call_fault
 from contests.writing.functions.package_files import SHIPPED
-from contests.writing.functions.shipped import driver
-from contests.writing.functions.shipped.validator import is_right
 from contests.writing.tests_writer import settings_of, write_settings, write_tests
 from judging import queue
 from judging.queue import Report
@@ -202,8 +202,9 @@ def test_a_call_gets_nothing_that_the_model_imports(tmp_path, monkeypatch, model
     monkeypatch.setitem(sys.modules, "main", None)
     path = tmp_path / driver.MODEL
     path.write_text(f"{model}\ndef area(radius): return 0")
+    names = driver.load(path)
 
-    assert {name for name in driver.load(path) if not name.startswith("__")} == offered
+    assert {name for name in names.keys() - driver.imports_of(path, names) if not name.startswith("__")} == offered
 
 
 def test_a_hidden_main_inside_the_pupil_s_class_names_no_other_class():

@@ -6,6 +6,7 @@ import ast
 import math
 import re
 import sys
+from collections.abc import Sequence
 from fractions import Fraction
 from pathlib import Path
 from typing import Any
@@ -16,6 +17,10 @@ NUMBERS = (int, float, complex)
 SETS = (set, frozenset)
 NAMED = {"inf": math.inf, "nan": math.nan}
 USUAL_DIGITS = 4300
+SMALL = Fraction(1, 1000)
+"""Below this, the error is only relative: 0 is not 6.674e-11."""
+ROUNDING = Fraction(1, 10**12)
+"""The relative error that a long calculation with floats can gather."""
 
 
 class MoreLiterals(ast.NodeTransformer):
@@ -64,11 +69,15 @@ def are_close(expected: Any, returned: Any, tolerance: float) -> bool:
         return bool(expected == returned)
     if any(isinstance(number, float) and not math.isfinite(number) for number in (expected, returned)):
         return repr(expected) == repr(returned)
-    allowed = Fraction(tolerance)
-    # A whole number gets no relative error: 10000000.5 is not 10000000.
-    if isinstance(expected, float):
-        allowed *= max(Fraction(1), abs(Fraction(expected)))
-    return abs(Fraction(expected) - Fraction(returned)) <= allowed
+    apart = abs(Fraction(expected) - Fraction(returned))
+    size, allowed = abs(Fraction(expected)), Fraction(tolerance)
+    if isinstance(expected, int):
+        # A float may have its rounding errors. But 10000000.4 is not 10000000, and neither is any other whole number.
+        rounding = min(allowed, ROUNDING) * size
+        return apart <= max(allowed, rounding) and apart * 2 < 1
+    if 0 < size < SMALL:
+        return apart <= allowed * size
+    return apart <= allowed * max(size, Fraction(1))
 
 
 def have_same_items(expected: dict[Any, Any], returned: dict[Any, Any], tolerance: float) -> bool:
@@ -98,8 +107,6 @@ def is_right(answer: str, output: str, tolerance: float) -> bool:
     # Each item takes far more memory than its text, and the answer has no more items than characters.
     if sum(map(output.count, ",([{")) > len(answer):
         return False
-    if hasattr(sys, "set_int_max_str_digits"):
-        sys.set_int_max_str_digits(USUAL_DIGITS + max(map(len, re.findall(r"\d+", answer)), default=0))
     expected = value_of(answer)
     try:
         returned = value_of(output)
@@ -108,12 +115,19 @@ def is_right(answer: str, output: str, tolerance: float) -> bool:
     return are_equal(expected, returned, tolerance)
 
 
+def tolerance_in(flags: Sequence[str]) -> float:
+    """Return the allowed error that a validator's arguments give."""
+    name = "float_tolerance"
+    return float(flags[flags.index(name) + 1]) if name in flags[:-1] else 0
+
+
 def main() -> None:
     _, answer_file, _, *flags = sys.argv[1:]
-    tolerance = float(flags[flags.index("float_tolerance") + 1]) if "float_tolerance" in flags else 0
     answer = Path(answer_file).read_bytes().decode("utf-8-sig")
     output = sys.stdin.buffer.read().decode(errors="replace")
-    sys.exit(ACCEPT if is_right(answer, output, tolerance) else REJECT)
+    if hasattr(sys, "set_int_max_str_digits"):
+        sys.set_int_max_str_digits(USUAL_DIGITS + max(map(len, re.findall(r"\d+", answer)), default=0))
+    sys.exit(ACCEPT if is_right(answer, output, tolerance_in(flags)) else REJECT)
 
 
 if __name__ == "__main__":

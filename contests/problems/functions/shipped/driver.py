@@ -34,11 +34,16 @@ class NoPlainValue(Exception):
     """The message is the name of a type that tests cannot compare."""
 
 
-class NoInput(io.TextIOBase):
-    def read(self, *_size: Any) -> NoReturn:
-        raise ReadsInput
+class NoInput(io.RawIOBase):
+    """Lies below `sys.stdin`, which has all its usual members. Only reading fails."""
 
-    def readline(self, *_size: Any) -> NoReturn:
+    def readable(self) -> bool:
+        return True
+
+    def fileno(self) -> int:
+        return 0
+
+    def readinto(self, _buffer: Any) -> NoReturn:
         raise ReadsInput
 
 
@@ -92,21 +97,58 @@ def spelled_collection(value: Any, depth: int) -> str:
     return members or "set()"
 
 
+def parsed(typed: str) -> ast.Module:
+    """Return a call's statements. They may all be indented."""
+    # Only then, because `dedent` also empties the blank lines of a text.
+    is_indented = typed.lstrip("\r\n")[:1].isspace()
+    return ast.parse(textwrap.dedent(typed) if is_indented else typed, CALL)
+
+
+def bound_in(code: ast.AST) -> set[str]:
+    """Return the names of a code's own variables, functions, parameters and imports."""
+    names = set()
+    for node in ast.walk(code):
+        if isinstance(node, ast.Name) and not isinstance(node.ctx, ast.Load):
+            names.add(node.id)
+        elif isinstance(node, ast.arg):
+            names.add(node.arg)
+        elif isinstance(node, ast.alias):
+            names.add(node.asname or node.name.partition(".")[0])
+        elif isinstance(getattr(node, "name", None), str):
+            names.add(vars(node)["name"])
+    return names
+
+
+def free_names(call: ast.Module) -> list[ast.Name]:
+    """Return each use of a name that the call does not define."""
+    own = bound_in(call)
+    return [node for node in ast.walk(call) if isinstance(node, ast.Name) and node.id not in own]
+
+
+def keep_builtins(names: list[ast.Name]) -> None:
+    """Let Python's own names stay that in a call: in `all(map(is_prime, numbers))`, only `is_prime` can be the submission's."""
+    known = vars(builtins)
+    for name in names:
+        # The compiler looks for the name `super`.
+        if name.id in known and name.id != "super" and not name.id.startswith("_"):
+            unspellable = f"<{name.id}>"
+            known[unspellable] = known[name.id]
+            name.id = unspellable
+
+
 def load(path: Path) -> dict[str, Any]:
-    """Run the submitted file as a module, and return the names that a call can use."""
+    """Run the submitted file as a module, and return its globals."""
     module = types.ModuleType("main")
     module.__file__ = path.name
     sys.modules["main"] = module
     exec(compile(path.read_bytes(), path.name, "exec", dont_inherit=True), vars(module))
-    # In the call `all(map(is_prime, numbers))`, only `is_prime` can be the submission's.
-    names = {name: value for name, value in vars(module).items() if name not in vars(builtins)}
-    if path.name != MODEL:
-        return names
-    # A call that relies on the model's imports would fail for a right submission without them.
-    for name, value in from_imports(path).items():
-        if name in names and names[name] is value:
-            del names[name]
-    return {name: value for name, value in names.items() if not isinstance(value, types.ModuleType)}
+    return vars(module)
+
+
+def imports_of(path: Path, names: dict[str, Any]) -> set[str]:
+    """Return those of a file's globals that it has only imported."""
+    modules = {name for name, value in names.items() if isinstance(value, types.ModuleType)}
+    return modules | {name for name, value in from_imports(path).items() if name in names and names[name] is value}
 
 
 def from_imports(path: Path) -> dict[str, Any]:
@@ -117,14 +159,21 @@ def from_imports(path: Path) -> dict[str, Any]:
     return imported
 
 
+def borrowed_by(call: ast.Module, imported: set[str]) -> str:
+    """Return one of these names that the call uses without importing it itself; empty if there is none."""
+    if "*" in bound_in(call):
+        return ""
+    return next((name.id for name in free_names(call) if name.id in imported), "")
+
+
 def evaluate(call: ast.Module, names: dict[str, Any]) -> Any:
-    """Run the call's statements, and return the value of the last one."""
+    """Run the call's statements as if they stood below the submission, and return the value of the last one."""
     last = call.body[-1]
     if not isinstance(last, ast.Expr):
-        exec(compile(call, CALL, "exec"), names)
+        exec(compile(call, CALL, "exec", dont_inherit=True), names)
         return None
-    exec(compile(ast.Module(call.body[:-1], []), CALL, "exec"), names)
-    return eval(compile(ast.Expression(last.value), CALL, "eval"), names)
+    exec(compile(ast.Module(call.body[:-1], []), CALL, "exec", dont_inherit=True), names)
+    return eval(compile(ast.Expression(last.value), CALL, "eval", dont_inherit=True), names)
 
 
 def failure(error: BaseException, names: dict[str, Any]) -> tuple[str, str]:
@@ -154,15 +203,23 @@ def failure(error: BaseException, names: dict[str, Any]) -> tuple[str, str]:
 def attempt(call: ast.Module, path: Path) -> tuple[str, str]:
     """Return a reason and its details. The reason is empty if the details are the value."""
     printed = Printed(io.FileIO(2, "w", closefd=False), encoding="utf-8", errors="replace", write_through=True)
-    sys.stdin, sys.stdout, sys.stderr = NoInput(), printed, printed
+    sys.stdin = io.TextIOWrapper(io.BufferedReader(NoInput()), encoding="utf-8")
+    sys.stdout = sys.stderr = printed
+    free = free_names(call)
+    call_prints = any(name.id == "print" for name in free)
+    # A call's own `from math import *` may replace any of Python's names.
+    if "*" not in bound_in(call):
+        keep_builtins(free)
     names: dict[str, Any] = {}
     try:
         names = load(path)
+        # A call that relies on the model's imports would fail for a right submission without them.
+        if path.name == MODEL and (borrowed := borrowed_by(call, imports_of(path, names))):
+            return f"missing {borrowed}", ""
         before = printed.characters
         value = evaluate(call, names)
         if hasattr(sys, "set_int_max_str_digits"):
             sys.set_int_max_str_digits(0)
-        call_prints = any(isinstance(node, ast.Name) and node.id == "print" for node in ast.walk(call))
         if value is None and printed.characters > before and not call_prints:
             return "printed", "None\n"
         return "", spelled(value) + "\n"
@@ -199,7 +256,7 @@ def attempt_apart(call: ast.Module, path: Path) -> tuple[str, str]:
 
 def result_of(typed: str, path: Path) -> tuple[str, str]:
     try:
-        call = ast.parse(textwrap.dedent(typed), CALL)
+        call = parsed(typed)
     except (SyntaxError, ValueError, MemoryError, RecursionError):
         return "call", ""
     return attempt_apart(call, path) if call.body else ("call", "")

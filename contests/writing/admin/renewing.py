@@ -1,0 +1,127 @@
+"""Mark the function exercises that have the driver of an earlier release, and renew them."""
+
+import secrets
+from collections.abc import Iterator
+from dataclasses import replace
+from datetime import datetime
+from typing import Any
+
+from django.contrib.auth.models import User
+from django.http import HttpRequest
+from django.urls import reverse
+
+from config.shared.admin.actions import Dialog, Said, act, actor
+from config.shared.admin.extending import extend
+from contests.admin.problems.admin import AssignmentPages
+from contests.admin.problems.rejudge_offer import offer_rejudging
+from contests.admin.shared.one_path import asking_in
+from contests.admin.shared.page import limit_in
+from contests.errors import PackageRefused
+from contests.matters import Matter
+from contests.models import Activity, Assignment
+from contests.problems import trials
+from contests.problems.review import OLD_DRIVER_FAULTS
+from contests.problems.sharing import contests_with
+from contests.problems.statements import statement_of
+from contests.scoreboard.board import assignments_of
+from contests.writing.admin.subject import EDIT
+from contests.writing.drafts import Draft
+from contests.writing.opening import open_problem
+from contests.writing.saving import Edit, save_edit, shown_content
+from judging.errors import StorageUnavailable
+from judging.files.blobs import storage
+from judging.models import ProblemVersion, present_version, present_versions
+from runners.agent.packages.features import FUNCTION_CALLS
+
+
+def needs_renewal(assignment: Assignment) -> bool:
+    return _has_old_driver(present_version(assignment))
+
+
+def _has_old_driver(version: ProblemVersion | None) -> bool:
+    facts = getattr(version, "facts", None)
+    if version is None or facts is None or FUNCTION_CALLS not in facts.features:
+        return False
+    try:
+        with storage():
+            return statement_of(version).has_old_driver
+    except StorageUnavailable:  # The overview must open while the storage is away.
+        return False
+
+
+def renewal_matters(contest: Activity, now: datetime) -> Iterator[Matter]:
+    """Yield a line for each exercise that needs a renewal."""
+    exercises = list(assignments_of(contest).filter(problem__versions__facts__features__contains=[FUNCTION_CALLS]).distinct())
+    versions = present_versions(exercises) if exercises else {}
+    for exercise in exercises:
+        if _has_old_driver(versions.get(exercise.id)):
+            yield Matter(
+                f"renewal {exercise.id}",
+                f"Problem {exercise.slug} judges calls as an earlier release did.",
+                OLD_DRIVER_FAULTS,
+                f"Renew {exercise.slug}",
+                reverse("admin:contests_assignment_renew", args=[exercise.id]),
+                red=False,
+                permission=EDIT,
+                for_setup=True,
+            )
+
+
+class RenewalForm(Dialog):
+    """It asks for no reason, since the old driver is the reason."""
+
+    def __init__(self, *given: Any, **about: Any) -> None:
+        super().__init__(*given, **about)
+        self.version = present_version(self.row)
+
+    def effects(self) -> Iterator[object]:
+        """Yield what is corrected, and the other contests that have this problem."""
+        yield f"Wrong until now: {OLD_DRIVER_FAULTS}"
+        yield "The values of the model solution are computed again. Submissions wait for that."
+        for other in contests_with(self.row.problem_id, only=limit_in(self.request)):
+            if other.id != self.row.round.activity_id:
+                yield f"{other.title} keeps the old one until you renew it there too."
+
+    def refusal(self) -> str:
+        return _why_not(self.row, self.version)
+
+
+def _why_not(assignment: Assignment, version: ProblemVersion | None) -> str:
+    if version is None or not _has_old_driver(version):
+        return f"Problem {assignment.slug} needs no renewal."
+    if why := open_problem(version, "").why_no_tests:
+        return f"Problem {assignment.slug} cannot be renewed, because {why}. Write it again with Write a problem."
+    return ""
+
+
+@extend(Assignment)
+class RenewedProblems(AssignmentPages):
+    actions_detail = ["renew"]
+
+    @act(
+        "Renew",
+        permission=EDIT,
+        text="The same calls become a new version, which judges what $teams send from now on. Earlier verdicts stay until you rejudge.",
+        submit="Renew it",
+        form=RenewalForm,
+        icon="sync",
+        fits=needs_renewal,
+        is_long=True,
+    )
+    def renew(self, request: HttpRequest, row: Assignment, said: Said) -> str:
+        version = present_version(row)
+        if refusal := _why_not(row, version):
+            raise PackageRefused(refusal)
+        assert version is not None
+        assert isinstance(request.user, User)
+        opened = open_problem(version, "")
+        shown = shown_content(row, opened)
+        assert shown.tests is not None
+        renewed = replace(shown, tests=replace(shown.tests, has_old_driver=False))
+        # A form of its own, so that no draft of the operator's ends.
+        draft = Draft(request.user, row.round.activity, row, opened.language, form=secrets.token_hex(8))
+        with asking_in(request) as confirmed:
+            save_edit(draft, Edit(version, shown, renewed), confirmed=confirmed)
+        trials.try_written(row, by=actor(request))
+        offer_rejudging(request, row)
+        return f"Problem {row.slug} was renewed."
