@@ -46,6 +46,16 @@ class Part:
 
 
 @dataclass(frozen=True, slots=True)
+class Dialogue:
+    """The first and last lines of an interactive test, from a second run. It `is_faithful` if that ended as the judged one did."""
+
+    beginning: tuple[Line, ...]
+    end: tuple[Line, ...]
+    left_out: int
+    is_faithful: bool
+
+
+@dataclass(frozen=True, slots=True)
 class FailedTest:
     """A test as the jury sees it. `message` is what the checker said."""
 
@@ -54,6 +64,7 @@ class FailedTest:
     message: str
     parts: tuple[Part, ...]
     description: str = ""
+    dialogue: Dialogue | None = None
 
 
 def failed_tests(job: Job) -> dict[int, FailedTest]:
@@ -81,7 +92,28 @@ def _test(said: dict[str, Any]) -> FailedTest | None:
     start = max(0, first - BEFORE)
     parts = tuple(_part(key, *texts[key], marks.get(key, frozenset()), start if key in marks else 0) for key in TITLES)
     description = str(said.get("description") or "")[:2000]
-    return FailedTest(number, str(said.get("name") or "")[:300], str(said.get("message") or "")[:2000], parts, description)
+    name, message = str(said.get("name") or "")[:300], str(said.get("message") or "")[:2000]
+    return FailedTest(number, name, message, parts, description, _dialogue(said.get("dialogue")))
+
+
+def _dialogue(said: Any) -> Dialogue | None:
+    if not isinstance(said, dict) or type(said.get("lines")) is not int:
+        return None
+    beginning, end = (str(said.get(key) or "").removesuffix("\n").split("\n") if said.get(key) else [] for key in ("beginning", "end"))
+    before_end = max(said["lines"] - len(end), 0)
+    left_out = max(before_end - len(beginning), 0)
+    return Dialogue(_turns(beginning, first=1), _turns(end, first=before_end + 1), left_out, said.get("faithful") is True)
+
+
+def _turns(lines: list[str], *, first: int) -> tuple[Line, ...]:
+    """Return a dialogue's lines. Those of the team's program are marked."""
+    numbered = enumerate(lines[:MOST_LINES], start=first)
+    return tuple(Line(number, _pieces(line), differs=line.startswith(">")) for number, line in numbered)
+
+
+def _pieces(line: str) -> tuple[Piece, ...]:
+    pieces = legible(line[:1000].encode(errors="replace")).lines
+    return pieces[0] if pieces else ()
 
 
 def _text(said: Any) -> tuple[str, int]:
@@ -107,5 +139,4 @@ def _part(key: str, text: str, size: int, marked: frozenset[int], start: int) ->
 def _lines(text: str, marked: frozenset[int], start: int) -> Iterator[Line]:
     shown = text.splitlines()[start : start + MOST_LINES]
     for place, line in enumerate(shown, start=start):
-        pieces = legible(line[:1000].encode(errors="replace")).lines
-        yield Line(place + 1, pieces[0] if pieces else (), place in marked)
+        yield Line(place + 1, _pieces(line), place in marked)

@@ -27,6 +27,7 @@ from contests.admin.submissions.waiting import Why, history, why
 from contests.lines import Place, notes_on
 from contests.models import ContestSubmission, ManualGrade, SubmissionKind
 from contests.problems.same_judging import versions_alike
+from contests.problems.statements import statement_of
 from contests.registry import JURY_LINE_NOTES
 from contests.scoreboard.board import board_of
 from contests.scoreboard.facts import version_points
@@ -253,6 +254,7 @@ def _tests(job: Job | None, request: HttpRequest) -> dict[str, Any]:
     number = int(asked) if asked.isdecimal() and len(asked) < 9 else next((no for no in failed if no in known), min(known, default=0))
     test: FailedTest | None = known.get(number)
     return {
+        "is_interactive": test is not None and job is not None and statement_of(job.version).own_program == "interactor",
         "tests": [(test, test.no in known) for test in tests],
         "passed": sum(test.status == ACCEPTED for test in tests),
         "skipped": sum(test.status == SKIPPED for test in tests),

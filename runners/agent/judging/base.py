@@ -8,6 +8,7 @@ from pathlib import PurePosixPath
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
+from runners.agent.judging.dialogue import Dialogue, Ending, record
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import class_with_main, compiled_name, source_name
 from runners.agent.judging.hidden_code import HiddenCode, OwnCode
@@ -57,11 +58,14 @@ class Trial:
     def _build_within(self, hidden: HiddenCode, language: Language, source: Source) -> Built:
         """Compile a single file with the hidden code around it."""
         code = source.files[source.name].read().decode(errors="surrogateescape")
-        with contextlib.closing(Blob.of(hidden.around(code).encode(errors="surrogateescape"))) as joined:
+        with contextlib.closing(Blob.of(hidden.around(code, language.family).encode(errors="surrogateescape"))) as joined:
             whole = replace(_named(source.name, {source.name: joined}, language), asked=source.asked)
             built = self.bench.compiler.build_once(language, whole, self.cancelled)
-        own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name)
+        own = OwnCode(hidden, code, name=source.name, compiled_name=whole.name, family=language.family)
         program = built.program
+        if program and (fault := own.name_fault()):
+            program.close()
+            return Built(None, fault, own, fault)
         # A team's public class names the file, so a `main` that it has left there would start instead.
         if program and language.jar and (main := class_with_main(hidden.around(""))):
             package, dot, _ = program.main.rpartition(".")
@@ -78,6 +82,12 @@ class Trial:
         """How a program of the jury's is run. It can read `data` by their names."""
         allowed = replace(_in_box(limits) if limits else LIMITS, extra_wall_ms=extra_wall_ms)
         return replace(program.started(self.toolchains, allowed, *arguments), data=data)
+
+    def dialogue_of(self, program: Command, interactor: Command, ending: Ending) -> Dialogue | None:
+        """Return the dialogue of a test that has just failed, if the jury will see that test."""
+        if not self.evidence.wants_dialogue:
+            return None
+        return record(self.box, program, interactor, ending, self.cancelled)
 
     def check(self, checker: Program, given: Blob, output: Blob, answer: Blob) -> Word:
         """Return a checker's judgement of an output. Raises InfrastructureFailure when it gives none and the output is not why."""

@@ -9,6 +9,7 @@ from typing import Any
 
 from runners.agent.judging.data import open_answer, open_input
 from runners.agent.judging.details import EVIDENCE_ROLE
+from runners.agent.judging.dialogue import Dialogue
 from runners.agent.judging.judgement import MAX_DESCRIPTION, Judged
 from runners.agent.sandbox import Outcome
 from runners.agent.sandbox.memfd import Blob, holding
@@ -47,6 +48,7 @@ class Written:
 
     output: Excerpt = field(default_factory=Excerpt)
     error: Excerpt = field(default_factory=Excerpt)
+    dialogue: Dialogue | None = None
 
     @classmethod
     def of(cls, outcome: Outcome) -> Written:
@@ -61,6 +63,13 @@ class Evidence:
     failed: int = 0
     samples: int = 0
     tests: list[Mapping[str, Any]] = field(default_factory=list)
+    keeps_failures: bool = True
+    """False for tests that run beside others. One that fails there is run again."""
+
+    @property
+    def wants_dialogue(self) -> bool:
+        """Return True if the next failed test will be kept."""
+        return self.keeps_failures and self.failed < MOST_FAILED
 
     def keep(self, judged: Judged, written: Written) -> Judged:
         """Note a test if it is one that the jury wants to see, and return it."""
@@ -72,9 +81,11 @@ class Evidence:
         given, wanted = open_input(judged.test), open_answer(judged.test)
         with holding(given, wanted):
             texts = {"input": Excerpt.of(given), "expected": Excerpt.of(wanted), "output": written.output, "error": written.error}
-            told = {"no": judged.test.number, "name": judged.test.name, "message": judged.log or judged.reason}
+            told: dict[str, Any] = {"no": judged.test.number, "name": judged.test.name, "message": judged.log or judged.reason}
             if judged.test.description:
                 told["description"] = printable(judged.test.description, MAX_DESCRIPTION)
+            if written.dialogue:
+                told["dialogue"] = written.dialogue.document()
             self.tests.append(told | {name: text.document() for name, text in texts.items()})
         return judged
 

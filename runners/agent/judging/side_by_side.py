@@ -139,7 +139,7 @@ class SideBySide(Generic[TrialT, TestT]):
 
     def _run_beside(self, test: TestT, cancelled: Cancelled) -> Passed | None:
         """Run a test while others run. Raises Interrupted."""
-        trial = replace(self._trial, box=SharedBox(self._trial.box), cancelled=cancelled, evidence=Evidence())
+        trial = replace(self._trial, box=SharedBox(self._trial.box), cancelled=cancelled, evidence=Evidence(keeps_failures=False))
         try:
             judged = self._attempt(trial, test)
         except Interrupted:

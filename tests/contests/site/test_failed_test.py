@@ -93,3 +93,16 @@ def test_a_beginner_reads_that_a_prompt_is_output_too(expected, output, has_hint
     sentence = explain("token 1 is wrong", expected=Excerpt(expected), output=Excerpt(output))
 
     assert ("Print only the result" in sentence) is has_hint
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_only_the_jury_reads_a_failed_dialogue(cup, really_judged):
+    files = SUM_OF_NUMBERS | {VALIDATOR: INTERACTOR}
+    address = really_judged(SUM_OF_ABSOLUTES, Feedback.FAILED_TEST, files=files, yaml="type: interactive\n")
+
+    page = cup.browser(Role.JURY).get(f"/admin/contest/cup/submissions/{address.rpartition('/')[2]}/", follow=True)
+
+    assert texts(page, "[aria-label=Dialogue] li") == ["< 3", "< -400 1 2", "> 403"]
+    assert "Team's output" not in words(page)
+    assert "-400" not in words(cup.browser(Role.TEAM).get(address))

@@ -11,6 +11,7 @@ from runners.agent.judging.blame import LEFT, Bad, misbehaved
 from runners.agent.judging.checkers import files_left_by, provokes, was_wronged
 from runners.agent.judging.compilation import Program
 from runners.agent.judging.data import open_answer, open_input
+from runners.agent.judging.dialogue import Ending
 from runners.agent.judging.evidence import Excerpt, Written
 from runners.agent.judging.file_names import source_name
 from runners.agent.judging.hidden_code import OwnCode
@@ -151,7 +152,7 @@ class Bout:
             # Only the output's beginning was kept. A wrong one can lack lines, so somewhat more is read.
             beginning = answer.read(len(written.output.text) + 4096)
         rewrite = partial(self.own_code.program_output, answer=beginning.decode(errors="replace"))
-        return Written(written.output.rewritten(rewrite), written.error.rewritten(rewrite))
+        return replace(written, output=written.output.rewritten(rewrite), error=written.error.rewritten(rewrite))
 
     def _turn(self, case: Case, turn: Pass) -> Pass | None:
         """Play one pass; answers what the next one starts from, None when there is none."""
@@ -208,6 +209,7 @@ class Bout:
             outcome, other = self.trial.box.converse(command, theirs, self.trial.cancelled)
         with contextlib.closing(outcome):
             turn.heard(outcome)
+            ending = Ending.of(outcome, other)
             bad = misbehaved(outcome, self.limits)
             if other.ended is Ended.DESERTED:
                 turn.bad = bad or LEFT
@@ -216,7 +218,11 @@ class Bout:
             else:
                 turn.word = self._word(other, name, partial(was_wronged, other, turn.given, answer))
                 turn.bad = blamed(outcome, other, turn.word, self.limits)
-        return self._left(other)
+        if not turn.bad:
+            return self._left(other)
+        other.close()
+        turn.written = replace(turn.written, dialogue=self.trial.dialogue_of(command, theirs, ending))
+        return {}
 
     def _left(self, outcome: Outcome) -> dict[str, Blob]:
         """Return what a validator left for the next pass, if there can be one; the rest is closed."""

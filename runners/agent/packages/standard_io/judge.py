@@ -17,6 +17,7 @@ from runners.agent.judging.checkers import SPOKEN_CHARACTERS, Word, files_left_b
 from runners.agent.judging.compare import compare_tokens
 from runners.agent.judging.compilation import Built, Program
 from runners.agent.judging.data import open_answer, open_input
+from runners.agent.judging.dialogue import Ending
 from runners.agent.judging.evidence import Written
 from runners.agent.judging.judgement import Judged, Judgement, RunLimits, Submission, Test
 from runners.agent.judging.languages import Language
@@ -177,7 +178,8 @@ class Judge(Trial):
                 if jury.checker and judged.verdict is Verdict.ACCEPTED:
                     with contextlib.closing(Blob.of(b"")) as empty:
                         judged = _by_word(test, outcome, self.check(jury.checker, given, other.kept.get(WORD, empty), answer), "checker")
-                return self.evidence.keep(judged, Written.of(outcome))
+                dialogue = self.dialogue_of(mine, theirs, Ending.of(outcome, other)) if judged.failed else None
+                return self.evidence.keep(judged, replace(Written.of(outcome), dialogue=dialogue))
 
 
 def _dialogue_judged(test: Test, limits: RunLimits, outcome: Outcome, other: Outcome, language: Language, *, spoken: bytes) -> Judged:

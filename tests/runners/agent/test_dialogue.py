@@ -1,0 +1,101 @@
+"""The jury gets the beginning and the end of a failed interactive test's dialogue. A test that passes is played only once."""
+
+from pathlib import Path
+
+import pytest
+
+from runners.agent.judging import base
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.dialogue import FROM_INTERACTOR, FROM_PROGRAM, KEPT_LINES, Recording
+from runners.agent.judging.judgement import Submission
+from runners.agent.packages.cache import Cache
+from runners.agent.packages.icpc.judge import Judge
+from runners.agent.packages.icpc.package import read_package
+from runners.agent.sandbox.memfd import Blob, holding
+from tests.runners.agent.icpc import legacy, written
+from tests.support.judging import never
+from tests.support.patience import until
+
+DOUBLES = """import os, sys
+for number in range({rounds}):
+    print(number, flush=True)
+    said = sys.stdin.readline().strip()
+    if said != str(2 * number):
+        open(sys.argv[3] + "judgemessage.txt", "w").write(said)
+        print("wrong", flush=True)
+        sys.exit(43)
+sys.exit(42)
+"""
+ANSWERS = "for _ in range({rounds}): print(2 * int(input()), flush=True)\n"
+
+
+def test_pieces_become_lines_in_their_order():
+    recording = Recording()
+    for mark, piece in [(FROM_INTERACTOR, b"1\n2"), (FROM_INTERACTOR, b"3\n"), (FROM_PROGRAM, b"? "), (FROM_INTERACTOR, b"\n")]:
+        recording.add(mark, piece)
+
+    dialogue = recording.dialogue(is_faithful=True)
+
+    assert (dialogue.beginning, dialogue.end, dialogue.lines) == (b"< 1\n< 23\n> ? \n< \n", b"", 4)
+
+
+@pytest.fixture
+def judge(box, toolchains, tmp_path):
+    """`judge(rounds, source)` returns the verdict, and the dialogue of the failed test."""
+    bench = Bench(box, toolchains, Cache(tmp_path / "cache").open())
+
+    def judged(rounds, source):
+        files = legacy("validation: custom interactive\n", **{"output_validators/doubles.py": DOUBLES.format(rounds=rounds)})
+        trial, blob = Judge(box, toolchains, bench, never), Blob.of(source.encode())
+        with holding(blob):
+            config = {"limits": {"timeMs": 500}}
+            judgement = trial.judge(read_package(written(tmp_path / "package", files)), config, Submission(blob, "a.py", "python3"))
+        box.discard_prepared()
+        return judgement.verdict, next((test["dialogue"] for test in trial.evidence.tests if "dialogue" in test), None)
+
+    return judged
+
+
+@pytest.mark.slow
+@pytest.mark.box
+@pytest.mark.parametrize(
+    ("source", "verdict", "lines"),
+    [
+        (ANSWERS.format(rounds=1) + "print(input(), flush=True); input()", "Wrong answer", "< 0\n> 0\n< 1\n> 1\n< wrong\n"),
+        (ANSWERS.format(rounds=1) + "input(); exit(3)", "Runtime error", "< 0\n> 0\n< 1\n< wrong\n"),
+        (ANSWERS.format(rounds=1) + "input()\nwhile True: pass", "Time limit exceeded", "< 0\n> 0\n< 1\n"),
+    ],
+)
+def test_a_short_dialogue_is_kept_whole(judge, source, verdict, lines):
+    assert judge(3, source) == (verdict, {"beginning": lines, "end": "", "lines": lines.count("\n"), "faithful": True})
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_of_a_long_dialogue_the_beginning_and_the_end_are_kept(judge):
+    _, dialogue = judge(1001, ANSWERS.format(rounds=1000) + "print(input(), flush=True); input()")
+
+    beginning, end = dialogue["beginning"].splitlines(), dialogue["end"].splitlines()
+    assert (beginning[:2], end[-3:], dialogue["lines"]) == (["< 0", "> 0"], ["< 1000", "> 1000", "< wrong"], 2003)
+    assert len(beginning) == len(end) == KEPT_LINES
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_a_second_run_that_ends_otherwise_says_so_and_leaves_no_descriptor(judge):
+    source = "import os\ninput(); print(os.urandom(9).hex(), flush=True); input()"
+    judge(1, source)
+    before = len(list(Path("/proc/self/fd").iterdir()))
+
+    _, dialogue = judge(1, source)
+
+    assert dialogue["faithful"] is False
+    until(lambda: len(list(Path("/proc/self/fd").iterdir())) <= before)
+
+
+@pytest.mark.slow
+@pytest.mark.box
+def test_a_test_that_passes_is_not_played_again(judge, monkeypatch):
+    monkeypatch.setattr(base, "record", None)
+
+    assert judge(3, ANSWERS.format(rounds=3)) == ("Accepted", None)
