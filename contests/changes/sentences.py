@@ -5,12 +5,12 @@ from datetime import datetime
 
 from django.utils import timezone
 
+from config.shared.contests import contests
 from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening
 from contests.changes.effects import MOST_NAMED, Effects
 from contests.changes.points import NO_GRADE, CellChange, Grade, TeamChange
 from contests.changes.secrets import PUBLIC, Disclosure, Reader, Secret
 from contests.models import Activity
-from contests.site.wording import worded
 from contests.standings.compute import MINUTE, POINTS
 from contests.standings.points import format_points
 from judging.text import many
@@ -64,7 +64,7 @@ def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]
 
 
 def _team_word(contest: Activity) -> str:
-    return worded("$team", contest)
+    return contests().worded("$team", contest)
 
 
 def _teams(contest: Activity) -> str:

@@ -53,7 +53,8 @@ class RejudgeHere(Reason):
     )
     field_order = ("reason", "aside")
 
-    def __init__(self, *given: Any, **about: Any) -> None:
+    def __init__(self, *given: Any, contest: Activity, **about: Any) -> None:
+        self.own_contest = contest
         super().__init__(*given, **about)
         # Where no team has a verdict yet there is nothing to hold back.
         self.initial["aside"] = Result.objects.filter(submission__in=self.row[:MOST_ROWS], verdict__gt="").exists()
@@ -80,7 +81,7 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         address = f"{request.path}?{urlencode(chosen | {'problem': problem.lane_id})}"
         chosen["problem"] = problem.slug
     ids = list(narrowed(viewer, request).order_by("created_at").values_list("id", flat=True)[: rejudging.MOST + 1])
-    form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids)
+    form = RejudgeHere(request.POST if request.method == "POST" else None, request=request, row=ids, contest=viewer.contest)
     refused = ""
     if form.is_valid():
         said, organization = form.cleaned_data, organization_for(request)
