@@ -112,6 +112,8 @@ class FinalResults:
 
     confirmed: Callable[[Activity, str], Publication | None]
     winners: Callable[[Sequence[Activity], datetime], Mapping[UUID, str]]
+    medals: Callable[[Activity], Mapping[str, str]] = lambda _contest: {}
+    """Returns the medal by the id of each team that has one in the publication that counts."""
 
 
 FINAL_RESULTS = Hook[FinalResults]()

@@ -13,7 +13,7 @@ from django.views.decorators.http import require_http_methods, require_POST, req
 from config.shared.pages.refusals import unsent, words_for_teams
 from contests.clarifications import questions as clarifications
 from contests.models import Activity, Assignment, Clarification
-from contests.models.clarifications import Category
+from contests.models.clarifications import SUBMISSION_NUMBER, Category
 from contests.models.letters import is_named, letters_of, present_letters
 from contests.models.options import is_class
 from contests.scoreboard.board import assignments_of
@@ -50,12 +50,18 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
         "topics": topics.items(),
         "about": about,
         "letters": letters_of(tasks),
-        "question": request.POST.get("question", ""),
+        "question": request.POST.get("question", _opening(request)),
         "refused": refused,
         "tab": "clarifications",
         **viewer.page_facts,
     }
     return render(request, "clarifications/site/page.html", context, status=422 if refused else 200)
+
+
+def _opening(request: HttpRequest) -> str:
+    """Return the first word of a question about a submission: its number, by which the jury finds it."""
+    number = request.GET.get("submission", "")
+    return f"{number}: " if SUBMISSION_NUMBER.fullmatch(number) else ""
 
 
 def _about(request: HttpRequest, tasks: list[Assignment]) -> str | None:

@@ -1,5 +1,7 @@
 """The teams' questions, and who of the jury deals with what."""
 
+import re
+
 from django.db import models
 from django.db.models import Q
 from django.db.models.functions import Now
@@ -8,6 +10,8 @@ from django.utils.translation import gettext_lazy as _
 from contests.models.contests import Activity, Assignment
 from contests.models.teams import Participant
 from runners.keys import new_id
+
+SUBMISSION_NUMBER = re.compile(r"\bs[0-9]{1,12}\b")
 
 
 class Category(models.TextChoices):
@@ -48,6 +52,12 @@ class Clarification(models.Model):
 
     def __str__(self) -> str:
         return self.question[:80] or self.answer[:80]
+
+    @property
+    def named_submission(self) -> str:
+        """Return the number that the question begins with, such as s1042; empty if it has none."""
+        found = SUBMISSION_NUMBER.match(self.question)
+        return found[0] if found else ""
 
 
 class TakenMatter(models.Model):

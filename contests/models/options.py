@@ -34,6 +34,8 @@ class ContestOptions(models.Model):
     practice_after_end = models.BooleanField(default=False)
     practice_for_all = models.BooleanField(default=False, db_default=False)
     """Once the contest is over, any account can practise on its problems."""
+    olympiad_balloons = models.BooleanField(default=False, db_default=False)
+    """An olympiad has balloons only with this. For the other kinds, `has_balloons` decides alone."""
     balloons_in_freeze = models.BooleanField(default=False)
     gold_medals = models.PositiveSmallIntegerField(default=4)
     silver_medals = models.PositiveSmallIntegerField(default=4)
@@ -73,3 +75,10 @@ def kind_of(activity: Activity | None) -> str:
 def is_class(activity: Activity | None) -> bool:
     """Return True for a class: it has pupils and a teacher, and no balloons, medals or ceremony."""
     return kind_of(activity) == ContestKind.CLASS
+
+
+def has_balloons(activity: Activity | None) -> bool:
+    """Return True if solved problems win balloons: never in a class, and in an olympiad only if its jury has asked for them."""
+    if activity is not None and kind_of(activity) == ContestKind.OLYMPIAD:
+        return options_of(activity).olympiad_balloons
+    return not is_class(activity)

@@ -9,7 +9,7 @@ from django.shortcuts import redirect, render
 from config.shared.admin.actions import actor
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import contest_time
-from contests.models.options import is_class
+from contests.models.options import has_balloons
 from contests.onsite import balloons, printing
 from contests.site.viewer import Viewer
 from judging.errors import Refusal
@@ -35,7 +35,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         .order_by("-delivered_at")
         .defer("text")[:MOST_DELIVERED],
     }
-    title = "Printing" if is_class(viewer.contest) else "Balloons and printing"
+    title = "Balloons and printing" if has_balloons(viewer.contest) else "Printing"
     return shown(request, "onsite/balloons.html", viewer, title, **facts)
 
 

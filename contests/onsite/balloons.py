@@ -7,7 +7,7 @@ from uuid import UUID
 from contests.access import access_of_the_hall, is_frozen
 from contests.models import Activity, Assignment, DeliveredBalloon, Participant, options_of
 from contests.models.letters import named
-from contests.models.options import is_class
+from contests.models.options import has_balloons
 from contests.scoreboard.board import Balloon, Board, board_of
 from contests.standings.compute import ACCEPTED
 from judging.errors import NotFound
@@ -32,9 +32,9 @@ def held_since(contest: Activity, *, now: datetime) -> datetime | None:
 
 
 def _board(contest: Activity, now: datetime) -> Board:
-    """Return the results that win balloons. A class has none, so its board is without teams."""
+    """Return the results that win balloons. Where there are none, the board is without teams."""
     hall = access_of_the_hall(contest, at=now, frozen_since=held_since(contest, now=now))
-    access = replace(hall, scoreboard=not is_class(contest))
+    access = replace(hall, scoreboard=has_balloons(contest))
     return board_of(contest, access, now=now)
 
 

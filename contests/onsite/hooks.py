@@ -2,7 +2,7 @@
 
 from config.shared.registry import PANELS, Panel
 from contests.models import Activity
-from contests.models.options import is_class
+from contests.models.options import has_balloons
 from contests.models.practice import is_only_practice
 from contests.onsite import waiting
 from contests.onsite.settings import OnsiteOptions
@@ -19,11 +19,11 @@ DELIVER = "contests.deliver_balloon"
 
 
 def _has_balloons(contest: Activity) -> bool:
-    return not is_class(contest) and not is_only_practice(contest)
+    return has_balloons(contest) and not is_only_practice(contest)
 
 
 def _only_prints(contest: Activity) -> bool:
-    return is_class(contest) and contest.printing
+    return not has_balloons(contest) and contest.printing
 
 
 CONTEST_MENU.add(ContestPage(60, "Balloons and printing", "celebration", "jury_balloons", DELIVER, _has_balloons, waiting.mark))

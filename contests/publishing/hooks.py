@@ -7,7 +7,7 @@ from contests.publishing.admin.checks import final_checks
 from contests.publishing.admin.corrections import points_matters
 from contests.publishing.admin.exports import published_files
 from contests.publishing.admin.settings import MedalOptions
-from contests.publishing.published import confirmed
+from contests.publishing.published import confirmed, published_medals
 from contests.publishing.site.results import winners
 from contests.registry import EXPORTED, FINAL_CHECKS, FINAL_RESULTS, MATTERS, SETTINGS, FinalResults
 
@@ -16,7 +16,7 @@ PANELS.add(Panel("site/final results", "publishing/site/confirmed.html"))
 PANELS.add(Panel("operators/scoreboard links", "publishing/operators/ceremony_link.html"))
 PANELS.add(Panel("operators/settings form", "publishing/operators/cut_offs.html"))
 
-FINAL_RESULTS.add(FinalResults(lambda contest, facts: confirmed(contest, facts=facts), winners))
+FINAL_RESULTS.add(FinalResults(lambda contest, facts: confirmed(contest, facts=facts), winners, published_medals))
 FINAL_CHECKS.add(final_checks)
 MATTERS.add(points_matters)
 SETTINGS.add(MedalOptions)

@@ -16,7 +16,7 @@ from contests.access import Role, access_to
 from contests.errors import PublicationWithdrawn
 from contests.models import Activity, Participant, Publication, PublicationWithdrawal
 from contests.publishing.corrections import has_same_points
-from contests.publishing.ranking import ranking_of
+from contests.publishing.ranking import medals_of, ranking_of
 from contests.publishing.results import results
 from contests.publishing.standings import as_version_1, as_version_2, basis_of, digest
 from contests.standings.points import add_in_order
@@ -127,6 +127,12 @@ def _has_same_totals(publication: Publication, basis: Document) -> bool:
 def _comparison_with(publication: UUID) -> Comparison:
     """Return this process's memory of a publication."""
     return Comparison()
+
+
+def published_medals(activity: Activity) -> dict[str, str]:
+    """Return the medals by team, while the results are still as they were published."""
+    found = newest(activity)
+    return medals_of(found) if found and not superseded(found) else {}
 
 
 def confirmed(activity: Activity, *, facts: str) -> Publication | None:

@@ -11,10 +11,12 @@ from uuid import UUID
 from django.utils.dateparse import parse_duration
 
 from contests.models import Publication
+from contests.models.options import ContestKind, kind_of
 from contests.scoreboard.board import POINTS
 from contests.site.cells import clock
-from contests.standings.awards import Kind, Medals
+from contests.standings.awards import MEDALS, Kind, Medals
 from contests.standings.compute import MINUTE, NO_TIME, Scoring
+from contests.standings.points import add_points
 from contests.standings.published import Document, medals_in
 
 
@@ -31,6 +33,8 @@ class Line:
     team: str
     affiliation: str
     awards: dict[Kind, list[str]]
+    day_totals: tuple[float, ...] = ()
+    """For each of the ranking's `days`."""
 
     @property
     def minutes(self) -> int:
@@ -53,6 +57,8 @@ class Ranking:
     is_published: bool = True
     has_points_and_time: bool = False
     medals: Medals | None = None
+    days: tuple[str, ...] = ()
+    """The positions of the parts that have problems, as the problems' ids spell them."""
 
 
 @lru_cache(maxsize=256)
@@ -63,17 +69,42 @@ def ranking_of(publication: UUID) -> Ranking:
         return Ranking((), has_points=False, is_published=False)
     scoring = document.get("rules", {}).get("scoring")
     medals = medals_in(document) if "medals" in document else None
-    return Ranking(tuple(_lines(document)), scoring in POINTS, has_points_and_time=scoring == Scoring.POINTS_AND_TIME, medals=medals)
+    has_time = scoring == Scoring.POINTS_AND_TIME
+    return Ranking(tuple(_lines(document)), scoring in POINTS, has_points_and_time=has_time, medals=medals, days=_days(document))
+
+
+def day_titles(publication: Publication) -> list[str]:
+    """Return the headings of an olympiad's day totals; none if it has only one day. The document knows only their positions."""
+    ranking = ranking_of(publication.id)
+    if len(ranking.days) <= 1 or not ranking.has_points or kind_of(publication.activity) != ContestKind.OLYMPIAD:
+        return []
+    titles = {str(part.position): part.title for part in publication.activity.rounds.all()}
+    return [titles.get(position, position) for position in ranking.days]
+
+
+def medals_of(publication: Publication) -> dict[str, str]:
+    """Return "gold", "silver" or "bronze" by the id of each team that has a medal."""
+    lines = ranking_of(publication.id).lines
+    return {line.team: kind.removesuffix("-medal") for line in lines for kind in MEDALS if kind in line.awards}
+
+
+def _days(document: Document) -> tuple[str, ...]:
+    return tuple(dict.fromkeys(problem["id"].partition("/")[0] for problem in document.get("problems", ())))
+
+
+def _total(cells: Document, day: str) -> float:
+    return add_points(float(cell["score"]) for problem, cell in cells.items() if problem.startswith(f"{day}/"))
 
 
 def _lines(document: Document) -> Iterator[Line]:
     affiliations = {team["id"]: team.get("affiliation", "") for team in document.get("teams", ())}
-    awards = _awards(document)
+    awards, days = _awards(document), _days(document)
     for row in document["standings"]:
         team = row.get("team", "")
         last = max((_span(cell["at"]) for cell in row.get("problems", {}).values()), default=NO_TIME)
         result = row["solved"], float(row["score"]), _span(row.get("time")), last
-        yield Line(row["place"], row["name"], *result, team, affiliations.get(team, ""), awards[team])
+        totals = tuple(_total(row.get("problems", {}), day) for day in days)
+        yield Line(row["place"], row["name"], *result, team, affiliations.get(team, ""), awards[team], totals)
 
 
 def _awards(document: Document) -> dict[str, dict[Kind, list[str]]]:

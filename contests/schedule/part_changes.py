@@ -31,6 +31,8 @@ class SavePart(Change):
     late_in_all_parts: bool = False
     """True if every other part without personal windows gets the same terms of late work."""
     extensions_stay: bool = False
+    first_end: datetime | None = None
+    """A deadline for the part that was the only one until this was added."""
 
     def apply(self, schedule: Schedule, now: datetime) -> Schedule:
         old = next((part for part in schedule.parts if part.id == self.id), None)
@@ -48,9 +50,21 @@ class SavePart(Change):
             schedule = schedule.with_parts([replace(part, late=late) for part in schedule.parts if not part.minutes])
         if old is None:
             schedule = _with_minutes_in_only_part(schedule)
-        if self.first_title and old is None and len(schedule.parts) == 1:
-            return schedule.with_parts([replace(schedule.parts[0], title=self.first_title), new])
+        if old is None and len(schedule.parts) == 1:
+            return schedule.with_parts([self._first_part(schedule), new])
         return schedule.with_parts([new])
+
+    def _first_part(self, schedule: Schedule) -> PartTimes:
+        """Return the part that was the only one, with its new name and deadline."""
+        first = replace(schedule.parts[0], title=self.first_title or schedule.parts[0].title)
+        if self.first_end is None:
+            return first
+        first = replace(first, closes_at=self.first_end)
+        try:
+            _check_part(first, schedule)
+        except TimesRefused as refusal:
+            raise TimesRefused(refusal.text, field="first_closes_at", at=refusal.at) from refusal
+        return first
 
     def asks_to_open(self, problem: PlacedProblem, after: Schedule) -> bool:
         return problem.part == self.id

@@ -4,10 +4,12 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from functools import cached_property, lru_cache
+from typing import NamedTuple
 from uuid import UUID
 
 from contests.access import Access, clock_start
 from contests.models import Activity, Assignment, Participant
+from contests.models.options import ContestKind, kind_of
 from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.live import LiveContest, live_contest
 from contests.scoreboard.ranking import Ranking, View
@@ -25,6 +27,13 @@ COLORS = (
 )
 
 
+class Day(NamedTuple):
+    """A part of an olympiad, whose total the scoreboard shows."""
+
+    position: int
+    title: str
+
+
 @dataclass(frozen=True, slots=True)
 class Balloon:
     """A problem as teams know it: its letter, title and colour. `points` are those of a full solution; None without a highest score.
@@ -38,6 +47,7 @@ class Balloon:
     color: str
     points: float | None = 100
     is_withheld: bool = False
+    day: Day | None = None
 
 
 @dataclass(frozen=True)
@@ -92,6 +102,10 @@ class Board:
         return [(balloon, self.solvers[balloon.id]) for balloon in self.balloons]
 
     @property
+    def days(self) -> list[Day]:
+        return list(days_of(self.balloons))
+
+    @property
     def has_points(self) -> bool:
         """Return whether points decide and not problems solved."""
         return self.scoring in POINTS
@@ -117,6 +131,15 @@ class Board:
         return sorted((one.team.name, one.team.penalty // MINUTE, one.penalty_reason) for one in teams if one.team.penalty)
 
 
+def days_of(balloons: Sequence[Balloon]) -> dict[Day, list[str]]:
+    """Return the days that have a total, each with the ids of its problems."""
+    days: dict[Day, list[str]] = {}
+    for one in balloons:
+        if one.day:
+            days.setdefault(one.day, []).append(one.id)
+    return days
+
+
 def board_of(activity: Activity, access: Access, *, now: datetime, group: str | None = None) -> Board:
     """Return the scoreboard for readers with this access. It holds everything that was committed before the call.
 
@@ -125,10 +148,10 @@ def board_of(activity: Activity, access: Access, *, now: datetime, group: str | 
     live = live_contest(activity)
     with live.lock:
         live.refresh()
-        return _board(live, access, now, group)
+        return _board(live, activity, access, now, group)
 
 
-def _board(live: LiveContest, access: Access, now: datetime, group: str | None) -> Board:
+def _board(live: LiveContest, activity: Activity, access: Access, now: datetime, group: str | None) -> Board:
     rounds = {task.round_id: task.round for task in live.tasks}
     shown_rounds = {round_.id for round_ in rounds.values() if access.shows(round_, at=now)}
     exams = {round_id for round_id in shown_rounds if not access.shows_results(round_id)}
@@ -141,6 +164,10 @@ def _board(live: LiveContest, access: Access, now: datetime, group: str | None) 
     problems = {problem.id: problem for problem in live.problems(before=access.frozen_since, withheld=withheld) if problem.id in shown}
     if live.rules.scoring in POINTS:
         balloons = tuple(replace(one, points=problems[one.id].worth) for one in balloons)
+        # The kind comes last, because it can cost a query.
+        if len(shown_rounds) > 1 and kind_of(activity) == ContestKind.OLYMPIAD:
+            days = (Day(task.round.position, task.round.title) for task in tasks)
+            balloons = tuple(replace(one, day=day) for one, day in zip(balloons, days, strict=True))
     view = View(
         problems=tuple(problems.values()),
         hidden_from=None if access.frozen_since is None else access.frozen_since - live.start,

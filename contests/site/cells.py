@@ -17,9 +17,9 @@ from django.utils.translation import gettext as _
 
 from contests.models import Activity
 from contests.scoreboard.affiliations import Affiliation
-from contests.scoreboard.board import POINTS, Balloon, Board
+from contests.scoreboard.board import POINTS, Balloon, Board, days_of
 from contests.standings.compute import MINUTE, NO_TIME, Cell, Row, Scoring
-from contests.standings.points import format_points
+from contests.standings.points import add_points, format_points
 
 KEPT = 20_000
 """How many rendered rows a process remembers. When a board changes, only its changed rows are rendered."""
@@ -102,6 +102,15 @@ class Line:
     def shows_total(self) -> bool:
         """Return False while the reader knows of no result at all."""
         return not self.is_blank or bool(self.known.solved or self.known.score)
+
+    @property
+    def day_totals(self) -> list[tuple[str, str]]:
+        """Return the title and the points of each day of an olympiad."""
+        totals = []
+        for day, problems in days_of(self.balloons).items():
+            points = add_points(self.known.cells[problem].score for problem in problems)
+            totals.append((day.title, format_points(points)))
+        return totals
 
     @property
     def cells(self) -> list[Shown]:

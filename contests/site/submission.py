@@ -72,6 +72,7 @@ def page(request: HttpRequest, slug: str, submission: UUID) -> HttpResponse:
     ]
     context = {
         "entry": shown[0],
+        "number": str(found),
         "programs": list(zip(programs, listings, strict=True)),
         **notes.facts,
         "tab": "contest",

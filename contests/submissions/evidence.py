@@ -88,7 +88,8 @@ def _test(said: dict[str, Any]) -> FailedTest | None:
         return None
     texts = {key: _text(said.get(key)) for key in TITLES}
     first, differing = _difference(texts["expected"][0], texts["output"][0])
-    marks = {"expected": differing, "output": differing}
+    # An interactor's answer file is not compared with anything.
+    marks = {} if "dialogue" in said else {"expected": differing, "output": differing}
     start = max(0, first - BEFORE)
     parts = tuple(_part(key, *texts[key], marks.get(key, frozenset()), start if key in marks else 0) for key in TITLES)
     description = str(said.get("description") or "")[:2000]

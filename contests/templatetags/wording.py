@@ -9,7 +9,7 @@ from django.templatetags import i18n
 
 from config.shared.words import filled
 from contests.models import Activity
-from contests.models.options import is_class, kind_of
+from contests.models.options import has_balloons, is_class, kind_of
 from contests.site.wording import WORDS, worded
 
 register = template.Library()
@@ -25,6 +25,11 @@ def contest_in(context: template.Context) -> Activity | None:
 def is_class_filter(contest: object) -> bool:
     """Return True for a class. A template without a contest passes an empty text."""
     return isinstance(contest, Activity) and is_class(contest)
+
+
+@register.filter(name="has_balloons")
+def has_balloons_filter(contest: object) -> bool:
+    return has_balloons(contest if isinstance(contest, Activity) else None)
 
 
 @register.filter(name="kind")

@@ -20,8 +20,8 @@ class Failure:
 
 
 WITH_THE_JOB = (
-    "with its configuration or its package, which are mended before it is rejudged, or with what its client sent along (props), "
-    "which never changes: then it has to be sent in again."
+    "with its configuration or its package, which are mended before it is rejudged, or with the submission's own settings, "
+    "such as its language. Then it must be sent again."
 )
 
 

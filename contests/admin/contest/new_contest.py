@@ -1,5 +1,6 @@
 """A new contest: its name, its kind and its times, and nothing else."""
 
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any
 from uuid import UUID
@@ -35,7 +36,15 @@ class NewContest(ContestTimes):
         widget=UnfoldAdminRadioSelectWidget,
         help_text="This only sets defaults and words. You can change each under Settings.",
     )
-    field_order = ("title", "kind")
+    scoreboard = forms.ChoiceField(
+        label="Do contestants see each other's points?",
+        choices=[("live", "Yes, on the live scoreboard"), ("hidden", "No, only the jury sees the scoreboard")],
+        initial="live",
+        required=False,
+        widget=UnfoldAdminRadioSelectWidget,
+        help_text="You can change this under Settings, also after the end.",
+    )
+    field_order = ("title", "kind", "scoreboard")
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
@@ -60,6 +69,8 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
         frame = admin.site.each_context(request)
         return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest or class", "form": form})
     kind = KINDS.get(form.cleaned_data["kind"])
+    if kind and kind.name is ContestKind.OLYMPIAD:
+        kind = replace(kind, scoreboard_hidden=form.cleaned_data["scoreboard"] == "hidden")
     with signed(actor(request)):
         made = prepare.create(form.times(), organization=organization, time_zone=timezone.get_current_timezone_name(), kind=kind)
     admin.site.get_model_admin(Activity).log_addition(request, made, "Made")

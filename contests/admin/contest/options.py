@@ -33,7 +33,7 @@ class OptionsForm(forms.Form):
         choices=ContestKind.choices,
         required=False,
         widget=UnfoldAdminSelectWidget,
-        help_text="A class speaks of pupils, shows dates, and has no balloons, medals or ceremony.",
+        help_text="An olympiad speaks of contestants. A class speaks of pupils, shows dates, and has no balloons, medals or ceremony.",
     )
     joining_code = switch(
         "$Teams join with a code",

@@ -108,7 +108,7 @@ class PartForm(TimeChange):
         return LatePenalty(said["late_percent"], said["late_days"]) if said["late_days"] else None
 
     def _ask_for_first_title(self) -> None:
-        """Ask what the first part is called, if it has no name of its own and now gets a second beside it."""
+        """Ask what the first part is called and when it ends, if it has no name of its own and now gets a second beside it."""
         if list(self.contest.rounds.values_list("title", flat=True)) != [ONLY_PART]:
             return
         self.fields["first_title"] = forms.CharField(
@@ -117,9 +117,15 @@ class PartForm(TimeChange):
             initial="Day 1",
             max_length=200,
             widget=UnfoldAdminTextInputWidget,
-            help_text="It keeps the present problems. From now on teams and exports show both names.",
+            help_text=worded("It keeps the present problems. From now on $teams and exports show both names.", self.contest),
         )
-        self.order_fields(["title", "first_title"])
+        if self.contest.rounds.filter(closes_at=None).exists():
+            self.fields["first_closes_at"] = MomentField(
+                label="Deadline of the first part",
+                required=False,
+                help_text=worded("Empty: it stays open to the end of the $contest, also during the new $part.", self.contest),
+            )
+        self.order_fields(["first_title", "first_closes_at", "title"])
 
     @property
     def contest(self) -> Activity:
@@ -140,6 +146,7 @@ class PartForm(TimeChange):
             period,
             minutes,
             first_title=said.get("first_title", ""),
+            first_end=said.get("first_closes_at"),
             late=self._late_penalty(said),
             late_in_all_parts=said.get("late_in_all_parts", False),
             extensions_stay=said.get("extensions_stay", False),

@@ -2,6 +2,7 @@
 
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
+from itertools import combinations
 from typing import Any
 
 from django.db.models import Q
@@ -9,13 +10,13 @@ from django.urls import reverse
 from django.utils.html import format_html
 
 from config.shared.admin import html
-from contests.access import is_frozen, who_sees_the_scoreboard
+from contests.access import is_frozen, who_sees_the_scoreboard, window_of
 from contests.admin.overview.attention import serves
 from contests.admin.problems.rows import Row, tried, unused_points
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.matters import BUSY, DONE, TO_DO, WARNING, WRONG, Check
 from contests.models import Activity, Participant, options_of
-from contests.models.options import is_class
+from contests.models.options import ContestKind, is_class, kind_of
 from contests.problems.statements import State
 from contests.registry import FINAL_CHECKS
 from contests.schedule.plan import parts_outside
@@ -39,7 +40,7 @@ def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
     """Return everything that a contest needs before it starts."""
     steps = reverse("jury_overview", args=[viewer.contest.slug])
     return [
-        _times(viewer.contest),
+        *_times(viewer.contest),
         *_problems(viewer.contest, rows, steps),
         *_scoring(viewer.contest, rows),
         *_solutions(viewer.contest, rows),
@@ -49,12 +50,19 @@ def before_start(viewer: Viewer, rows: Sequence[Row]) -> list[Check]:
     ]
 
 
-def _times(contest: Activity) -> Check:
-    outside = ", ".join(part.title for part in parts_outside(schedule_of(contest)))
-    if not outside:
-        return Check(DONE, "Name and time")
-    parts = reverse("jury_problems", args=[contest.slug], fragment="parts")
-    return Check(WRONG, f"Outside the contest's times: {outside}", "Change the parts", parts)
+def _times(contest: Activity) -> Iterator[Check]:
+    schedule = schedule_of(contest)
+    change = ("Change the parts", reverse("jury_problems", args=[contest.slug], fragment="parts"))
+    if outside := ", ".join(part.title for part in parts_outside(schedule)):
+        yield Check(WRONG, f"Outside the contest's times: {outside}", *change)
+    else:
+        yield Check(DONE, "Name and time")
+    # A class's weeks may well overlap.
+    if kind_of(contest) == ContestKind.OLYMPIAD:
+        for day, later in combinations(schedule.parts, 2):
+            shared = window_of(schedule, day, later)
+            if shared.start is None or not shared.has_ended(shared.start):
+                yield Check(WARNING, f"{day.title} and {later.title} overlap: the problems of both are open at once", *change)
 
 
 def _problems(contest: Activity, rows: Sequence[Row], steps: str) -> Iterator[Check]:

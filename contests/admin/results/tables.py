@@ -14,7 +14,9 @@ from contests.admin.shared.excel_table import XLSX, excel_table
 from contests.admin.shared.page import contest_page
 from contests.admin.teams.team_sheet import teams_of
 from contests.models import Activity, Participant, disqualification_of
+from contests.models.options import ContestKind, kind_of
 from contests.problems.same_judging import outdated_cells
+from contests.registry import FINAL_RESULTS
 from contests.scoreboard.board import Board, assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.cells import clock
@@ -71,7 +73,18 @@ def _table(viewer: Viewer, group: str | None) -> tuple[list[str], list[list[obje
     ]
     blanks = [None] * (len(totals) + len(columns))
     rows += [[None, *_who(team), *blanks, "disqualified"] for team in teams.values() if disqualification_of(team)]
-    return ["place", "team", "login", "affiliation", "groups", *totals, *(heading for heading, _ in columns), "notes"], rows
+    headings = ["place", "team", "login", "affiliation", "groups", *totals, *(heading for heading, _ in columns), "notes"]
+    if medals := _medals(viewer.contest):
+        by_login = {team.user.get_username(): medals.get(key) for key, team in teams.items()}
+        return [*headings, "medal"], [[*row, by_login[str(row[headings.index("login")])]] for row in rows]
+    return headings, rows
+
+
+def _medals(contest: Activity) -> dict[str, str]:
+    """Return an olympiad's published medals by team. Their column comes last, so that a program finds the others where they were."""
+    if kind_of(contest) != ContestKind.OLYMPIAD:
+        return {}
+    return {team: medal for results in FINAL_RESULTS for team, medal in results.medals(contest).items()}
 
 
 def _columns(contest: Activity, board: Board) -> list[Column]:

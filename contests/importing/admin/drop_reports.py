@@ -10,13 +10,14 @@ from django.core import signing
 from django.db.models import Prefetch, Q
 from django.urls import reverse
 
+from contests.admin.shared.replaced import not_rejudged
 from contests.importing.contest_package import SALT
 from contests.importing.drops.states import mark_of_questions
 from contests.importing.problems.adding import ONLY_PROBLEMS
-from contests.models import Activity, CandidateState, Drop, DropCandidate, DropPurpose, DropState
+from contests.models import Activity, Assignment, CandidateState, Drop, DropCandidate, DropPurpose, DropState
 from contests.models.drops import IN_PROGRESS, NOT_ENDED
 from contests.site.viewer import Viewer
-from judging.models import StoredFile
+from judging.models import StoredFile, present_version
 from judging.text import cut, many
 
 MOST_REFUSED = 200
@@ -108,7 +109,7 @@ class DropReport:
         for state in (CandidateState.REPLACED, CandidateState.UNCHANGED):
             problems = [candidate.assignment for candidate in self._in_state(state) if candidate.assignment]
             if problems and self.drop.purpose == DropPurpose.REPLACEMENT:
-                lines.append(replacement_result(problems[0].slug, state))
+                lines.append(replacement_result(problems[0], state))
             elif problems:
                 names = ", ".join(f"{problem.slug} {problem.problem.title}" for problem in problems)
                 lines.append(f"{state.label}: {names}.")
@@ -152,10 +153,12 @@ def progress_of(drop: Drop) -> str:
     return f"Reading problem {min(drop.done + 1, drop.total)} of {drop.total}"
 
 
-def replacement_result(letter: str, state: str) -> str:
+def replacement_result(problem: Assignment, state: str) -> str:
     if state == CandidateState.UNCHANGED:
-        return f"Problem {letter} has these files already. Nothing was changed."
-    return f"Problem {letter} has a new package. Rejudge it if earlier verdicts may be wrong."
+        return f"Problem {problem.slug} has these files already. Nothing was changed."
+    version = present_version(problem)
+    advice = " Rejudge it if earlier verdicts may be wrong." if version and not_rejudged(problem, version) else ""
+    return f"Problem {problem.slug} has a new package.{advice}"
 
 
 def import_address(contest: Activity, **query: str) -> str:

@@ -57,4 +57,5 @@ def replace_package(request: HttpRequest, problem: Assignment, file: UploadedFil
     drop.delete()
     if result is None or result.state not in {CandidateState.REPLACED, CandidateState.UNCHANGED}:
         raise PackageRefused(result.reason if result and result.reason else "The import was cancelled.")
-    return replacement_result(problem.slug, result.state)
+    problem.refresh_from_db()
+    return replacement_result(problem, result.state)

@@ -19,6 +19,7 @@ from contests.models import Override, Publication
 from contests.publishing.admin.dialog import standing
 from contests.publishing.admin.exports import mark_of, results_tsv
 from contests.publishing.proof import open_ledger
+from contests.publishing.ranking import day_titles
 from contests.publishing.site.proof import checker_download, download
 from contests.visibility import JURY
 from judging.admin.actors import actors
@@ -109,6 +110,7 @@ class PublicationPages(Watched):
             "stem": _stem(row, superseded),
             "reads_ledger": request.user.has_perm(JURY),
             "ranking": publishing.ranking_of(row.id),
+            "day_titles": day_titles(row),
         }
 
     @act(

@@ -11,6 +11,7 @@ from django.views.decorators.http import require_safe
 from contests.access import Role, access_to
 from contests.models import Activity, Disqualification, Publication
 from contests.publishing import ranking_of
+from contests.publishing.ranking import day_titles
 from contests.scoreboard.board import board_of
 from contests.site.scoreboard import final_of
 from contests.site.viewer import viewer_of
@@ -27,6 +28,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     context = {
         "final": final,
         "ranking": ranking_of(final.id),
+        "day_titles": day_titles(final),
         "tab": "scoreboard",
         **viewer.page_facts,
     }

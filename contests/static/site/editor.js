@@ -52,6 +52,13 @@ window.codeEditor = (() => {
     return true;
   }
 
+  // Chromium would wrap the typed text in an element with the selection's colour, a style that the pages' policy forbids.
+  function typeOverSelection(event, view) {
+    if (event.inputType !== "insertText" || event.isComposing || !event.data || view.state.selection.main.empty) return false;
+    view.dispatch(view.state.replaceSelection(event.data), { scrollIntoView: true, userEvent: "input.type" });
+    return true;
+  }
+
   class Field {
     view = null;
     language = "";
@@ -157,7 +164,7 @@ window.codeEditor = (() => {
         EditorView.contentAttributes.of(attributes),
         EditorView.updateListener.of((update) => this.updated(update)),
         // A dropped file is for the form. CodeMirror would also paste its text.
-        EditorView.domEventHandlers({ drop: (event) => event.dataTransfer.files.length > 0 }),
+        EditorView.domEventHandlers({ drop: (event) => event.dataTransfer.files.length > 0, beforeinput: typeOverSelection }),
       ];
     }
 

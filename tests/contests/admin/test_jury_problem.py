@@ -60,6 +60,12 @@ def test_a_package_is_replaced_while_the_contest_runs(cup, jury):
     assert "Version 2 in use" in words(jury.get(PAGE))
 
 
+def test_no_rejudging_is_advised_where_no_verdict_is_from_the_replaced_package(cup, jury):
+    replace(jury, package("B"))
+
+    assert told(jury) == ["Problem A has a new package."]
+
+
 def test_a_problem_that_keeps_to_a_version_is_judged_by_the_new_package_too(cup, jury):
     Assignment.objects.update(version=ProblemVersion.objects.get())
 

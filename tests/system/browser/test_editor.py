@@ -221,3 +221,16 @@ def test_an_open_page_follows_its_problem_and_keeps_the_code(visit, shoot, lesso
 
     expect(page.locator("#gone")).to_be_visible()
     holds(page, PROGRAM)
+
+
+def test_typing_over_coloured_code_leaves_the_console_clean(visit, lesson):
+    page = visit()
+    log_in(page)
+    editor = opened(page)
+    page.locator("#id_language").select_option("python3")
+    editor.press_sequentially("def one():\nreturn 'a'")
+
+    editor.press("Control+a")
+    page.keyboard.type("x = 1")
+
+    holds(page, "x = 1")
