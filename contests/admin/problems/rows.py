@@ -23,7 +23,7 @@ from contests.site.viewer import Viewer
 from judging import verification
 from judging.models import ProblemVersion, PromiseState, Result, Verification, VerificationItem, VerificationState, present_versions
 from judging.text import many
-from judging.verification import Tally, checker_trial
+from judging.verification import Tally, checker_trial, wrong_programs
 from runners.agent.judging.verdicts import Verdict
 from runners.agent.packages.formats import KINDS
 
@@ -117,10 +117,11 @@ class Row:
 
     def _has_given(self, *verdicts: Verdict) -> bool:
         """Return True if these tests gave anybody one of the verdicts. Those of the jury's solutions outlive pruned jobs."""
-        return (
-            VerificationItem.objects.filter(verification__version__in=self.alike, found__in=verdicts).exists()
-            or Result.objects.filter(job__version__in=self.alike, verdict__in=verdicts).exists()
-        )
+        items = VerificationItem.objects.filter(verification__version__in=self.alike, found__in=verdicts)
+        results = Result.objects.filter(job__version__in=self.alike, verdict__in=verdicts)
+        # An interactor rejects an empty program before any checker has been asked.
+        wrong = items.filter(name__startswith=wrong_programs.PREFIX)
+        return items.exclude(id__in=wrong).exists() or results.exclude(job__in=wrong.values("job")).exists()
 
     @cached_property
     def _notes(self) -> list[str]:
