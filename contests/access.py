@@ -1,5 +1,6 @@
 """The one rule of who sees what of a contest and when a team may work. Every page, document and feed asks it."""
 
+from collections.abc import Mapping
 from dataclasses import dataclass, replace
 from datetime import datetime
 from enum import StrEnum
@@ -60,6 +61,13 @@ def feedback_for(level: str, role: Role) -> FeedbackAccess:
     return FeedbackAccess(level != Feedback.VERDICT, first_failed=level == Feedback.FIRST_FAILED, subtasks=level == Feedback.SUBTASKS)
 
 
+def level_for_newcomers(level: str) -> str:
+    """Return the feedback of a contest's copy for practice. A secret test's data is only for the director's own teams."""
+    if level in (Feedback.FAILED_TEST, Feedback.EXAM):
+        return Feedback.EVERYTHING
+    return level
+
+
 def withheld_parts(level: str, timetable: Timetable, *, at: datetime) -> frozenset[str]:
     """Return the parts whose verdicts and points only the jury's own pages show: in an exam, those in which any team can still work.
 
@@ -88,6 +96,15 @@ class ScheduledPart(Scheduled, Protocol):
     def position(self) -> int: ...
     @property
     def title(self) -> str: ...
+
+
+class ProblemInPart(Protocol):
+    """A problem of a contest."""
+
+    @property
+    def lane_id(self) -> UUID: ...
+    @property
+    def round(self) -> Scheduled: ...
 
 
 def window_of(*parts: Scheduled) -> Window:
@@ -125,6 +142,13 @@ class Times(Timed, Protocol):
 
     @property
     def feedback_level(self) -> str: ...
+    @property
+    def lets_anybody_practise(self) -> bool: ...
+    @property
+    def original(self) -> "Times | None": ...
+
+    def parts_in_original(self) -> Mapping[UUID, Scheduled | None]:
+        """Read where the original has each problem of its copy for practice."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -145,8 +169,14 @@ class Access:
     """The rounds that have begun, but only for teams that started their windows. This reader learns nothing of them."""
     cancelled: frozenset[str] = frozenset()
     """The rounds that never open, because the contest ends first."""
+    coming: frozenset[str] = frozenset()
+    """The rounds that have not begun."""
     withheld: frozenset[str] = frozenset()
     """The rounds of an exam whose results are not shown yet, not even to the team that sent the submission."""
+    hidden_lanes: frozenset[UUID] = frozenset()
+    """The problems of a copy for practice that the public cannot read in its original."""
+    is_closed: bool = False
+    """True in a copy whose original is not open for practice now. It takes no program, and shows no verdict."""
 
     @property
     def statements(self) -> bool:
@@ -172,6 +202,18 @@ class Access:
         is_withheld = str(round_.id) in self.sealed or str(round_.id) in self.cancelled
         return self.early or (self.problems and has_started(round_, at=at) and not is_withheld)
 
+    def hides_part(self, part: UUID | str) -> bool:
+        """Return True if the problems of this round could not be read at the moment for which this access was found."""
+        if self.early:
+            return False
+        return not self.problems or any(str(part) in hidden for hidden in (self.coming, self.sealed, self.cancelled))
+
+    def shows_problem(self, problem: ProblemInPart, *, at: datetime) -> bool:
+        """Return True when this problem may be read."""
+        if problem.lane_id in self.hidden_lanes and not self.early:
+            return False
+        return self.shows(problem.round, at=at)
+
     def to_standings(self) -> Self:
         """Return the access that a scoreboard needs. It may hang on a wall, so the jury sees no problem early on it."""
         return replace(self, early=False)
@@ -195,7 +237,7 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
     sealed = frozenset(part.id for part in begun if role is not Role.HELPER and times.is_sealed(part, str(team), at=at))
     seen = role is not Role.PUBLIC or contest.public
     is_let_in = seen and not 0 < len(sealed) == len(begun)
-    return Access(
+    access = Access(
         contest=seen,
         problems=is_let_in and has_started(contest, at=at),
         scoreboard=is_let_in and not contest.scoreboard_hidden,
@@ -203,16 +245,47 @@ def access_to(contest: Times, role: Role, *, at: datetime, team: UUID | None = N
         early=role is Role.JURY,
         sealed=sealed,
         cancelled=frozenset(part.id for part in times.parts if part.is_cancelled),
+        coming=frozenset(part.id for part in times.parts if part.period.phase(at) is Phase.COMING),
         withheld=withheld_parts(contest.feedback_level, times, at=at),
     )
+    if original := contest.original:
+        return _within_original(access, contest, original, at=at)
+    return access
+
+
+def _within_original(access: Access, copy: Times, original: Times, *, at: datetime) -> Access:
+    """Take from the access to a copy for practice all that its original keeps from the public at this moment."""
+    times = original.timetable()
+    public = access_to(original, Role.PUBLIC, at=at, timetable=times)
+    hidden = set()
+    for lane, part in copy.parts_in_original().items():
+        if part is None or not public.shows(part, at=at):
+            hidden.add(lane)
+    return replace(
+        access,
+        problems=access.problems and public.problems,
+        hidden_lanes=frozenset(hidden),
+        is_closed=not is_open_for_practice(original, times, at=at),
+    )
+
+
+def is_open_for_practice(contest: Times, timetable: Timetable, *, at: datetime) -> bool:
+    """Return True if any account can practise on its problems: everybody sees it, and no team has time left."""
+    if not (contest.public and contest.lets_anybody_practise):
+        return False
+    return has_ended(contest, at=at) and timetable.is_over(at=at)
 
 
 def access_of_the_hall(contest: Times, *, at: datetime, frozen_since: datetime | None) -> Access:
     """Return the results that may be shown in the hall, where every team sees them. An exam's are not among them."""
-    if contest.feedback_level != Feedback.EXAM:
+    if not is_exam(contest):
         return replace(EVERYTHING, frozen_since=frozen_since)
     withheld = withheld_parts(contest.feedback_level, contest.timetable(), at=at)
     return replace(EVERYTHING, frozen_since=frozen_since, withheld=withheld)
+
+
+def is_exam(contest: Times) -> bool:
+    return contest.feedback_level == Feedback.EXAM
 
 
 def who_sees_the_scoreboard(contest: Times, *, at: datetime) -> str:

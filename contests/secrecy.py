@@ -3,8 +3,9 @@
 Code above this need not know of exams: if it forgets one, it shows a submission without a verdict.
 """
 
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from dataclasses import dataclass
+from datetime import datetime
 from enum import Enum, auto
 from functools import cached_property
 from uuid import UUID
@@ -25,13 +26,14 @@ from runners.agent.judging.verdicts import Verdict
 
 BEFORE_ANY_TEST = frozenset({Verdict.COMPILATION_ERROR, Verdict.POLICY_VIOLATION})
 """With these verdicts the program ran on no test, so they tell nothing about the secret ones."""
+WITHOUT_VERDICT = (SubmissionKind.TOO_LATE, SubmissionKind.NOT_COUNTED)
 
 
 class Sight(Enum):
     """How much a team learns of one submission."""
 
     ARRIVAL = auto()
-    """Only that it came: it is practice, and other teams still compete."""
+    """Only that it came. It does not count, or its problem is hidden again, or it is practice that gets no verdict now."""
     SAMPLES = auto()
     """Whether it waits, whether it compiled, and the samples: an exam is not over for everybody."""
     RESULT = auto()
@@ -55,20 +57,34 @@ class Secrecy:
     @cached_property
     def contested(self) -> frozenset[UUID]:
         """Return the lanes in which the verdicts of practice wait until every team has finished."""
-        return frozenset() if self.role is Role.JURY else frozenset(_contested_lanes(self.contest, self.timetable))
+        times = self.timetable
+        # Most contests have no personal time, and need not read the clock.
+        if self.role is Role.JURY or not (times.starts or times.extras):
+            return frozenset()
+        parts = contested_parts(times, at=database_now())
+        problems = Assignment.objects.filter(round__in=parts).only("round", "lane", "submission_limit").order_by()
+        return frozenset(one.lane_id for one in problems if is_contested(self.contest, one, parts))
 
     @property
     def version(self) -> tuple[object, ...]:
         """Return values that change with what is hidden."""
-        return self.feedback, options_of(self.contest).simplified_verdicts, sorted(self.access.withheld), sorted(self.contested)
+        hidden = sorted(self.access.withheld), sorted(self.contested), sorted(self.access.hidden_lanes), self.access.is_closed
+        return self.feedback, options_of(self.contest).simplified_verdicts, *hidden
 
     def sight(self, part: UUID | str, *, late_lane: UUID | None) -> Sight:
         """Return the sight of submissions in this part. `late_lane` is their lane if they came after the team's end."""
-        if late_lane and late_lane in self.contested:
+        if late_lane and self._hides_practice(late_lane):
             return Sight.ARRIVAL
         return Sight.RESULT if self.access.shows_results(part) else Sight.SAMPLES
 
+    def _hides_practice(self, lane: UUID) -> bool:
+        if self.role is Role.JURY:
+            return False
+        return self.access.is_closed or lane in self.access.hidden_lanes or lane in self.contested
+
     def sight_of(self, sent: ContestSubmission) -> Sight:
+        if self.role is not Role.JURY and (sent.kind in WITHOUT_VERDICT or self.access.hides_part(sent.part_id)):
+            return Sight.ARRIVAL
         return self.sight(sent.part_id, late_lane=sent.lane_id if sent.kind in AFTER_THE_END else None)
 
     def redact(self, sent: ContestSubmission, jobs: Sequence[Job] = ()) -> None:
@@ -78,6 +94,9 @@ class Secrecy:
         sent.contested = sight is Sight.ARRIVAL
         sent.is_withheld = not self.access.shows_results(sent.part_id)
         if sight is Sight.RESULT:
+            return
+        if sent.kind in WITHOUT_VERDICT and not sent.is_withheld:
+            keep_only_states(sent, jobs)
             return
         counting = next((job for job in jobs if job.id == sent.job_id and sight is Sight.SAMPLES), None)
         result = None if sent.voided else getattr(counting, "result", None)
@@ -92,6 +111,14 @@ class Secrecy:
             sent.state = JobState.COMPLETED.value
 
 
+def keep_only_states(sent: ContestSubmission, jobs: Sequence[Job]) -> None:
+    """Take every result from a submission, and leave its attempts. A program can still wait until it is judged."""
+    _remove_result(sent)
+    for job in jobs:
+        Job._meta.get_field("result").set_cached_value(job, None)  # type: ignore[union-attr]
+    sent.attempts = list(jobs)
+
+
 def _remove_result(sent: ContestSubmission) -> None:
     sent.attempts = []
     sent.job = sent.result = sent.manual_verdict = None
@@ -100,18 +127,23 @@ def _remove_result(sent: ContestSubmission) -> None:
     sent.by_hand = sent.voided = False
 
 
-def _contested_lanes(activity: Activity, times: Timetable) -> tuple[UUID, ...]:
-    """Return the problems whose verdicts a team does not get after its own end, because other teams still have time.
-
-    It could try programs for them. That gains nothing where tries are free, so there practice goes on.
-    """
+def contested_parts(times: Timetable, *, at: datetime) -> set[str]:
+    """Return the parts in which one team's time can be over while that of another goes on."""
     if not (times.starts or times.extras):
-        return ()
-    now = database_now()
-    tasks = Assignment.objects.filter(round__in=[part.id for part in times.parts if (end := times.whole(part).end) and end > now])
-    if options_of(activity).practice_after_end and activity.scoring not in (Scoring.ICPC, Scoring.POINTS_AND_TIME):
-        tasks = tasks.exclude(submission_limit=None)
-    return tuple(tasks.values_list("lane", flat=True))
+        return set()
+    return {part.id for part in times.parts if (end := times.whole(part).end) and end > at}
+
+
+def is_contested(contest: Activity, problem: Assignment, parts: Collection[str]) -> bool:
+    """Return True if a team gets no verdict for this problem after its own end. `parts` are the `contested_parts`.
+
+    It could try programs for the others. That gains nothing where tries are free, so there practice goes on.
+    """
+    if str(problem.round_id) not in parts:
+        return False
+    tries_cost_time = contest.scoring in (Scoring.ICPC, Scoring.POINTS_AND_TIME)
+    tries_are_free = problem.submission_limit is None and not tries_cost_time
+    return not (tries_are_free and options_of(contest).practice_after_end)
 
 
 @dataclass(frozen=True)

@@ -227,7 +227,7 @@ def is_open(sent: ContestSubmission) -> bool:
 
 @dataclass(frozen=True, slots=True)
 class Seen:
-    """An activity with its rounds, and the ids of the rounds whose problems may be shown. `team` is the reader's."""
+    """An activity with its rounds, and the ids of the problems that may be shown. `team` is the reader's."""
 
     activity: Activity
     shown: frozenset[UUID]
@@ -268,7 +268,9 @@ def look_into(user: User, slug: str, *, everything: bool, only: Limit | None = N
     team = Participant.objects.filter(user=user, activity=found).values_list("id", flat=True).first()
     now, times = database_now(), found.timetable(team)
     access = access_to(found, Role.JURY if is_jury else Role.TEAM if team else Role.PUBLIC, at=now, team=team, timetable=times)
-    return Seen(found, frozenset(round_.id for round_ in found.rounds.all() if access.shows(round_, at=now)), times, team)
+    problems = chain.from_iterable(round_.assignments.all() for round_ in found.rounds.all())
+    shown = frozenset(problem.id for problem in problems if access.shows_problem(problem, at=now))
+    return Seen(found, shown, times, team)
 
 
 def not_over(contests: QuerySet[Activity]) -> list[UUID]:

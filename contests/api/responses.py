@@ -47,7 +47,7 @@ class LateWorkDocument(Document):
 
 
 class RoundDocument(Document):
-    """A round; its problems only where the reader may see them (`shown`, a set of round ids)."""
+    """A round; its problems only where the reader may see them (`shown`, a set of their ids)."""
 
     title = serializers.CharField()
     position = serializers.IntegerField()
@@ -78,8 +78,7 @@ class RoundDocument(Document):
 
     def get_problems(self, round_: Round) -> list[dict[str, Any]]:
         """In their order."""
-        shown = round_.id in self.context["shown"]
-        assignments = list(round_.assignments.all()) if shown else []
+        assignments = [problem for problem in round_.assignments.all() if problem.id in self.context["shown"]]
         return [dict(row) for row in ProblemDocument(assignments, many=True).data]
 
 

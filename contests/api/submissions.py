@@ -9,15 +9,17 @@ from drf_spectacular.utils import OpenApiParameter, extend_schema
 from rest_framework.request import Request
 from rest_framework.response import Response
 
-from contests.access import Role, clock_start, feedback_for
+from contests.access import Phase, Role, clock_start, feedback_for
 from contests.api.base import asked_wait, is_operator, only_of
 from contests.api.new_submission import ProgramSerializer, form_of
 from contests.api.submission_responses import SubmissionDocument, SubmissionList
 from contests.errors import NotEnrolled
-from contests.models import Activity, ContestSubmission, options_of
+from contests.models import Activity, ContestSubmission, SubmissionKind, options_of
+from contests.operator_sight import OperatorSight
+from contests.scoreboard.outside_time import outside_time
 from contests.scoreboard.stored import rules_of
 from contests.scoreboard.worth import problems_of
-from contests.secrecy import OwnSubmissions
+from contests.secrecy import OwnSubmissions, keep_only_states
 from contests.standings.compute import POINTS
 from contests.standings.late import Lateness
 from contests.submissions import submit
@@ -57,8 +59,10 @@ class NewSubmissionViewSet(PeopleViewSet):
         submit.admit_language(participant, assignment, props=program["props"], key=key)
         stored = store_sources(program["sources"], team=participant.id)
         receipt = submit.submit(participant, assignment, files=stored, props=program["props"], key=key, at=arrived)
+        own = OwnSubmissions.of(participant)
+        [sent] = _for_team(own, [own.one(receipt.submission)])
         return Response(
-            _told(OwnSubmissions.of(participant).one(receipt.submission), evidence=False),
+            _told(sent, evidence=False),
             status=HTTPStatus.OK if receipt.existing else HTTPStatus.CREATED,
             headers={"Location": reverse("submission-detail", kwargs={"slug": slug, "submission": receipt.submission})},
         )
@@ -76,10 +80,11 @@ class SubmissionViewSet(PeopleViewSet):
         evidence = _operates(request, slug)
         if evidence:
             activity = activity_of(slug)
-            rows = page_before(submissions_in(activity), _before(request), among=activity.submissions.all())
+            rows = _for_operator(request, page_before(submissions_in(activity), _before(request), among=activity.submissions.all()))
         else:
             team = submit.participant_of(account(request).pk, slug)
-            activity, rows = team.activity, OwnSubmissions.of(team).page(_before(request))
+            own = OwnSubmissions.of(team)
+            activity, rows = team.activity, _for_team(own, own.page(_before(request)))
         page = {"submissions": rows, "before": rows[-1].id if len(rows) == PAGE else None}
         return Response(SubmissionList(page, context=_context(activity, rows, evidence=evidence)).data)
 
@@ -88,11 +93,40 @@ class SubmissionViewSet(PeopleViewSet):
         """One of mine; for operators anybody's. Foreign, unknown and deleted are one answer."""
         evidence = _operates(request, slug)
         wait = asked_wait(request)
-        found = one_of(submissions_in(activity_of(slug)), submission) if evidence else _own(request, slug).one(submission)
+        if evidence:
+            [found] = _for_operator(request, [one_of(submissions_in(activity_of(slug)), submission)])
+        else:
+            own = _own(request, slug)
+            [found] = _for_team(own, [own.one(submission)])
         if wait is not None and is_open(found):
             poll = Poll.of(request.META)
             poll.awaiting, poll.wait_seconds = submission, wait
         return Response(_told(found, evidence=evidence))
+
+
+def _for_operator(request: Request, rows: list[ContestSubmission]) -> list[ContestSubmission]:
+    """Take from these rows what the operator's pages leave out too."""
+    jobs = [job for sent in rows for job in sent.attempts]
+    OperatorSight(only_of(request)).redact_deliveries(delivery for job in jobs for delivery in job.delivery_set.all())
+    return rows
+
+
+def _for_team(own: OwnSubmissions, rows: list[ContestSubmission]) -> list[ContestSubmission]:
+    """Take the result from those that a moved start or end leaves outside. The pages call them not counted."""
+    times, contest = own.secrecy.timetable, own.secrecy.contest
+    doubtful = []
+    for sent in rows:
+        if sent.verdict and sent.kind == SubmissionKind.COUNTING:
+            window = times.counting_window(times.part(sent.part_id), str(own.team.id))
+            if window.phase(sent.created_at) is not Phase.OPEN:
+                doubtful.append(sent)
+    if doubtful:
+        start = clock_start(contest)
+        rules = rules_of(contest, start, timetable=times)
+        for sent in doubtful:
+            if outside_time(sent, rules, start):
+                keep_only_states(sent, sent.attempts)
+    return rows
 
 
 def _told(sent: ContestSubmission, *, evidence: bool) -> Any:

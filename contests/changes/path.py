@@ -13,9 +13,10 @@ from uuid import UUID
 
 from django.db import connection, transaction
 
-from contests.changes.effects import Effects, Topic, Trial, mark_of, read_trial
-from contests.changes.setup import read_setup
+from contests.changes.effects import Effects, Topic, mark_of
+from contests.changes.trial import Trial, read_trial
 from contests.scoreboard.changes import write_records
+from contests.situations.setup import read_setup
 from judging.errors import Refusal, StorageBusy
 from judging.transactions import joint_transaction, one_read
 

@@ -1,60 +1,60 @@
-"""Whose points a change alters, by the code that computes the scoreboard."""
+"""Rank a contest with and without a change, by the code that computes the scoreboard, and say whose scores differ."""
 
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+from collections import defaultdict
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass, field
 from datetime import datetime
 from typing import NamedTuple
 from uuid import UUID
 
+from config.shared.contests import contests
 from contests.access import EVERYTHING
-from contests.changes.setup import Setup
-from contests.models import ManualGrade
+from contests.models import Activity, ManualGrade
 from contests.scoreboard.board import board_of, problems_with
 from contests.scoreboard.changes import Changes
 from contests.scoreboard.stored import StoredTeam, read_teams, rules_of
-from contests.standings.compute import (
-    EMPTY,
-    MINUTE,
-    POINTS,
-    Row,
-    Rules,
-    Scoring,
-    Team,
-    counted,
-    row_from_cells,
-    team_row,
-)
+from contests.situations.scores import Score, score_of
+from contests.situations.setup import Setup
+from contests.situations.situation import Difference
+from contests.standings.compute import EMPTY, POINTS, Problem, Row, Rules, counted, team_row
+from contests.standings.points import DIGITS, format_points
 from judging.models import Submission
+from judging.text import many
 
-
-class Grade(NamedTuple):
-    """The result in one cell. By ICPC rules a solved problem has no `points`. Where points alone decide it has no `minutes`."""
-
-    points: float | None = None
-    minutes: int | None = None
-
-    def is_worse_than(self, other: "Grade") -> bool:
-        """Points cannot be compared with a solved problem, so another way of deciding places is a loss only where nothing is left."""
-        if NO_GRADE in (self, other):
-            return (self.points or 0) < 0 if other == NO_GRADE else self == NO_GRADE
-        if self.points is not None and other.points is not None and self.points != other.points:
-            return self.points < other.points
-        return self.minutes is not None and other.minutes is not None and self.minutes > other.minutes
-
-
-NO_GRADE = Grade()
+Scores = dict[tuple[str, str], Score]
+"""By team and lane."""
 
 
 class CellChange(NamedTuple):
     letter: str
-    before: Grade
-    after: Grade
-    was_excused: bool = False
-    is_excused: bool = False
+    before: Score
+    after: Score
 
     @property
     def is_only_minutes(self) -> bool:
-        return self.before.points == self.after.points and None not in (self.before.minutes, self.after.minutes)
+        return self.before._replace(minutes=self.after.minutes) == self.after and None not in (self.before.minutes, self.after.minutes)
+
+    @property
+    def has_other_share(self) -> bool:
+        """Return True if the points alone would mislead, because the possible ones change by another factor."""
+        old, new = self.before, self.after
+        if not (old.possible and new.possible) or old.possible == new.possible or old.counts_solved or new.counts_solved:
+            return False
+        return round(old.points / old.possible * new.possible, DIGITS) != new.points
+
+    @property
+    def is_loss(self) -> bool:
+        """Points cannot be compared with a solved problem, so another way of deciding places is a loss only where nothing is left."""
+        old, new = self.before, self.after
+        if new.is_nothing:
+            return old.points >= 0
+        if old.counts_solved != new.counts_solved:
+            return False
+        if self.has_other_share and old.possible and new.possible:
+            return new.points / new.possible < old.points / old.possible
+        if old.points != new.points:
+            return new.points < old.points
+        return old.minutes is not None and new.minutes is not None and new.minutes > old.minutes
 
 
 class TeamChange(NamedTuple):
@@ -68,7 +68,7 @@ class TeamChange(NamedTuple):
 
     @property
     def loses(self) -> bool:
-        return any(cell.after.is_worse_than(cell.before) for cell in self.cells)
+        return any(cell.is_loss for cell in self.cells)
 
 
 @dataclass(frozen=True, slots=True)
@@ -84,6 +84,18 @@ class ChangedWork:
 
     def __bool__(self) -> bool:
         return bool(self.teams) or self.rules is not None
+
+
+@dataclass(slots=True)
+class Rankings:
+    """The scores that can differ. The two mappings of names have the teams that are ranked."""
+
+    before: Scores = field(default_factory=dict)
+    after: Scores = field(default_factory=dict)
+    names_before: dict[str, str] = field(default_factory=dict)
+    names_after: dict[str, str] = field(default_factory=dict)
+    counting_late: set[str] = field(default_factory=set)
+    """The lanes in which a submission begins to count that came after its team's end."""
 
 
 def read_changed_work(before: Setup, after: Setup, written: Changes) -> ChangedWork:
@@ -104,10 +116,11 @@ def read_changed_work(before: Setup, after: Setup, written: Changes) -> ChangedW
     return ChangedWork({team: found.get(team) for team in teams}, rules)
 
 
-def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: datetime) -> list[TeamChange]:
-    """Compare the stored ranking with the one after the change. Teams that lose come first."""
+def rankings(before: Setup, after: Setup, work: ChangedWork, *, now: datetime) -> Rankings:
+    """Return the stored scores, and those after the change."""
+    found = Rankings()
     if work.rules is None and not _has_other_work(before, work):
-        return []
+        return found
     board = board_of(before.contest, EVERYTHING, now=now)
     entries = board.rows.entries
     teams: dict[str, StoredTeam | None] = {team: entry.stored for team, entry in entries.items()}
@@ -122,18 +135,35 @@ def changed_teams(before: Setup, after: Setup, work: ChangedWork, *, now: dateti
     # A problem without facts is worth what the reports say, so one team's verdict can change the points of all.
     concerns_all = work.rules is not None or any(board.problems.get(one.id, one) != one for one in problems)
 
-    changes = []
     for team in teams if concerns_all else work.teams:
         stored, old = teams[team], entries.get(team)
-        new_row = None
+        old_scores, new_scores = {}, {}
+        if old:
+            found.names_before[team] = old.stored.team.name
+            old_scores = _scores(old.row, board.problems.values(), board.rules)
         if stored:
+            found.names_after[team] = stored.team.name
             tries = counted(rules, (sent.timed(rules, after.start) for sent in stored.submissions), {team}, None)
-            new_row = team_row(rules, problems, stored.team, tries, None, grades=stored.timed_grades(after.start))
-        cells = tuple(_changed_cells(after, old=old.row if old else None, old_rules=board.rules, new=new_row, new_rules=rules))
-        if cells:
-            name = stored.team.name if stored else entries[team].stored.team.name
-            changes.append(TeamChange(team, name, cells, was_ranked=old is not None, is_ranked=stored is not None))
-    return sorted(changes, key=lambda change: (not change.loses, change.name.casefold(), change.id))
+            row = team_row(rules, problems, stored.team, tries, None, grades=stored.timed_grades(after.start))
+            new_scores = _scores(row, problems, rules)
+        if old and stored and stored is not old.stored:
+            earlier = {sent.id for sent in old.stored.submissions}
+            found.counting_late |= {sent.problem for sent in stored.submissions if sent.late and sent.id not in earlier}
+        # Leaving out equal scores saves most of the comparing.
+        found.before |= {(team, lane): score for lane, score in old_scores.items() - new_scores.items()}
+        found.after |= {(team, lane): score for lane, score in new_scores.items() - old_scores.items()}
+    return found
+
+
+def _scores(row: Row, problems: Iterable[Problem], rules: Rules) -> dict[str, Score]:
+    """Return by lane the scores that are not nothing, rounded as they are shown."""
+    scores = {}
+    for problem in problems:
+        cell = row.cells.get(problem.id, EMPTY)
+        if cell.score or cell.solved or cell.is_excused:
+            score = score_of(cell, problem, rules)
+            scores[problem.id] = score._replace(points=round(score.points, rules.digits))
+    return scores
 
 
 def _has_other_work(before: Setup, work: ChangedWork) -> bool:
@@ -151,29 +181,55 @@ def work_of(team: StoredTeam | None) -> list[object]:
     return [*team.submissions, *((one.problem, one.points, one.max_score) for one in team.grades)]
 
 
-def _changed_cells(after: Setup, *, old: Row | None, old_rules: Rules, new: Row | None, new_rules: Rules) -> Iterator[CellChange]:
-    for lane, problem in after.problems.items():
-        old_grade, new_grade = _grade(old, lane, old_rules), _grade(new, lane, new_rules)
-        if old_grade != new_grade:
-            yield CellChange(
-                problem.slug,
-                old_grade,
-                new_grade,
-                was_excused=_is_excused(old, lane),
-                is_excused=_is_excused(new, lane),
-            )
+def team_changes(found: Iterable[Difference], ranking: Rankings, after: Setup) -> list[TeamChange]:
+    """Return the differences of scores by team. Teams that lose come first."""
+    cells: dict[str, dict[str, CellChange]] = defaultdict(dict)
+    for one in found:
+        if one.member == "score" and one.reader.team:
+            cells[one.reader.team][one.lane] = CellChange(after.problems[one.lane].slug, one.before, one.after)
+    names = ranking.names_before | ranking.names_after
+    changes = []
+    for team, by_lane in cells.items():
+        in_order = tuple(by_lane[lane] for lane in after.problems if lane in by_lane)
+        changes.append(TeamChange(team, names[team], in_order, team in ranking.names_before, team in ranking.names_after))
+    return sorted(changes, key=lambda change: (not change.loses, change.name.casefold(), change.id))
 
 
-def _is_excused(row: Row | None, lane: str) -> bool:
-    return row is not None and row.cells.get(lane, EMPTY).is_excused
+def summary_of(teams: Sequence[TeamChange], contest: Activity) -> str:
+    """Return a sentence that names no team."""
+    has_points, losers = contest.scoring in POINTS, sum(team.loses for team in teams)
+    all_of_them = many(len(teams), contests().worded("$team", contest))
+    if has_points:
+        loss = "loses points" if losers == 1 else "lose points"
+    else:
+        loss = "gets a worse result" if losers == 1 else "get worse results"
+    if losers == len(teams):
+        return f"{all_of_them} {loss}."
+    changed = f"The {'points' if has_points else 'results'} of {all_of_them} change"
+    return f"{changed}, and {losers} of them {loss}." if losers else f"{changed}."
 
 
-def _grade(row: Row | None, lane: str, rules: Rules) -> Grade:
-    cell = row.cells.get(lane, EMPTY) if row else EMPTY
-    points = round(cell.score, rules.digits)
-    if rules.scoring in POINTS:
-        return Grade(points) if points else NO_GRADE
-    if not cell.solved:
-        return NO_GRADE
-    minutes = row_from_cells(rules, Team(""), {lane: cell}).time // MINUTE
-    return Grade(None if rules.scoring is Scoring.ICPC else points, minutes)
+def words_for(team: TeamChange, contest: Activity) -> str:
+    """Return the sentence about one team."""
+    how = ""
+    if team.was_ranked != team.is_ranked:
+        how = " returns to the scoreboard" if team.is_ranked else " leaves the scoreboard"
+    nothing = "0 points" if contest.scoring in POINTS else "not solved"
+    cells = []
+    for cell in team.cells:
+        old, new = (_words(score, nothing, with_possible=cell.has_other_share) for score in (cell.before, cell.after))
+        cells.append(f"{cell.letter} from {old} to {new}")
+    return f"{team.name}{how}: {'; '.join(cells)}."
+
+
+def _words(score: Score, nothing: str, *, with_possible: bool) -> str:
+    if score.is_excused:
+        return "excused"
+    if score.is_nothing:
+        return nothing
+    what = f"{format_points(score.points)} point{'s' * (score.points != 1)}"
+    if score.counts_solved:
+        what = "solved"
+    elif with_possible and score.possible:
+        what = f"{format_points(score.points)} of {format_points(score.possible)} points"
+    return what if score.minutes is None else f"{what} in {many(score.minutes, 'minute')}"

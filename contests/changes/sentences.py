@@ -1,150 +1,186 @@
-"""The effects of a change in words, for dialogs and commands. They are plain text, and can hold what users typed."""
+"""Put the differences between two situations into words."""
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
+from dataclasses import dataclass
 from datetime import datetime
+from uuid import UUID
 
 from django.utils import timezone
 
 from config.shared.contests import contests
-from contests.changes.deadlines import DeadlineChange, ReachedByExtraTime, Reopening
-from contests.changes.effects import MOST_NAMED, Effects
-from contests.changes.points import NO_GRADE, CellChange, Grade, TeamChange
-from contests.changes.secrets import PUBLIC, Disclosure, Reader, Secret
+from contests.changes.compare import new_leaks
+from contests.changes.disclosures import disclosures
+from contests.changes.effects import PROBLEMS, Effect
 from contests.models import Activity
-from contests.standings.compute import MINUTE, POINTS
+from contests.situations.elsewhere import Leak, gravest
+from contests.situations.secrets import PUBLIC, Secret
+from contests.situations.setup import Setup
+from contests.situations.situation import Difference, Situation
+from contests.situations.terms import Deadline
+from contests.standings.compute import MINUTE
 from contests.standings.points import format_points
 from judging.text import many
+from runners.agent.judging.language_table import languages
 
 DISCLOSED = {
-    Secret.STATEMENT: "{problems}",
-    Secret.MODEL_SOLUTION: "the model solution of {problems}",
-    Secret.OWN_RESULTS: "their verdicts and points in {problems}",
-    Secret.SCOREBOARD: "results in {problems} on the scoreboard that were hidden",
-    Secret.BALLOONS: "balloons for {problems} that the freeze held back",
-    Secret.FIRST_FAILED_TEST: "the number of the first failed test in {problems}",
-    Secret.SUBTASKS: "the result of each subtask in {problems}",
-    Secret.TESTS: "the result of each secret test in {problems}",
-    Secret.FAILED_TEST_DATA: "the input and expected output of a failed secret test in {problems}",
-    Secret.EXACT_VERDICTS: "the exact verdicts in {problems}",
-    Secret.OUTPUT: "what their programs printed in {problems}",
+    Secret.STATEMENT: PROBLEMS,
+    Secret.MODEL_SOLUTION: f"the model solution of {PROBLEMS}",
+    Secret.OWN_RESULTS: f"their verdicts and points in {PROBLEMS}",
+    Secret.PRACTICE_RESULTS: f"the verdicts of what they sent to {PROBLEMS} after their end",
+    Secret.SCOREBOARD: f"results in {PROBLEMS} on the scoreboard that were hidden",
+    Secret.BALLOONS: f"balloons for {PROBLEMS} that the freeze held back",
+    Secret.FIRST_FAILED_TEST: f"the number of the first failed test in {PROBLEMS}",
+    Secret.SUBTASKS: f"the result of each subtask in {PROBLEMS}",
+    Secret.TESTS: f"the result of each secret test in {PROBLEMS}",
+    Secret.FAILED_TEST_DATA: f"the input and expected output of a failed secret test in {PROBLEMS}",
+    Secret.EXACT_VERDICTS: f"the exact verdicts in {PROBLEMS}",
+    Secret.OUTPUT: f"what their programs printed in {PROBLEMS}",
+}
+LEAKED = {
+    Secret.STATEMENT: f"can read {PROBLEMS}",
+    Secret.MODEL_SOLUTION: f"may have read the model solution of {PROBLEMS}",
+    Secret.OWN_RESULTS: f"can get verdicts for {PROBLEMS}",
+    Secret.TESTS: f"can get verdicts and each secret test's result for {PROBLEMS}",
+    Secret.FAILED_TEST_DATA: f"can read the data of secret tests of {PROBLEMS}",
 }
 
 
-def sentences_of(effects: Effects, *, with_points: bool = True) -> Iterator[str]:
-    """Yield the secrets, the deadlines and then the points. Without `with_points`, no team's result is told."""
-    contest = effects.contest
-    for disclosure in effects.disclosures:
-        yield _disclosure(disclosure, contest)
-    for letter, tests in effects.new_samples:
-        yield f"{_teams(contest).capitalize()} can then read {many(tests, 'secret test')} of problem {letter} among its samples."
-    if letters := effects.reopened_solutions:
-        known = f"{_teams(contest).capitalize()} may have read the model solution of {_problems(letters)} already."
-        yield f"{known} It is hidden until the new time is over for everybody."
-    for letter in effects.typed_work:
-        yield f"Problem {letter} was written or edited on this site. Its text and tests are replaced."
+@dataclass(frozen=True)
+class Wording:
+    """Has a method for each member of a situation, under its name. A member without one gets a plain sentence."""
 
-    ids = {one.team for one in effects.deadlines if one.team}
-    ids |= {one.team for one in effects.extra_time}
-    ids |= {one.team for one in effects.reopenings}
-    names = {str(team): name for team, name in contest.participants.filter(id__in=ids).values_list("id", "name")}
-    yield from (_deadline(one, names) for one in effects.deadlines)
-    yield from (_extra_time(one, names) for one in effects.extra_time)
-    yield from (_reopening(one, names) for one in effects.reopenings)
+    before: Setup
+    after: Setup
+    neighbours: Mapping[UUID, Setup]
+    now: datetime
+    has_work: bool
+    """True if the change concerns any submission or grade."""
 
-    if effects.teams:
-        yield _summary(effects.teams, contest)
-    if with_points:
-        for name, part, letter in effects.not_excused:
-            yield f"{name} has an excuse in {part}, which does not cover problem {letter}. Excuse that too under Progress, if it should."
-        yield from (_team(one, contest) for one in effects.teams[:MOST_NAMED])
-        if others := len(effects.teams[MOST_NAMED:]):
-            yield f"And {others} more."
-    elif effects.not_excused:
-        yield "An excuse that was given earlier does not cover this problem."
+    def of(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        """Yield the sentences, the secrets first. `contests.changes.points` has those about single teams' scores."""
+        for member in reversed(Situation._fields):
+            of_member = [one for one in found if one.member == member]
+            if of_member:
+                yield from getattr(self, member, self._plain)(of_member)
+
+    def score(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        for one in found:
+            if self.has_work and one.reader.team is None:
+                old, new = format_points(one.before.possible), format_points(one.after.possible)
+                yield Effect(f"The possible points of {PROBLEMS} change from {old} to {new}.", self._letter(one))
+
+    def deadline(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        names = self._names(found)
+        for one in found:
+            team, problem = one.reader.team, self.after.problems[one.lane]
+            part = self.after.timetable.part(problem.round_id)
+            name, key = names.get(str(team), "a new team"), ("deadline", team, part.id)
+            if problem.round_id == self.before.problems[one.lane].round_id:
+                whose = f"The time of {name} in {part.title}" if team else part.title
+                yield Effect(f"{whose} then {self._ends(one.after)}", key=key)
+            elif not (one.before.has_passed(self.now) and one.after.has_passed(self.now)):
+                whose = f"The time of {name} for {PROBLEMS}" if team else f"The time for {PROBLEMS}"
+                yield Effect(f"{whose} then {self._ends(one.after, instead_of=one.before)}", problem.slug, key)
+
+    def languages(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        """The operator knows which language goes. That is a loss if it was the last one, or if a team writes in it."""
+        sent = self.after.contest.submissions.existing().exclude(team=None)
+        used = set(sent.order_by().values_list("language", flat=True).distinct())
+        teams = teams_word(self.after.contest)
+        for one in found:
+            if not one.after:
+                yield Effect(f"No language is left for {PROBLEMS}, so {teams.lower()} cannot submit.", self._letter(one))
+                continue
+            for language in languages():
+                is_lost = language.id in one.before and language.id not in one.after
+                if is_lost and any(language.is_called(name) for name in used):
+                    text = f"{teams} have sent programs in {language.title}, and can then no longer use it for {PROBLEMS}."
+                    yield Effect(text, self._letter(one))
+
+    def tries(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        names = self._names(found)
+        for one in found:
+            left = {0: "no try", 1: "1 try"}.get(one.after.left, f"{one.after.left} tries")
+            has = f"then has {left} left for {PROBLEMS}."
+            if one.before.left is not None and one.after.wasted > one.before.wasted:
+                has += " The try stays used. For another, raise the problem's limit or delete the submission."
+            name = names.get(str(one.reader.team), "A team")
+            yield Effect(f"{name} {has}", self._letter(one), discreet_text=f"Somebody {has}")
+
+    def readable(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        teams = teams_word(self.after.contest)
+        for reader, secret, lane in disclosures(self.after, found):
+            who = f"{teams} that have started their windows" if reader.started_part else teams
+            if reader == PUBLIC:
+                who = "Everybody"
+            yield Effect(f"{who} can then see {DISCLOSED[secret]}.", self.after.problems[lane].slug)
+
+    def learnable_elsewhere(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        for one in found:
+            yield from leaks_in_words(self.after, one.lane, new_leaks(one.before, one.after), self.neighbours)
+
+    def given_away(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        for one in found:
+            for leak in gravest(new_leaks(one.before, one.after)):
+                contest = self.neighbours[leak.place.contest].contest
+                what = f"{_leaked(leak.secret, is_later=True)} here, before their time for it is over"
+                text, discreet = (f"{teams_word(contest)} of {name} {what}." for name in (contest.title, "another contest"))
+                yield Effect(text, self._letter(one), discreet_text=discreet, other_contest=contest)
+
+    def _plain(self, found: Sequence[Difference]) -> Iterator[Effect]:
+        for one in found:
+            yield Effect(f"In {PROBLEMS}, “{one.member}” changes from {one.before} to {one.after}.", self._letter(one))
+
+    def _ends(self, deadline: Deadline, *, instead_of: Deadline | None = None) -> str:
+        words = f"ends at {moment(deadline.at)}" if deadline.at else "has no end"
+        if instead_of and instead_of.at and instead_of.at != deadline.at:
+            words += f" instead of {moment(instead_of.at)}"
+        if deadline.window:
+            words += f", with a window of {many(deadline.window // MINUTE, 'minute')}"
+        words += "."
+        if deadline.late_until:
+            words += f" Late work counts until {moment(deadline.late_until)}, and loses {deadline.late_percent}% a day."
+        elif instead_of and instead_of.late_until:
+            words += " Late work no longer counts."
+        if deadline.has_passed(self.now):
+            words += " That has passed already."
+        return words
+
+    def _letter(self, one: Difference) -> str:
+        return self.after.problems[one.lane].slug
+
+    def _names(self, found: Sequence[Difference]) -> dict[str, str]:
+        return names_of(self.after.contest, {one.reader.team for one in found if one.reader.team})
 
 
-def _team_word(contest: Activity) -> str:
-    return contests().worded("$team", contest)
+def leaks_in_words(setup: Setup, lane: str, leaks: Collection[Leak], neighbours: Mapping[UUID, Setup]) -> Iterator[Effect]:
+    """Yield what a contest's teams can learn of one of its problems elsewhere."""
+    letter = setup.problems[lane].slug
+    for leak in gravest(leaks):
+        what = f"{teams_word(setup.contest)} {_leaked(leak.secret, is_later=leak.is_later)}"
+        when = " before their time here is over" if leak.is_later else ""
+        if there := neighbours.get(leak.place.contest):
+            text, discreet = (f"{what} in {name}{when}." for name in (there.contest.title, "another contest"))
+            yield Effect(text, letter, discreet_text=discreet, other_contest=there.contest)
+        else:
+            yield Effect(f"{what}{when}: it is the same problem as {setup.problems[leak.place.lane].slug}.", letter)
 
 
-def _teams(contest: Activity) -> str:
-    return f"{_team_word(contest)}s"
+def _leaked(secret: Secret, *, is_later: bool) -> str:
+    if is_later and secret is Secret.MODEL_SOLUTION:
+        return f"can read the model solution of {PROBLEMS}"
+    return LEAKED[secret]
 
 
-def _problems(letters: Sequence[str]) -> str:
-    return f"problem{'s' * (len(letters) > 1)} {', '.join(letters)}"
+def names_of(contest: Activity, teams: Collection[str]) -> dict[str, str]:
+    """Return the names of these teams by their ids, in the order of the names."""
+    found = contest.participants.filter(id__in=teams).order_by("name")
+    return {str(team): name for team, name in found.values_list("id", "name")}
 
 
-def _disclosure(disclosure: Disclosure, contest: Activity) -> str:
-    what = DISCLOSED[disclosure.secret].format(problems=_problems(disclosure.letters))
-    return f"{_reader(disclosure.reader, contest)} can then see {what}."
+def teams_word(contest: Activity) -> str:
+    return contests().worded("$Teams", contest)
 
 
-def _reader(reader: Reader, contest: Activity) -> str:
-    if reader == PUBLIC:
-        return "Everybody"
-    teams = _teams(contest).capitalize()
-    return f"{teams} that have started their windows" if reader.started_part else teams
-
-
-def _deadline(change: DeadlineChange, names: Mapping[str, str]) -> str:
-    whose = f"The time of {names.get(change.team, 'a new team')} in {change.part.title}" if change.team else change.part.title
-    deadline = change.after
-    end = f"ends at {_moment(deadline.at)}" if deadline.at else "has no end"
-    window = f", with a window of {many(deadline.window // MINUTE, 'minute')}" if deadline.window else ""
-    late = f" Late work counts until {_moment(deadline.late_until)}." if deadline.late_until else ""
-    return f"{whose} then {end}{window}.{late}"
-
-
-def _moment(at: datetime) -> str:
+def moment(at: datetime) -> str:
     return f"{timezone.localtime(at):%Y-%m-%d %H:%M %Z}"
-
-
-def _extra_time(reached: ReachedByExtraTime, names: Mapping[str, str]) -> str:
-    name, minutes = names.get(reached.team, "A new team"), many(reached.extra // MINUTE, "extra minute")
-    if reached.letter:
-        return f"{name} has {minutes} in {reached.part.title}, and then has them for problem {reached.letter} too."
-    return f"{name} has {minutes} in each part, and then has them in {reached.part.title} too."
-
-
-def _reopening(reopening: Reopening, names: Mapping[str, str]) -> str:
-    until = f" until {_moment(reopening.until)}" if reopening.until else ""
-    return (
-        f"{names.get(reopening.team, 'The team')} has extra time, and can then work in {reopening.part.title} again{until}. "
-        "Results that wait for the last one are hidden again, but they may have been read already."
-    )
-
-
-def _summary(teams: Sequence[TeamChange], contest: Activity) -> str:
-    has_points, losers = contest.scoring in POINTS, sum(team.loses for team in teams)
-    all_of_them = many(len(teams), _team_word(contest))
-    if has_points:
-        loss = "loses points" if losers == 1 else "lose points"
-    else:
-        loss = "gets a worse result" if losers == 1 else "get worse results"
-    if losers == len(teams):
-        return f"{all_of_them} {loss}."
-    changed = f"The {'points' if has_points else 'results'} of {all_of_them} change"
-    return f"{changed}, and {losers} of them {loss}." if losers else f"{changed}."
-
-
-def _team(team: TeamChange, contest: Activity) -> str:
-    how = ""
-    if team.was_ranked != team.is_ranked:
-        how = " returns to the scoreboard" if team.is_ranked else " leaves the scoreboard"
-    nothing = "0 points" if contest.scoring in POINTS else "not solved"
-    return f"{team.name}{how}: {'; '.join(_cell(cell, nothing) for cell in team.cells)}."
-
-
-def _cell(cell: CellChange, nothing: str) -> str:
-    before, after = (nothing if grade == NO_GRADE else _grade(grade) for grade in (cell.before, cell.after))
-    if cell.was_excused:
-        before = "excused"
-    if cell.is_excused:
-        after = "excused"
-    return f"{cell.letter} from {before} to {after}"
-
-
-def _grade(grade: Grade) -> str:
-    what = "solved" if grade.points is None else f"{format_points(grade.points)} point{'s' * (grade.points != 1)}"
-    return what if grade.minutes is None else f"{what} in {many(grade.minutes, 'minute')}"

@@ -2,25 +2,23 @@
 
 from collections.abc import Iterator
 from pathlib import PurePosixPath
-from typing import NamedTuple
 from uuid import UUID
 from zipfile import ZipInfo
 
-from contests.changes.setup import Setup
+from contests.access import Role
+from contests.changes.effects import PROBLEMS, Effect
+from contests.changes.sentences import teams_word
 from contests.models import VersionOrigin
+from contests.situations.secrets import TEAMS, Reader
+from contests.situations.setup import Setup
+from contests.situations.situation import State
 from judging.files import open_file
 from judging.models import StoredFile, present_versions
+from judging.text import many
 from runners.agent.packages.zip_reader import BadArchive, open_archive
 
 Content = tuple[int, int]
 """A file's size and checksum, which a ZIP lists without being unpacked."""
-
-
-class NewSamples(NamedTuple):
-    """So many tests of a problem were secret, and are samples after the change."""
-
-    letter: str
-    tests: int
 
 
 def read_new_packages(before: Setup, after: Setup) -> dict[str, StoredFile]:
@@ -28,26 +26,32 @@ def read_new_packages(before: Setup, after: Setup) -> dict[str, StoredFile]:
     return _packages(after, _with_other_version(before, after))
 
 
-def replaced_typed_work(before: Setup, after: Setup) -> list[str]:
-    """Return the letters of the problems whose version was written or edited on the site, and gives way to one that was not."""
+def replaced_typed_work(before: Setup, after: Setup) -> Iterator[Effect]:
+    """Yield the problems whose version was written or edited on the site, and gives way to one that was not."""
     lanes = _with_other_version(before, after)
     ids = [setup.versions[lane].id for setup in (before, after) for lane in lanes]
     found = VersionOrigin.objects.filter(version__in=[UUID(one) for one in ids if one], is_typed=True).values_list("version", flat=True)
     typed = set(map(str, found))
-    return [after.problems[lane].slug for lane in lanes if before.versions[lane].id in typed and after.versions[lane].id not in typed]
+    for lane in lanes:
+        if before.versions[lane].id in typed and after.versions[lane].id not in typed:
+            yield Effect(f"Problem {after.problems[lane].slug} was written or edited on this site. Its text and tests are replaced.")
 
 
 def _with_other_version(before: Setup, after: Setup) -> list[str]:
     return [lane for lane, old in before.versions.items() if after.versions.get(lane, old).id != old.id]
 
 
-def new_samples(before: Setup, packages: dict[str, StoredFile]) -> Iterator[NewSamples]:
-    """Compare these packages with the stored ones."""
-    for lane, old in _packages(before, list(packages)).items():
+def new_samples(before: Setup, packages: dict[str, StoredFile], after: State) -> Iterator[Effect]:
+    """Compare these packages with the stored ones, where any team can read the problem."""
+    readers = [TEAMS, *(Reader(Role.TEAM, part) for part in after.setup.started_parts)]
+    readable = [lane for lane in packages if any(after.situation(reader, lane).readable for reader in readers)]
+    for lane, old in _packages(before, readable).items():
         old_inputs, new_inputs = _inputs(old), _inputs(packages[lane])
         secret = _in_folder("secret", old_inputs) - _in_folder("sample", old_inputs)
         if shown := secret & _in_folder("sample", new_inputs):
-            yield NewSamples(before.problems[lane].slug, len(shown))
+            tests = many(len(shown), "secret test")
+            text = f"{teams_word(before.contest)} can then read {tests} of {PROBLEMS} among its samples."
+            yield Effect(text, after.setup.problems[lane].slug)
 
 
 def _packages(setup: Setup, lanes: list[str]) -> dict[str, StoredFile]:

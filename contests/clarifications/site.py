@@ -32,7 +32,7 @@ def page(request: HttpRequest, slug: str) -> HttpResponse:
     viewer = viewer_of(request, slug)
     if viewer.team is None:
         raise Http404
-    tasks = [task for task in assignments_of(viewer.contest) if viewer.access.shows(task.round, at=viewer.now)]
+    tasks = [task for task in assignments_of(viewer.contest) if viewer.access.shows_problem(task, at=viewer.now)]
     topics = topics_in(viewer.contest, tasks)
     about = _about(request, tasks)
     refused = ""

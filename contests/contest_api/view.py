@@ -88,7 +88,7 @@ class View:
     @cached_property
     def problems(self) -> dict[UUID, ProblemEntry]:
         """Return the visible problems by their lanes."""
-        return {one.task.lane_id: one for one in self.setup.problems if self.access.shows(one.task.round, at=self.now)}
+        return {one.task.lane_id: one for one in self.setup.problems if self.access.shows_problem(one.task, at=self.now)}
 
     @property
     def group_ids(self) -> dict[str, str]:

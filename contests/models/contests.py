@@ -12,7 +12,7 @@ from django.db.models import Exists, F, Q
 from django.db.models.functions import Now
 
 from config.shared.prepared import Parameter, prepared
-from contests.access import Feedback, part_of
+from contests.access import Feedback, level_for_newcomers, part_of
 from contests.standings.compute import MINUTE, Scoring
 from contests.standings.late import ALL, LatePenalty
 from contests.standings.timetable import Timetable
@@ -129,8 +129,33 @@ class Activity(models.Model):
     @property
     def feedback_level(self) -> str:
         """Return what teams learn about their submissions. `select_related("options")` saves the query."""
+        if original := self.original:
+            return level_for_newcomers(original.feedback_level)
         options = getattr(self, "options", None)
         return options.feedback if options else Feedback.EVERYTHING
+
+    @property
+    def lets_anybody_practise(self) -> bool:
+        """Return True if its director has switched on practice for any account."""
+        options = getattr(self, "options", None)
+        return options is not None and bool(options.practice_for_all)
+
+    @property
+    def original(self) -> "Activity | None":
+        """Return the contest that this one is the copy for practice of."""
+        # The priority spares all other contests a query.
+        if self.priority != Priority.PRACTICE or not hasattr(self, "copy_for_practice"):
+            return None
+        return self.copy_for_practice.original
+
+    def parts_in_original(self) -> "dict[UUID, Round | None]":
+        """Return by lane where the original has each problem of this copy. None for one that it no longer has."""
+        problems = Assignment.objects.filter(round__activity=self)
+        parts: dict[UUID, Round | None] = {}
+        for problem in problems.select_related("copy_for_practice__original__round"):
+            link = getattr(problem, "copy_for_practice", None)
+            parts[problem.lane_id] = link.original.round if link else None
+        return parts
 
     def interruption_at(self, at: datetime) -> "Interruption | None":
         """Return the interruption that stops the contest's clock at this moment; None while the clock runs."""

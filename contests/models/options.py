@@ -3,7 +3,7 @@
 from django.contrib.postgres.fields import ArrayField
 from django.db import models
 
-from contests.access import Feedback
+from contests.access import Feedback, level_for_newcomers
 from contests.models.contests import Activity
 
 
@@ -59,11 +59,31 @@ SWITCHED_ON = {ContestKind.OLYMPIAD: ("runs",), ContestKind.CLASS: ("runs", "pra
 
 
 def options_of(activity: Activity) -> ContestOptions:
-    """Return a contest's options, unsaved if it has the defaults. `select_related("options")` saves the query."""
+    """Return a contest's options, unsaved if it has the defaults. `select_related("options")` saves the query.
+
+    A copy for practice has what its original says now, whatever is stored for it.
+    """
     try:
-        return activity.options
+        options = activity.options
     except ContestOptions.DoesNotExist:
-        return ContestOptions(activity=activity)
+        options = ContestOptions(activity=activity)
+    if original := activity.original:
+        for name, value in options_for_newcomers(original).items():
+            setattr(options, name, value)
+    return options
+
+
+def options_for_newcomers(original: Activity) -> dict[str, object]:
+    """Return the options that a contest's copy for practice has because of it."""
+    options = options_of(original)
+    return {
+        "runs": options.runs,
+        "languages": options.languages,
+        "simplified_verdicts": options.simplified_verdicts,
+        "feedback": level_for_newcomers(options.feedback),
+        "model_solutions": False,
+        "practice_after_end": True,
+    }
 
 
 def kind_of(activity: Activity | None) -> str:

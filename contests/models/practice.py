@@ -6,7 +6,6 @@ from uuid import UUID
 from django.db import models
 
 from contests.models.contests import Activity, Assignment
-from judging.rules.states import Priority
 
 
 class PracticeCopy(models.Model):
@@ -44,5 +43,4 @@ def is_practice_for(contests: Collection[UUID]) -> models.Q:
 
 def is_only_practice(contest: Activity) -> bool:
     """Return True for a copy for newcomers, where times and results mean nothing."""
-    # The priority spares all other contests a query.
-    return contest.priority == Priority.PRACTICE and hasattr(contest, "copy_for_practice")
+    return contest.original is not None

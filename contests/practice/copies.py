@@ -2,6 +2,7 @@
 
 Nobody is added to the original, so no code that ranks, exports or proves it needs to know of newcomers.
 The copy has ended too. So all that is sent to it is practice after the end, which is judged after every contest's work.
+What a newcomer may see and send is not copied: `contests.access` asks the original at each request.
 """
 
 from datetime import timedelta
@@ -13,16 +14,16 @@ from django.db.models import Max
 
 from config.shared.database import database_now
 from config.shared.signing import signed
-from contests.access import Feedback, clock_start
+from contests.access import clock_start
 from contests.changes.path import make_change
 from contests.errors import EnrolmentClosed
 from contests.importing.contest_copy import own_pools
 from contests.importing.copying import copy_assignment
-from contests.models import Activity, Assignment, ContestOptions, Participant, PracticeCopy, PracticeProblem, Round, options_of
+from contests.models import Activity, Assignment, ContestOptions, Participant, PracticeCopy, PracticeProblem, Round
 from contests.models.external_ids import problem_ids
+from contests.models.options import options_for_newcomers
 from contests.pools.routing import configure
 from contests.practice.offer import open_contests, open_problems
-from contests.problems import hidden_output
 from contests.problems.packages import TITLE_LENGTH, letter_at
 from contests.schedule.contest_changes import FollowTimes
 from contests.schedule.prepare import free_slug
@@ -32,16 +33,15 @@ from judging.queue.batches import each_safely
 from judging.rules.states import Priority
 from judging.text import cut
 
-FOLLOWED_OPTIONS = ("runs", "languages", "simplified_verdicts")
-FOLLOWED_FEEDBACK = (Feedback.VERDICT, Feedback.FIRST_FAILED, Feedback.SUBTASKS)
-"""At any other level, newcomers learn each test's result. Its data is only for the director's own teams."""
+NAME_LENGTH = 200
+"""Of a team. An account's first and last name can be longer together."""
 SUBMISSIONS_PER_MINUTE = 6
 """Unless the original has a limit. Anybody may come, so there must be one."""
 
 
 def enter(original: Activity, account: User, name: str = "") -> Activity:
     """Return the copy, with a place for the account. Raises EnrolmentClosed."""
-    name = name or account.get_full_name() or account.get_username()
+    name = cut(name or account.get_full_name() or account.get_username(), NAME_LENGTH)
 
     def change() -> Activity:
         copy = _follow(original)
@@ -56,7 +56,7 @@ def enter(original: Activity, account: User, name: str = "") -> Activity:
 
 
 def follow_originals() -> None:
-    """Give each copy what has changed in its original, and close or open it."""
+    """Give each copy what has changed in its original."""
     each_safely(PracticeCopy.objects.select_related("original"), _follow_link, of="copy for practice")
 
 
@@ -74,7 +74,6 @@ def _follow(known: Activity) -> Activity | None:
     """Return the copy as it must be now, or None if the original is not open for practice."""
     original = open_contests(Activity.objects.filter(id=known.id)).first()
     if original is None:
-        ContestOptions.objects.filter(activity__copy_for_practice__original=known).update(practice_after_end=False)
         return None
 
     link = PracticeCopy.objects.filter(original=original).first() or _make(original)
@@ -108,10 +107,8 @@ def _make(original: Activity) -> PracticeCopy:
 
 
 def _follow_options(original: Activity, copy: Activity) -> None:
-    options = options_of(original)
-    wanted = {name: getattr(options, name) for name in FOLLOWED_OPTIONS}
-    wanted["feedback"] = options.feedback if options.feedback in FOLLOWED_FEEDBACK else Feedback.EVERYTHING
-    wanted["practice_after_end"] = True
+    """Pages ask the original. The stored row is for the queries that tell practice from late work."""
+    wanted = options_for_newcomers(original)
     if not ContestOptions.objects.filter(activity=copy, **wanted).exists():
         ContestOptions.objects.update_or_create(activity=copy, defaults=wanted)
 
@@ -144,8 +141,6 @@ def _follow_problem(assignment: Assignment, copy: Assignment) -> None:
         Lane.objects.filter(id=copy.lane_id).update(problem_type=assignment.lane.problem_type, **same)
     if copy.lane.config != assignment.lane.config:
         configure(copy, config=assignment.lane.config)
-    if hidden_output.is_marked(assignment.id):
-        hidden_output.mark(copy)
     if copy.points != assignment.points:
         Assignment.objects.filter(id=copy.id).update(points=assignment.points)
     _follow_pdfs(assignment, copy)

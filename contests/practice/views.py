@@ -13,9 +13,9 @@ from django.views.decorators.http import require_safe
 
 from config.shared.database import database_now
 from config.shared.limit import reaches
+from contests.access import is_open_for_practice
 from contests.models import Activity, Clarification, PracticeProblem, options_of
 from contests.models.letters import is_named
-from contests.models.practice import is_only_practice
 from contests.practice.copies import enter
 from contests.practice.offer import open_contests, open_problems
 from contests.practice.solved import solved_by
@@ -66,7 +66,11 @@ def button_facts(page: Context) -> Mapping[str, Any]:
 
 def copy_facts(page: Context) -> Mapping[str, Any]:
     contest: Activity | None = page.get("contest")
-    return {"practice_link": contest.copy_for_practice if contest and is_only_practice(contest) else None}
+    original = contest.original if contest else None
+    if original is None:
+        return {"practice_original": None}
+    is_open = is_open_for_practice(original, original.timetable(), at=database_now())
+    return {"practice_original": original, "is_practice_open": is_open}
 
 
 def newcomer_facts(page: Context) -> Mapping[str, Any]:
@@ -90,4 +94,4 @@ def front_page_facts(_page: Context) -> Mapping[str, Any]:
 
 
 def _is_open(viewer: Viewer) -> bool:
-    return options_of(viewer.contest).practice_for_all and open_contests(Activity.objects.filter(id=viewer.contest.id)).exists()
+    return is_open_for_practice(viewer.contest, viewer.timetable, at=viewer.now)

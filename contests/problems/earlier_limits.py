@@ -21,7 +21,16 @@ Change = tuple[datetime, Mapping[str, Any]]
 def judged_with_other_limit(judged: Sequence[ContestSubmission], present: Mapping[UUID, ProblemVersion]) -> set[UUID]:
     """Return the ids of these submissions whose results came while the contest had another limit. Mostly one query."""
     lanes = {sent.lane_id for sent in judged} & present.keys()
-    records = LedgerRecord.objects.filter(thread__in=lanes, type=RecordType.CHANGED, data__table="configuration")
+    in_other_times = results_with_other_limit({lane: present[lane] for lane in lanes})
+    if not in_other_times:
+        return set()
+    found = ContestSubmission.objects.filter(in_other_times, id__in=[sent.id for sent in judged])
+    return set(found.values_list("id", flat=True))
+
+
+def results_with_other_limit(present: Mapping[UUID, ProblemVersion]) -> Q:
+    """Return the condition for rows of these lanes whose `result` came under another limit. It is empty if there was none."""
+    records = LedgerRecord.objects.filter(thread__in=list(present), type=RecordType.CHANGED, data__table="configuration")
     changes: dict[UUID, list[Change]] = defaultdict(list)
     for lane, at, data in records.order_by("thread", "n").values_list("thread", "at", "data"):
         changes[lane].append((at, data))
@@ -31,10 +40,7 @@ def judged_with_other_limit(judged: Sequence[ContestSubmission], present: Mappin
         facts = facts_of(present[lane])
         for period in _periods_with_other_limit(of_lane, facts.limits if facts else Limits()):
             in_other_times |= Q(lane=lane) & period
-    if not in_other_times:
-        return set()
-    found = ContestSubmission.objects.filter(in_other_times, id__in=[sent.id for sent in judged])
-    return set(found.values_list("id", flat=True))
+    return in_other_times
 
 
 def _periods_with_other_limit(changes: Sequence[Change], own: Limits) -> Iterator[Q]:

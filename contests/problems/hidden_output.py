@@ -2,6 +2,8 @@
 
 from uuid import UUID
 
+from django.db.models import Q
+
 from contests.models import Assignment
 from contests.models.problems import HiddenOutput
 from contests.problems.statements import statement_of
@@ -16,7 +18,8 @@ def hides_output(assignment: UUID, version: ProblemVersion | None) -> bool:
 
 
 def is_marked(assignment: UUID) -> bool:
-    return HiddenOutput.objects.filter(assignment=assignment).exists()
+    """A copy for practice has the mark of its original too."""
+    return HiddenOutput.objects.filter(Q(assignment=assignment) | Q(assignment__practice_copy__copy=assignment)).exists()
 
 
 def mark(assignment: Assignment) -> None:

@@ -11,7 +11,7 @@ from contests.problems.limits import limits_of
 from judging.health.queries import need_of
 from judging.health.why_waiting import Squad
 from judging.json_documents import read_object
-from judging.models import Lane, present_versions
+from judging.models import Lane, ProblemVersion, present_versions
 from runners.agent import PRODUCT
 from runners.agent.errors import Unavailable
 from runners.agent.judging.language_table import find_language, languages
@@ -56,11 +56,7 @@ def offered_by_problem(tasks: Collection[Assignment], among: Sequence[Language])
     versions = present_versions(found)
     taken = {task.slug: list(among) for task in tasks}
     for task in found:
-        limits = limits_of(versions.get(task.id), task.lane.config)
-        if limits.wants_answers or task.lane.problem_type == OUTPUT_ONLY:
-            taken[task.slug] = [ANSWERS]
-        elif limits.languages:
-            taken[task.slug] = [language for language in among if language.is_listed(limits.languages)]
+        taken[task.slug] = taken_by(task, versions.get(task.id), among)
     return taken
 
 
@@ -69,6 +65,14 @@ def leaves_no_language(limits: Limits, among: Sequence[Language]) -> bool:
     if limits.wants_answers:
         return False
     return not any(not limits.languages or language.is_listed(limits.languages) for language in among)
+
+
+def taken_by(task: Assignment, version: ProblemVersion | None, among: Sequence[Language]) -> list[Language]:
+    """Return those of these languages that a problem takes in this version, or ANSWERS alone."""
+    limits = limits_of(version, task.lane.config)
+    if limits.wants_answers or task.lane.problem_type == OUTPUT_ONLY:
+        return [ANSWERS]
+    return [language for language in among if not limits.languages or language.is_listed(limits.languages)]
 
 
 def require_allowed(task: Assignment, props: str) -> None:

@@ -50,10 +50,14 @@ def outdated_among(submissions: Iterable[ContestSubmission], present: Mapping[UU
     if present is None:
         present = present_versions(Lane.objects.filter(id__in={sent.lane_id for sent in judged}))
     pairs = {sent.id: (sent.version_id, present[sent.lane_id].id) for sent in judged if sent.lane_id in present}
+    return with_other_tests(pairs) | judged_with_other_limit(judged, present)
+
+
+def with_other_tests(pairs: Mapping[UUID, tuple[UUID, UUID]]) -> set[UUID]:
+    """Return the keys whose two versions do not judge alike."""
     differing = {version for then, now in pairs.values() if then != now for version in (then, now)}
     keys = dict(ProblemVersion.objects.filter(id__in=differing).values_list("id", JUDGING_KEY)) if differing else {}
-    by_other_tests = {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
-    return by_other_tests | judged_with_other_limit(judged, present)
+    return {sent for sent, (then, now) in pairs.items() if (keys.get(then) or then) != (keys.get(now) or now)}
 
 
 def outdated_cells(submissions: ContestSubmissionQuerySet) -> dict[str, set[str]]:

@@ -156,6 +156,8 @@ def _board(live: LiveContest, activity: Activity, access: Access, now: datetime,
     shown_rounds = {round_.id for round_ in rounds.values() if access.shows(round_, at=now)}
     exams = {round_id for round_id in shown_rounds if not access.shows_results(round_id)}
     tasks = [task for task in live.tasks if task.round_id in shown_rounds]
+    if access.hidden_lanes:
+        tasks = [task for task in tasks if access.shows_problem(task, at=now)]
     withheld = frozenset(str(task.lane_id) for task in tasks if task.round_id in exams)
     balloons = tuple(balloon(task, place) for place, task in enumerate(tasks))
     if withheld:

@@ -9,7 +9,7 @@ from django.db.models.expressions import RawSQL
 from contests.models import Assignment
 from contests.standings.points import Problem, ReportedScore, Subtask, VersionPoints, as_configured
 from judging.json_documents import read_object
-from judging.models import Lane, VersionFacts, facts_of, present_versions
+from judging.models import Lane, ProblemVersion, VersionFacts, facts_of, present_versions
 
 # A contest that changes a shared problem gets a copy with the same packages, and earlier jobs keep the versions of the original.
 _ONE_POINT_VERSIONS = """
@@ -34,10 +34,14 @@ class PresentVersion(NamedTuple):
         return Problem.of(str(assignment.lane_id), assignment.points, self.facts, reported, one_point_versions=self.one_point_versions)
 
 
-def present_points(assignments: Iterable[Assignment]) -> dict[str, PresentVersion]:
-    """Return the present version of each of these problems, by its lane."""
+def present_points(
+    assignments: Iterable[Assignment],
+    versions: Mapping[UUID, ProblemVersion] | None = None,
+) -> dict[str, PresentVersion]:
+    """Return the present version of each of these problems, by its lane. A caller that has their `versions` saves a query."""
     assignments = list(assignments)
-    versions = present_versions(assignments)
+    if versions is None:
+        versions = present_versions(assignments)
     lanes = Lane.objects.filter(id__in=[assignment.lane_id for assignment in assignments])
     lanes = lanes.annotate(one_point=RawSQL(_ONE_POINT_VERSIONS, ()))
     by_lane = {lane: (config, one_point) for lane, config, one_point in lanes.values_list("id", "config", "one_point")}

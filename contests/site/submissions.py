@@ -264,6 +264,8 @@ def _late(viewer: Viewer, sent: ContestSubmission, entry: Entry) -> Entry:
         return replace(entry, mark="clock", title=_("Too late"), notes=(_arrival(end, sent.created_at),))
     if shows_verdict(sent):
         return replace(entry, notes=(_("Practice, not counted"), *entry.notes), is_practice=True)
+    if viewer.access.is_closed:
+        return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(_("Practice is closed for now."),))
     note = translated(gettext_noop("The verdict is shown when all $teams have finished."), viewer.contest)
     return replace(entry, mark="clock", title=_("Practice, not counted"), notes=(note,))
 

@@ -75,7 +75,7 @@ class SubmitForm(forms.Form):
         self.contest = viewer.contest
         # Submitting follows the models' relations, so it needs models of its own.
         problems = read_problem_set(viewer.contest) if self.is_bound else viewer.problem_set
-        self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows(task.round, at=viewer.now)}
+        self.tasks = {task.slug: task for task in problems.assignments if viewer.access.shows_problem(task, at=viewer.now)}
         self.languages = problems.languages
         self.versions = problems.versions
         self.initial["letters"] = letters_of(self.tasks.values())

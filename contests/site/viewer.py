@@ -89,7 +89,7 @@ class Viewer:
     @cached_property
     def assignments(self) -> list[Assignment]:
         """Return the problems that this reader may read. Requests share these models, as `ProblemSet` says."""
-        return [one for one in self.problem_set.assignments if self.access.shows(one.round, at=self.now)]
+        return [one for one in self.problem_set.assignments if self.access.shows_problem(one, at=self.now)]
 
     @cached_property
     def interruptions(self) -> list[Interruption]:
@@ -124,7 +124,9 @@ class Viewer:
     @property
     def may_practise(self) -> bool:
         """Return True for a team whose late submissions get verdicts."""
-        return self.team is not None and options_of(self.contest).practice_after_end
+        if self.team is None or self.access.is_closed:
+            return False
+        return options_of(self.contest).practice_after_end
 
     @cached_property
     def solved_in_practice(self) -> set[str]:

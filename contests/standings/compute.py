@@ -186,6 +186,7 @@ class Cell:
     `judged` counts tries up to the accepted one, `pending` those whose result is not known or not shown. `at` is when the
     problem was solved or, where points count, when the present score was reached. A cell that `is_graded` has a grade by hand.
     One that `is_excused` too gives no points, and its problem is not among the team's possible points.
+    `lateness` is that of the submission which gave the score, if it is late work.
     """
 
     judged: int = 0
@@ -195,6 +196,7 @@ class Cell:
     solved: bool = False
     is_graded: bool = False
     is_excused: bool = False
+    lateness: Lateness | None = None
 
 
 EMPTY = Cell()
@@ -290,18 +292,6 @@ def can_be_first(sent: Submission, row: Row) -> bool:
     return not row.cells.get(sent.problem, EMPTY).is_graded
 
 
-def possible_points(problems: Iterable[Problem], row: Row) -> float | None:
-    """Return the most that a team can have for these problems. None if one that it must do has no highest score."""
-    highest = []
-    for problem in problems:
-        if row.cells[problem.id].is_excused:
-            continue
-        if problem.worth is None:
-            return None
-        highest.append(problem.worth)
-    return add_points(highest)
-
-
 def counted(rules: Rules, submissions: Iterable[Submission], teams: set[str], until: timedelta | None) -> list[Submission]:
     """Return what these teams sent in their time, in the order of their own clocks."""
     in_time = (sent for sent in submissions if sent.team in teams and rules.is_in_time(sent) and (until is None or sent.at <= until))
@@ -349,7 +339,9 @@ def _solving(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
         if is_pending(sent, hidden_from):
             pending += 1
         elif sent.verdict == ACCEPTED:
-            return Cell(judged + 1, pending, rules.played_by(sent), rules.after_deduction(sent, problem.points), solved=True)
+            points = rules.after_deduction(sent, problem.points)
+            lateness = rules.lateness(sent.team, sent.problem, sent.at)
+            return Cell(judged + 1, pending, rules.played_by(sent), points, solved=True, lateness=lateness)
         elif sent.verdict not in rules.free_verdicts:
             judged += 1
     return Cell(judged, pending)
@@ -358,11 +350,15 @@ def _solving(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden
 def _scoring(rules: Rules, problem: Problem, tries: Sequence[Submission], hidden_from: timedelta | None) -> Cell:
     """Return the cell of a problem that gives points."""
     judged = [sent for sent in tries if not is_pending(sent, hidden_from)]
-    score, at = 0.0, None
+    score, at, lateness = 0.0, None, None
     for sent, points in _points_after_each(rules, problem, judged):
         if round(points, rules.digits) != round(score, rules.digits):
             score, at = points, rules.played_by(sent)
-    return Cell(len(judged), len(tries) - len(judged), at, score)
+            lateness = rules.lateness(sent.team, sent.problem, sent.at)
+        elif at is None and lateness is None and sent.score:
+            # All its points were deducted, so the score has never changed.
+            lateness = rules.lateness(sent.team, sent.problem, sent.at)
+    return Cell(len(judged), len(tries) - len(judged), at, score, lateness=lateness)
 
 
 def _points_after_each(rules: Rules, problem: Problem, judged: Iterable[Submission]) -> Iterator[tuple[Submission, float]]:

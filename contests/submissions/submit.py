@@ -13,11 +13,12 @@ from uuid import UUID
 from django.db import connection
 
 from config.shared.database import database_now
-from contests.access import Phase, window_of
+from contests.access import Phase, Role, access_to, window_of
 from contests.errors import ActivityClosed, Disqualified, LanguageRefused, NotEnrolled, ProblemUnknown
 from contests.models import Activity, Assignment, Grain, Participant, disqualification_of, options_of
 from contests.problems.languages import refused_language
 from contests.problems.offered import require_allowed
+from contests.situations.terms import Terms, terms_of
 from judging import queue
 from judging.errors import NotFound, RateLimited, SubmissionLimit
 from judging.models import present_version
@@ -49,32 +50,40 @@ def arrival(environ: Mapping[str, Any]) -> datetime:
     return now - min(ago, LONGEST_UPLOAD)
 
 
-def admit(participant: Participant, assignment: Assignment, *, key: str | None, at: datetime, phase: Phase | None = None) -> None:
+def admit(participant: Participant, assignment: Assignment, *, key: str | None, at: datetime, terms: Terms | None = None) -> None:
     """Refuse what the contest does not take now. Pages and the API ask before they store a file, and `submit` asks again.
 
-    A retry of an accepted submission passes even if the contest has closed since. `phase` is the team's, if it was read already.
+    A retry of an accepted submission passes even if the contest has closed since. `terms` are the team's, if they were read already.
     Raises ActivityClosed, Disqualified, SubmissionLimit, RateLimited.
     """
     if is_repeat(participant, assignment, key):
         return
     if disqualification_of(participant):
         raise Disqualified
-    phase = phase_of(assignment, at, team=participant.id) if phase is None else phase
+    terms = terms or _terms(participant, assignment, at)
     try:
-        if phase is Phase.COMING:
+        if terms.phase is Phase.COMING or _is_closed_copy(assignment, at):
             raise ActivityClosed
         per_minute = assignment.round.activity.submissions_per_minute
-        queue.require_allowance(participant.id, assignment.lane_id, at_most=_most_tries(assignment, phase), per_minute=per_minute)
+        queue.require_allowance(participant.id, assignment.lane_id, at_most=terms.most_tries, per_minute=per_minute)
     except (ActivityClosed, RateLimited, SubmissionLimit):
         # Asked again: what fills the limit may be its own twin, accepted a moment ago.
         if not is_repeat(participant, assignment, key):
             raise
 
 
-def _most_tries(assignment: Assignment, phase: Phase) -> int | None:
-    """Return the limit of tries. Practice has none."""
-    is_practice = phase is Phase.OVER and options_of(assignment.round.activity).practice_after_end
-    return None if is_practice else assignment.submission_limit
+def _terms(participant: Participant, assignment: Assignment, at: datetime) -> Terms:
+    contest = assignment.round.activity
+    return terms_of(contest, assignment, contest.timetable(participant.id), str(participant.id), at=at)
+
+
+def _is_closed_copy(assignment: Assignment, at: datetime) -> bool:
+    """Return True in a copy for practice whose original does not offer this problem now."""
+    contest = assignment.round.activity
+    if contest.original is None:
+        return False
+    access = access_to(contest, Role.TEAM, at=at)
+    return access.is_closed or not access.shows_problem(assignment, at=at)
 
 
 def admit_language(participant: Participant, assignment: Assignment, *, props: str, key: str | None) -> None:
@@ -105,8 +114,8 @@ def submit(
     `at` is its `arrival`, None: now. Raises what `admit` and the queue's submit raise.
     """
     at = at or database_now()
-    phase = phase_of(assignment, at, team=participant.id)
-    admit(participant, assignment, key=key, at=at, phase=phase)
+    terms = _terms(participant, assignment, at)
+    admit(participant, assignment, key=key, at=at, terms=terms)
     assignment, version = _as_sent_before(participant, assignment, key) or (assignment, _version(assignment))
     new = NewSubmission(
         lane=assignment.lane_id,
@@ -116,13 +125,13 @@ def submit(
         author=participant.id,
         props=props,
         thread_key=_thread_key(participant, assignment),
-        at_most=_most_tries(assignment, phase),
+        at_most=terms.most_tries,
         per_minute=assignment.round.activity.submissions_per_minute,
         rivals=_rivals(assignment.round.activity),
         key=key,
         scope=_scope(participant),
         arrived_at=at,
-        late=phase is Phase.OVER,
+        late=terms.phase is Phase.OVER,
     )
     return queue.submit(new, actor=f"user:{participant.user_id}", admit=lambda: _hold_place(participant))
 

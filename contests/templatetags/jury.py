@@ -1,15 +1,11 @@
 """What the jury's templates ask about contests."""
 
-from typing import Any
-
 from django import template
 from django.conf import settings
-from django.contrib import admin
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.module_loading import import_string
 
-from config.shared.limit import is_for_single_contests
 from contests.models import Activity
 from contests.registry import CONTEST_MENU
 
@@ -21,13 +17,6 @@ def current_contest(request: HttpRequest) -> Activity | None:
     """Return the contest that the side bar shows."""
     # By its name: Unfold loads every template tag while the admin's packages are still being imported.
     return import_string("contests.admin.menu.current_contest")(request)
-
-
-@register.filter
-def is_colleague(request: HttpRequest) -> bool:
-    """Return True for an account that sees single classes, and nothing of the site's runners."""
-    site: Any = admin.site
-    return is_for_single_contests(site.limit(request))
 
 
 @register.simple_tag(takes_context=True)

@@ -9,11 +9,12 @@ from rest_framework.request import Request
 from rest_framework.response import Response
 
 from config.shared.contests import contests
+from config.shared.limit import is_for_single_contests
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
 from judging.api.documents import AttemptDocument, JobOpened, Level, MaintenanceDocument, Rejudge, WithReason
 from judging.api.permissions import IsOperator, IsOperatorOfSite
-from judging.errors import NotFound
+from judging.errors import NotAllowed, NotFound
 from judging.models import Job, Maintenance
 
 
@@ -30,7 +31,10 @@ class AttemptViewSet(PeopleViewSet):
         """Open another attempt; one that waits gives way to it, one that is held goes on."""
         if not contests().reaches_submission(request.user, submission):
             raise NotFound
-        job = queue.rejudge(submission, by=actor(request), **self.validated(request.data))
+        asked = self.validated(request.data)
+        if asked["urgent"] and is_for_single_contests(contests().limit_of(request.user)):
+            raise NotAllowed("An urgent rejudging goes before every running contest. Only the site's operators can ask for one.")
+        job = queue.rejudge(submission, by=actor(request), **asked)
         return Response(JobOpened({"jobId": job}).data, status=HTTPStatus.CREATED)
 
     @extend_schema(responses=AttemptDocument)

@@ -191,6 +191,19 @@
   document.addEventListener("htmx:beforeRequest", (event) => {
     if (event.detail.target?.id === "modal-content") opener = event.detail.elt;
   });
+  // A dialog that has saved loads the page again. The keyboard then goes on where the dialog was opened.
+  let openerId = "";
+  document.addEventListener("htmx:beforeRequest", ({ detail: { target, elt } }) => {
+    if (target?.id === "modal-content" && !target.contains(elt)) openerId = elt.id;
+  });
+  document.addEventListener("htmx:beforeOnLoad", ({ detail: { xhr } }) => {
+    if (openerId && xhr.getResponseHeader("HX-Refresh")) sessionStorage.setItem("opener", openerId);
+  });
+  addEventListener("load", () => {
+    const id = sessionStorage.getItem("opener");
+    sessionStorage.removeItem("opener");
+    if (id) document.getElementById(id)?.focus();
+  });
   document.addEventListener("htmx:afterSettle", (event) => {
     nameForScreenReaders();
     countDown();

@@ -15,6 +15,7 @@ from contests.admin.overview.packages import Versions, failed_trials
 from contests.admin.overview.timetable import timetable_matters
 from contests.admin.overview.waits import blocked_matters, holding_matters, side_matters
 from contests.admin.problems.detail_view import failing_tests
+from contests.admin.rejudgings.outdated import count_outdated
 from contests.admin.shared.replaced import not_rejudged
 from contests.admin.shared.senders import sender
 from contests.admin.submissions.verdicts import length
@@ -275,4 +276,6 @@ def _on_hold(contest: Activity) -> Iterator[Matter]:
     for one in held_rejudgings(contest).filter(state=RejudgingState.OPEN).exclude(id__in=unfinished):
         address = reverse("jury_rejudging", args=[contest.slug, one.id])
         words = f"“{one.reason[:80]}” is on hold. Apply it or discard it."
+        if count_outdated(one):
+            words = f"“{one.reason[:80]}” is out of date: the problem has changed since. Begin it again."
         yield Matter(f"rejudging {one.id}", "A rejudging waits for you:", words, "Look at its effect", address, red=False, icon="replay")

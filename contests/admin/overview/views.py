@@ -10,13 +10,13 @@ from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
 
 from config.shared.admin import html
-from config.shared.limit import is_for_single_contests
 from contests.access import EVERYTHING, is_frozen
 from contests.admin.overview.attention import LATELY, lines, of_features, serves
 from contests.admin.overview.checklist import after_end, allowed, before_start
+from contests.admin.overview.secrets import leak_matters
 from contests.admin.problems import list_view as problems
 from contests.admin.results.scoreboard import board_for, is_public
-from contests.admin.shared.page import contest_page, limit_in, may_open, shown
+from contests.admin.shared.page import contest_page, may_open, shown, sight_of
 from contests.admin.shared.taken import takers
 from contests.admin.submissions.rows import contest_time, rows_of
 from contests.admin.submissions.verdicts import length
@@ -52,15 +52,23 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     is_to_finish = viewer.phase == "ended" and not viewer.is_only_practice
     checks = allowed(after_end(viewer), request.user) if is_to_finish else []
     context = facts(viewer, public=is_public(request))
-    context["attention"] = _for_reader(request, context["attention"])
+    context["attention"] = _for_reader(request, viewer, context["attention"])
+    context["machines"] = sight_of(request).of_the_site(context["machines"])
     if is_class(viewer.contest):
         context["progress"] = progress.first_rows(viewer, TOP)
     return shown(request, "operators/overview/overview.html", viewer, viewer.contest.title, checks=checks, **context)
 
 
-def _for_reader(request: HttpRequest, attention: list[tuple[Matter, Any]]) -> list[tuple[Matter, Any]]:
-    """Tell a colleague that submissions wait, but nothing about single runners, and lead her to no page that is closed."""
-    if not is_for_single_contests(limit_in(request)):
+def _for_reader(request: HttpRequest, viewer: Viewer, attention: list[tuple[Matter, Any]]) -> list[tuple[Matter, Any]]:
+    """Add the matters that can name other contests.
+
+    Tell a colleague that submissions wait, but nothing about single runners, and lead her to no page that is closed.
+    """
+    sight = sight_of(request)
+    if leaks := list(leak_matters(viewer.contest, viewer.now, sight.limit)):
+        taken = takers(viewer.contest, now=viewer.now)
+        attention = [*attention, *((matter, taken.get(matter.matter)) for matter in leaks)]
+    if sight.sees_the_site:
         return attention
     told = []
     for matter, taker in attention:
@@ -95,7 +103,7 @@ def _steps(request: HttpRequest, viewer: Viewer) -> dict[str, Any]:
     else:
         matters = lines(viewer.contest, board_of(viewer.contest, EVERYTHING, now=viewer.now), now=viewer.now)
     taken = takers(viewer.contest, now=viewer.now) if matters else {}
-    found["attention"] = _for_reader(request, [(line, taken.get(line.matter)) for line in matters])
+    found["attention"] = _for_reader(request, viewer, [(line, taken.get(line.matter)) for line in matters])
     return {**found, "step": request.GET.get("step", todo), "checks": checks, "left": left, "zone": html.zone_name()}
 
 

@@ -21,6 +21,7 @@ from config.shared.admin.base import Page, Watched, column
 from config.shared.admin.filters import SeenSelectFilter
 from contests.admin.problems.verifications import TONES, Verifying
 from contests.admin.shared.one_path import change_from
+from contests.admin.shared.page import sight_of
 from contests.admin.shared.row_contest import contests_changed_by
 from contests.problems.sharing import contests_with
 from judging import verification
@@ -287,6 +288,7 @@ class VersionPages(Verifying, Watched):
         """One version: its package by hash, its document, and how its own submissions fared."""
         title = f"{row.problem.slug} v{row.number}"
         found = verifications_of(row)
+        sight_of(request).redact_trials(trial for trial, _, _ in found)
         live = any(tone == "busy" for _, tone, _ in found)
         return {"title": title, "version": row, "props": document(row.props), "verifications": found, "live": live}
 

@@ -17,7 +17,7 @@ from config.shared.admin.base import FoundById, column
 from config.shared.admin.filters import SeenSelectFilter
 from config.shared.limit import is_for_single_contests
 from config.shared.signing import REASON_LENGTH
-from contests.admin.shared.page import limit_in
+from contests.admin.shared.page import limit_in, sight_of
 from contests.problems.limits import limits_of
 from judging import verification
 from judging.admin.actors import actors
@@ -101,7 +101,7 @@ class Verify(PoolChoice):
             yield refusal.detail
             return
         yield in_words(found)
-        if is_for_single_contests(limit_in(self.request)):
+        if not sight_of(self.request).sees_the_site:
             return
         pools = frozenset(self.initial["pools"])
         able = strength(Need(self.row.problem.problem_type, self.row.problem.external, pools), queries.squads())
@@ -116,7 +116,18 @@ def in_words(found: Preview) -> str:
     return f"{told} {found.unknown} more in no language that is known here: not judged." if found.unknown else told
 
 
-class Verifying:
+class SharedByClasses:
+    """Of the pages of what several classes can have. A colleague reads only her own lines of their history."""
+
+    def history_view(self, request: HttpRequest, object_id: str, extra_context: Any = None) -> Any:
+        answer = super().history_view(request, object_id, extra_context)  # type: ignore[misc]
+        entries = getattr(answer, "context_data", {}).get("action_list")
+        if entries and not sight_of(request).sees_the_site:
+            entries.object_list = [entry for entry in entries if entry.user_id == request.user.pk]
+        return answer
+
+
+class Verifying(SharedByClasses):
     """The additions to the page of a version."""
 
     @act(
@@ -137,7 +148,7 @@ class Verifying:
 
 
 @admin.register(Verification)
-class VerificationPages(FoundById):
+class VerificationPages(SharedByClasses, FoundById):
     """Every time a version was judged against its own submissions."""
 
     change_form_template = "operators/problems/verification.html"
@@ -154,6 +165,16 @@ class VerificationPages(FoundById):
     now = column("Now", lambda row: html.badge(row.get_state_display(), TONES[VerificationState(row.state)]))
     made = column("Begun", lambda row: html.moment(row.created_at))
 
+    def get_changelist_instance(self, request: HttpRequest) -> Any:
+        listed = super().get_changelist_instance(request)
+        sight_of(request).redact_trials(listed.result_list)
+        return listed
+
+    def get_object(self, request: HttpRequest, object_id: str, from_field: Any = None) -> Any:
+        row = super().get_object(request, object_id, from_field)
+        sight_of(request).redact_trials([row] if row else [])
+        return row
+
     def shown(self, request: HttpRequest, row: Any) -> dict[str, Any]:
         """One verification: expected against found, submission by submission."""
         found = verification.progress(row)
@@ -164,7 +185,8 @@ class VerificationPages(FoundById):
             "verification": row,
             "tone": TONES[VerificationState(row.state)],
             "live": row.state in {VerificationState.WORKING, VerificationState.CANCELLING},
-            "by": names[row.by].name,
+            "by": names[row.by].name if row.by else "",
+            "pools": sight_of(request).of_the_site(row.lane.pools),
             "settled_by": names[row.settled_by].name if row.settled_by else "",
             "found": found,
             "rows": [(each, ROW_TONES[PromiseState(each.item.state)]) for each in found.rows],
@@ -182,5 +204,8 @@ class VerificationPages(FoundById):
         fits=lambda row: row.state == VerificationState.WORKING,
     )
     def cancel(self, request: HttpRequest, row: Verification, said: Said) -> str:
+        sight = sight_of(request)
+        if not sight.sees_the_site and row.by != sight.actor:
+            raise Refusal("Somebody else began this check. It may be for another class.")
         verification.cancel(row.id, by=actor(request))
         return "No more solutions are tried."

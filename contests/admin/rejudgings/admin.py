@@ -9,16 +9,19 @@ from django.contrib import admin
 from django.db.models import Exists, OuterRef, Q
 from django.http import HttpRequest
 from django.urls import reverse
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
 from unfold.contrib.filters.admin import ChoicesCheckboxFilter
 from unfold.enums import ActionVariant
 
 from config.shared.admin import html
-from config.shared.admin.actions import Reason, Said, act, actor
+from config.shared.admin.actions import Dialog, Reason, Said, act, actor
 from config.shared.admin.base import FoundById, column
 from config.shared.admin.confirmation import Seen
 from config.shared.limit import Limit
 from contests.admin.rejudgings import views
 from contests.admin.rejudgings.effects import changed_scores
+from contests.admin.rejudgings.outdated import count_outdated, warning_of
 from contests.admin.shared.with_jury_page import WithJuryPage
 from judging import rejudging
 from judging.models import Rejudging, RejudgingItem, RejudgingState
@@ -34,15 +37,21 @@ class Applying(Seen, Reason):
         found = rejudging.compare(self.row)
         return replace(found, standings=changed_scores(self.row, found))
 
+    @cached_property
+    def warning(self) -> str:
+        return warning_of(self.row)
+
     def mark(self) -> str:
         """A sum over every number that is shown, and over whose verdict changes to what."""
         changes = [(each.submission.id, each.old, each.new) for each in self.found.changes]
-        shown = (self.found.matrix, self.found.more, self.found.overtaken, self.found.standings, changes)
+        shown = (self.found.matrix, self.found.more, self.found.overtaken, self.found.standings, changes, self.warning)
         return hashlib.sha256(repr(shown).encode()).hexdigest()
 
     def effects(self) -> Any:
         found = self.found
         rows = found.rows()
+        if self.warning:
+            yield self.warning
         yield from (f"{count}: {old} → {new}" for old, new, count, changes in rows if changes)
         yield f"Unchanged verdicts: {sum(count for _, _, count, changes in rows if not changes)}"
         if found.overtaken:
@@ -61,7 +70,7 @@ class RejudgingPages(WithJuryPage, FoundById):
     list_filter_submit = True
     organization_path = "organization"
     when_empty = "Filter the submissions or tick some, then rejudge them: it is listed here with its progress."
-    actions_detail = ["apply", "undo", "cancel"]
+    actions_detail = ["begin_again", "apply", "undo", "cancel"]
 
     name = column("Rejudging", lambda row: html.named(row.reason, below=row.chosen))
     now = column("Now", lambda row: html.badge(*views.STATES[RejudgingState(row.state)]))
@@ -97,6 +106,22 @@ class RejudgingPages(WithJuryPage, FoundById):
     def apply(self, request: HttpRequest, row: Rejudging, said: Said) -> str:
         applied = rejudging.apply(row.id, by=actor(request))
         return f"The results of {many(applied, 'submission')} count now."
+
+    @act(
+        "Begin again",
+        permission="judging.rejudge_submission",
+        text="Its results are discarded. A new rejudging judges the same submissions with the present tests, and is on hold too.",
+        submit="Begin again",
+        form=Dialog,
+        icon="replay",
+        fits=lambda row: count_outdated(row) > 0,
+    )
+    def begin_again(self, request: HttpRequest, row: Rejudging, said: Said) -> SafeString:
+        submissions = list(dict.fromkeys(row.items.order_by("id").values_list("submission", flat=True)))
+        wanted = rejudging.Wanted(row.reason, row.chosen, aside=True, repeats=row.repeats, organization=row.organization)
+        rejudging.cancel(row.id, by=actor(request))
+        new = Rejudging.objects.get(id=rejudging.begin(submissions, by=actor(request), wanted=wanted))
+        return format_html("This rejudging was discarded. {}", html.link(new, "Open the new one"))
 
     @act(
         "Undo",

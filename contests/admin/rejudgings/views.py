@@ -18,6 +18,7 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 from config.shared.admin.actions import Reason, actor, go
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
+from contests.admin.rejudgings.outdated import count_outdated, warning_about
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.list_view import filters, narrowed
 from contests.admin.submissions.rejudge_dialogs import manual_verdicts_among, organization_for
@@ -67,6 +68,8 @@ class RejudgeHere(Reason):
             yield f"{seen.waiting} left out: they wait to be judged anyway."
         if seen.elsewhere:
             yield f"{seen.elsewhere} left out: another rejudging has them."
+            if warning := warning_about(self.row):
+                yield warning
         yield from manual_verdicts_among(self.row)
 
 
@@ -207,6 +210,7 @@ def facts_of(request: HttpRequest, batch: Rejudging, found: rejudging.Comparison
         "working": bool(progress.waiting or progress.queued or progress.running),
         "obstacles": obstacles_of_rejudging(batch),
         "found": found,
+        "outdated": count_outdated(batch),
         "counts_already": counts_already(batch),
         "is_discarded": batch.state in (RejudgingState.CANCELLING, RejudgingState.CANCELLED),
         "overruled": any(sent.by_hand for sent in changed.values()),

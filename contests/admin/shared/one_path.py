@@ -11,9 +11,9 @@ from django.contrib import messages
 from django.http import HttpRequest
 
 from config.shared.admin.merging import FORM_TOKEN
-from contests.changes.effects import Effects, mark_of
+from contests.changes.effects import Effects, mark_of, sentences_of
 from contests.changes.path import EffectsUnconfirmed, make_change
-from contests.changes.sentences import sentences_of
+from contests.visibility import limit_of
 from judging.errors import Refusal
 
 T = TypeVar("T")
@@ -36,7 +36,12 @@ class Question:
         """Return the sentences about each contest, with its title if there are several."""
         with_points = self.request.user.has_perm("judging.view_submission")
         is_one = len(self.effects) == 1
-        return [("" if is_one else one.contest.title, list(sentences_of(one, with_points=with_points))) for one in self.effects]
+        limit = limit_of(self.request.user)
+        found = []
+        for one in self.effects:
+            sentences = list(sentences_of(one, limit=limit, with_points=with_points))
+            found.append(("" if is_one else one.contest.title, sentences))
+        return found
 
 
 def show_effects(request: HttpRequest, effects: Sequence[Effects]) -> None:

@@ -17,6 +17,7 @@ from config.shared.limit import Limit
 from config.shared.signing import signed
 from contests.access import EVERYTHING, Role
 from contests.models import Activity
+from contests.operator_sight import OperatorSight
 from contests.registry import CONTEST_MENU
 from contests.site.viewer import Viewer
 
@@ -66,6 +67,11 @@ def limit_in(request: HttpRequest) -> Limit | None:
     """Return what this account is limited to; None if it may see all."""
     site: Any = admin.site
     return site.limit(request)
+
+
+def sight_of(request: HttpRequest) -> OperatorSight:
+    """Return what this account learns of the site around its contests."""
+    return OperatorSight(limit_in(request), actor(request))
 
 
 def may_open(request: HttpRequest, address: str) -> bool:

@@ -11,11 +11,10 @@ from django.core.exceptions import PermissionDenied
 from django.db.models import Prefetch, Q, QuerySet, prefetch_related_objects
 from django.http import Http404, HttpRequest, HttpResponse
 
-from config.shared.admin.html import spoken
+from config.shared.admin.html import page_of, spoken
 from config.shared.database import database_now
-from config.shared.limit import is_for_single_contests
 from contests.access import EVERYTHING
-from contests.admin.shared.page import contest_page, limit_in, shown
+from contests.admin.shared.page import contest_page, shown, sight_of
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.admin.submissions.list_view import NUMBER, filters, narrowed
 from contests.admin.submissions.listing import listed_files
@@ -26,6 +25,7 @@ from contests.admin.submissions.verdicts import Shown, judged_state_of, points_o
 from contests.admin.submissions.waiting import Why, history, why
 from contests.lines import Place, notes_on
 from contests.models import ContestSubmission, ManualGrade, SubmissionKind
+from contests.operator_sight import OperatorSight
 from contests.problems.same_judging import versions_alike
 from contests.problems.statements import statement_of
 from contests.registry import JURY_LINE_NOTES
@@ -100,11 +100,13 @@ def facts_of(
     """Return what needs no contest. The program is compared line by line with `other`, else its lines new since `earlier` are marked."""
     _load_judgings(sent)
     found, manual, job, now = sent.submission, sent.manual_verdict, counting_job(sent), database_now()
-    judgings = list(_judgings(sent, problem, now))
+    sight = sight_of(request)
+    judgings = list(_judgings(sent, problem, now, sight))
     left = Attachment.objects.filter(delivery__job__submission=found).select_related("file", "delivery__job", "delivery__runner")
     attachments = list(left.order_by("-delivery__claimed_at", "name")[:MOST_ATTACHMENTS])
     facts = {
         "sent": sent,
+        "lane": sight.of_the_site(found.lane),
         "submission": found,
         "state": state_of(sent, problem, now=now),
         "job": job,
@@ -116,6 +118,9 @@ def facts_of(
         **_points(sent, problem),
         **({"manual": manual, "set_by": actors([manual.by])[manual.by].name} if manual else _waiting(request, sent, job, now)),
     }
+    # Last, because the state tells that a runner is silent.
+    sight.redact_jobs(found.jobs.all())
+    sight.redact_deliveries(one.delivery for one in attachments)
     if not request.user.has_perm(READ_SOURCE):
         return facts
     tables = [(one, details_of(one.file)) for one in [one for one in attachments if one.name == ROLE][:MOST_TABLES]]
@@ -166,7 +171,7 @@ def _waiting(request: HttpRequest, sent: ContestSubmission, job: Job | None, now
         return {}
     found = why(job, now=now)
     cures = [cure for cure in found.cures if request.user.has_perm(cure.permission)]
-    if is_for_single_contests(limit_in(request)):
+    if not sight_of(request).sees_the_site:
         # The history, and the cause while it is judged, name the site's runners.
         return {"why": Why("It is being judged.") if job.state == JobState.RUNNING else found, "cures": cures}
     return {"why": found, "cures": cures, "history": list(history(sent.submission, job, sender_of(sent), now=now))}
@@ -183,6 +188,8 @@ class Judging:
     took: str
     rejudging: RejudgingItem | None
     by: str
+    address: str | None
+    """Of the job's own page, if the reader has one."""
 
     @property
     def was_carried_over(self) -> bool:
@@ -200,7 +207,7 @@ class Judging:
         return ("not applied" if state == RejudgingState.APPLIED else "discarded"), "off"
 
 
-def _judgings(sent: ContestSubmission, problem: Problem | None, now: datetime) -> Iterator[Judging]:
+def _judgings(sent: ContestSubmission, problem: Problem | None, now: datetime, sight: OperatorSight) -> Iterator[Judging]:
     jobs = {job.id: job for job in sent.submission.jobs.all()}
     versions = dict(ProblemVersion.objects.filter(id__in={job.version_id for job in jobs.values()}).values_list("id", "number"))
     asked = {item.job: item for item in RejudgingItem.objects.filter(job__in=jobs).select_related("rejudging")}
@@ -213,7 +220,7 @@ def _judgings(sent: ContestSubmission, problem: Problem | None, now: datetime) -
             state = judged_state_of(sent, problem, now=now) if counts else _ended(job)
         took = spoken((job.finished_at - job.created_at).total_seconds()) if job.finished_at else ""
         by = names[item.rejudging.by].name if item else ""
-        yield Judging(job, state, versions[job.version_id], counts, took, item, by)
+        yield Judging(job, state, versions[job.version_id], counts, took, item, by, sight.of_the_site(page_of(job)))
 
 
 def _ended(job: Job) -> Shown:

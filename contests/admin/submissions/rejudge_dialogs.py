@@ -14,7 +14,7 @@ from unfold.widgets import (
 )
 
 from config.shared.admin.actions import Reason, actor
-from contests.admin.shared.page import limit_in
+from contests.admin.shared.page import limit_in, sight_of
 from contests.models import ContestSubmission
 from contests.models.options import is_class
 from judging import rejudging
@@ -58,7 +58,10 @@ class Rejudge(Reason):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        if is_class(self.own_contest):
+        if not sight_of(self.request).sees_the_site:
+            # An earlier class of the queue would put her pupils before every running contest.
+            del self.fields["mode"], self.fields["priority"]
+        elif is_class(self.own_contest):
             # The classes of the queue mean nothing to a teacher.
             self.fields["priority"].widget = forms.HiddenInput()
 

@@ -12,6 +12,7 @@ from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 
+from config.shared.database import database_now
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.manual_verdict import PARTIAL
@@ -25,6 +26,8 @@ from contests.scoreboard.board import Balloon, Board, assignments_of, board_of
 from contests.scoreboard.stored import folded
 from contests.site.board_pages import group_of, query_for
 from contests.site.viewer import Viewer
+from contests.situations.scores import score_of
+from contests.situations.terms import Terms, terms_of
 from contests.standings.compute import ACCEPTED, EMPTY, Cell, Scoring
 from contests.standings.late import Lateness
 from contests.standings.points import format_points
@@ -45,6 +48,7 @@ class ProgressCell:
     board: Board
     result: Cell
     sent: Sequence[ContestSubmission]
+    terms: Terms | None = None
     is_outdated: bool = False
     """A verdict that counts is from tests that have been replaced."""
     failed_test: NamedTest | None = None
@@ -86,11 +90,19 @@ class ProgressCell:
     @property
     def headline(self) -> str:
         """Return the points, or a word where solved problems decide."""
-        if self.result.is_excused:
+        score = score_of(self.result, self.board.problems[self.balloon.id], self.board.rules)
+        if score.is_excused:
             return "excused"
         if self.board.has_points:
-            return format_points(self.result.score)
+            return format_points(score.points)
         return "solved" if self.result.solved else "open"
+
+    @property
+    def extended_until(self) -> datetime | None:
+        """Return the end of a running extension, unless a grade by hand has settled the cell."""
+        if self.terms is None or self.result.is_graded:
+            return None
+        return self.terms.extended_until
 
     @property
     def is_stuck(self) -> bool:
@@ -211,6 +223,9 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
         last_sent_at[sent.team_id] = sent.created_at
 
     gradebook = next(iter(GRADEBOOK), None) if board.has_points else None
+    problems = {str(one.lane_id): one for one in assignments_of(contest)}
+    times, now = contest.timetable(), database_now()
+    with_extra_time = {team for team, _ in times.extras}
     rows = []
     for team in teams:
         ranked = board.row_of(team.id)
@@ -220,6 +235,8 @@ def progress_rows(contest: Activity, board: Board, teams: Sequence[Participant],
             tries = sent_by_cell[team.id, balloon.id]
             cell = ProgressCell(team, balloon, board, result, tries)
             cell.is_outdated = not result.is_graded and any(one.id in outdated for one in tries)
+            if ranked and ranked.team.id in with_extra_time and balloon.id in problems:
+                cell.terms = terms_of(contest, problems[balloon.id], times, ranked.team.id, at=now)
             if gradebook and ranked:
                 cell.dialog = reverse(gradebook.dialog, args=[contest.slug, team.id, balloon.id])
             cells.append(cell)

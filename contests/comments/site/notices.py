@@ -29,7 +29,7 @@ def comment_notices(viewer: Viewer) -> list[CommentNotice]:
     notices: dict[UUID, CommentNotice] = {}
     for comment in unread:
         problem = problems.get(comment.lane)  # type: ignore[attr-defined]
-        if problem and viewer.access.shows(problem.round, at=viewer.now):
+        if problem and viewer.access.shows_problem(problem, at=viewer.now):
             notice = CommentNotice(comment.submission_id, problem.slug, Place(comment.file, comment.line), comment.id)
             notices.setdefault(comment.submission_id, notice)
     return list(notices.values())

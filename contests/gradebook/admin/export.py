@@ -1,12 +1,13 @@
 """A class's grades as a table for the school's own list: a row for each pupil, by last name."""
 
-from collections import Counter, defaultdict
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import datetime
-from uuid import UUID
 
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
+from django.utils.formats import date_format
+from django.utils.timezone import localtime
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING, Role, access_to
@@ -18,11 +19,12 @@ from contests.models import Activity, Assignment, ManualGrade, Participant, Roun
 from contests.models.options import is_class
 from contests.models.teams import profile_of
 from contests.problems.same_judging import outdated_cells
-from contests.scoreboard.board import Board, assignments_of, board_of
+from contests.scoreboard.board import assignments_of, board_of
 from contests.site.board_pages import group_of
 from contests.site.viewer import Viewer
-from contests.standings.compute import EMPTY, Cell, Row, Scoring, possible_points
-from contests.standings.late import Lateness
+from contests.situations.scores import Score, possible_of, score_of
+from contests.situations.terms import terms_of
+from contests.standings.compute import EMPTY, Row
 from contests.standings.points import add_points, format_points
 from contests.visibility import JURY
 from judging.text import many
@@ -62,33 +64,68 @@ def files_of(contest: Activity) -> dict[str, bytes]:
 
 
 def _table(contest: Activity, group: str | None, part: Round | None, *, now: datetime) -> tuple[list[str], list[list[object]]]:
-    board = board_of(contest, EVERYTHING, now=now)
-    problems = assignments_of(contest).filter(lane__in=list(board.problems))
-    if part:
-        problems = problems.filter(round=part)
-    titles = _titles(list(problems))
-    # This role sees each week from its start, also one with personal windows.
-    access = access_to(contest, Role.HELPER, at=now)
-    opened = {str(one.lane_id) for one in problems if access.shows(one.round, at=now)}
-    outdated = outdated_cells(contest.submissions.all())
-    notes: dict[UUID, dict[str, str]] = defaultdict(dict)
-    for team, lane, note in ManualGrade.objects.filter(team__activity=contest).values_list("team", "assignment__lane", "note"):
-        notes[team][str(lane)] = note
-
-    columns = [_with_worth(title, _worth(board, lane)) for lane, title in titles.items()]
-    rows: list[list[object]] = []
-    for pupil in pupils_of(contest, group):
-        row = board.row_of(pupil.id)
-        if row is None:
-            rows.append([*_who(pupil), *[None] * len(columns), None, None, "disqualified"])
-            continue
-        counted = [lane for lane in titles if lane in opened or row.cells[lane] != EMPTY]
-        points = dict.fromkeys(titles) | {lane: _points(board, row.cells[lane]) for lane in counted}
-        remarks = list(_remarks(board, row, titles, notes=notes[pupil.id], outdated=outdated.get(row.team.id, set())))
-        not_excused = [titles[lane] for lane in _beside_excuses(row, problems) if lane in counted]
-        remarks += [f"{title}: not excused, and no submission counts" for title in not_excused]
-        rows.append([*_who(pupil), *points.values(), *_totals(board, row, counted), "; ".join(remarks)])
+    table = _Table(contest, part, now)
+    columns = [_with_worth(title, table.possible(lane)) for lane, title in table.titles.items()]
+    rows = [[*_who(pupil), *table.results_of(pupil)] for pupil in pupils_of(contest, group)]
     return [*WHO, *columns, "Total", "Possible", "Notes"], rows
+
+
+class _Table:
+    """The results of a class in all weeks or in one. Problems are known by their lanes."""
+
+    def __init__(self, contest: Activity, part: Round | None, now: datetime) -> None:
+        self.contest, self.now = contest, now
+        self.board = board_of(contest, EVERYTHING, now=now)
+        self.timetable = contest.timetable(of_all=True)
+        problems = assignments_of(contest).filter(lane__in=list(self.board.problems))
+        if part:
+            problems = problems.filter(round=part)
+        self.problems = {str(one.lane_id): one for one in problems}
+        self.titles = _titles(list(problems))
+        # This role sees each week from its start, also one with personal windows.
+        access = access_to(contest, Role.HELPER, at=now)
+        self.opened = {lane for lane, one in self.problems.items() if access.shows(one.round, at=now)}
+        self.outdated = outdated_cells(contest.submissions.all())
+        grades = ManualGrade.objects.filter(team__activity=contest).values_list("team", "assignment__lane", "note")
+        self.notes = {(str(team), str(lane)): note for team, lane, note in grades}
+
+    def possible(self, lane: str) -> float | None:
+        return possible_of(self.board.problems[lane], self.board.scoring)
+
+    def results_of(self, pupil: Participant) -> list[object]:
+        """Return a pupil's points for each problem, the total, the possible points and the notes."""
+        board, row = self.board, self.board.row_of(pupil.id)
+        if row is None:
+            return [*[None] * len(self.problems), None, None, "disqualified"]
+        counted = [lane for lane in self.problems if lane in self.opened or row.cells[lane] != EMPTY]
+        scores = {lane: score_of(row.cells[lane], board.problems[lane], board.rules) for lane in counted}
+        points = [_points(scores.get(lane)) for lane in self.problems]
+
+        remarks = []
+        for lane, title in self.titles.items():
+            remarks += [f"{title}: {remark}" for remark in self._remarks(row, lane)]
+        for lane in _beside_excuses(row, self.problems.values()):
+            if lane in scores:
+                remarks.append(f"{self.titles[lane]}: not excused, and no submission counts")
+        return [*points, *_totals(scores.values()), "; ".join(remarks)]
+
+    def _remarks(self, row: Row, lane: str) -> Iterator[str]:
+        """Yield a grade by hand, why the points can still change, or what late work has cost."""
+        team, cell = row.team.id, row.cells[lane]
+        if cell.is_graded:
+            kind = "excused" if cell.is_excused else "graded by hand"
+            note = " ".join(self.notes.get((team, lane), "").split())
+            yield f"{kind} ({note})" if note else kind
+            return
+        if cell.pending:
+            yield "no verdict yet"
+        elif lane in self.outdated.get(team, ()):
+            yield "verdict from replaced tests"
+        elif cell.lateness and cell.lateness.percent:
+            yield f"{cell.lateness.percent}% off for work that was {many(cell.lateness.days, 'day')} late"
+        terms = terms_of(self.contest, self.problems[lane], self.timetable, team, at=self.now)
+        if terms.extended_until:
+            yield f"extension until {date_format(localtime(terms.extended_until), 'j M Y, H:i T')}"
 
 
 def _titles(problems: Sequence[Assignment]) -> dict[str, str]:
@@ -99,14 +136,6 @@ def _titles(problems: Sequence[Assignment]) -> dict[str, str]:
         title = one.problem.title
         titles[str(one.lane_id)] = title if times[title] == 1 else f"{one.round.title}, {one.slug}: {title}"
     return titles
-
-
-def _worth(board: Board, lane: str) -> float | None:
-    """By ICPC rules a solved problem is one point."""
-    if board.scoring is Scoring.ICPC:
-        return 1
-    problem = board.problems[lane]
-    return problem.worth if board.has_points else problem.points
 
 
 def _with_worth(title: str, worth: float | None) -> str:
@@ -122,44 +151,19 @@ def _who(pupil: Participant) -> list[str]:
     return [profile.school_id, profile.email, *names, pupil.user.get_username(), ", ".join(pupil.groups)]
 
 
-def _points(board: Board, cell: Cell) -> object:
-    if cell.is_excused:
-        return "excused"
-    return int(cell.solved) if board.scoring is Scoring.ICPC else as_number(cell.score)
+def _points(score: Score | None) -> object:
+    if score is None:
+        return None
+    return "excused" if score.is_excused else as_number(score.points)
 
 
-def _totals(board: Board, row: Row, lanes: Sequence[str]) -> list[float | None]:
-    """Return the pupil's points for these problems, and the most that the pupil can have."""
-    cells = [row.cells[lane] for lane in lanes]
-    total = add_points(cell.solved if board.scoring is Scoring.ICPC else cell.score for cell in cells)
-    if board.has_points:
-        possible = possible_points([board.problems[lane] for lane in lanes], row)
-    else:
-        possible = add_points(_worth(board, lane) or 0 for lane in lanes)
-    return [as_number(total), None if possible is None else as_number(possible)]
-
-
-def _remarks(
-    board: Board,
-    row: Row,
-    titles: Mapping[str, str],
-    *,
-    notes: Mapping[str, str],
-    outdated: set[str],
-) -> Iterator[str]:
-    """Yield the grades by hand, the cells whose points can still change, and those with late work."""
-    for lane, title in titles.items():
-        cell = row.cells[lane]
-        if cell.is_graded:
-            kind = "excused" if cell.is_excused else "graded by hand"
-            note = " ".join(notes.get(lane, "").split())
-            yield f"{title}: {kind} ({note})" if note else f"{title}: {kind}"
-        elif cell.pending:
-            yield f"{title}: no verdict yet"
-        elif lane in outdated:
-            yield f"{title}: verdict from replaced tests"
-        elif late := _lateness(board, row, lane):
-            yield f"{title}: {late.percent}% off for work that was {many(late.days, 'day')} late"
+def _totals(scores: Collection[Score]) -> list[float | None]:
+    """Return the sum of the points, and the most that the pupil can have. That is None if a problem has no highest score."""
+    total = as_number(add_points(score.points for score in scores))
+    possible = [score.possible for score in scores if score.possible is not None]
+    if len(possible) < len(scores):
+        return [total, None]
+    return [total, as_number(add_points(possible))]
 
 
 def _beside_excuses(row: Row, problems: Iterable[Assignment]) -> list[str]:
@@ -167,19 +171,3 @@ def _beside_excuses(row: Row, problems: Iterable[Assignment]) -> list[str]:
     week_of = {str(one.lane_id): one.round_id for one in problems}
     weeks = {week for lane, week in week_of.items() if row.cells[lane].is_excused}
     return [lane for lane, week in week_of.items() if week in weeks and row.cells[lane] == EMPTY]
-
-
-def _lateness(board: Board, row: Row, lane: str) -> Lateness | None:
-    """Return the deduction of the submission that gave the cell's points, if it has one."""
-    rules = board.rules
-    stored = board.rows.entries[row.team.id].stored.submissions
-    tries = [one for one in stored if one.problem == lane]
-    reached_at = row.cells[lane].at
-    for one in tries:
-        sent = one.timed(rules, board.start)
-        # A cell from which all points were deducted has no time.
-        has_lost_all = reached_at is None and sent.score
-        if has_lost_all or rules.played_by(sent) == reached_at:
-            late = rules.lateness(sent.team, lane, sent.at)
-            return late if late and late.percent else None
-    return None

@@ -10,12 +10,12 @@ from django.contrib.auth.models import User
 from django.db.models import F
 
 from config.shared.database import database_now
-from config.shared.limit import reaches
+from config.shared.limit import Limit, reaches
 from config.shared.signing import sign
 from contests.access import has_started
-from contests.changes.effects import Topic, new_problem_may_have_effects
+from contests.changes.effects import Topic, sentences_of
 from contests.changes.path import EffectsUnconfirmed, current_attempt, make_change
-from contests.changes.sentences import sentences_of
+from contests.changes.trial import new_problem_may_have_effects
 from contests.errors import PackageRefused
 from contests.importing.drops import states
 from contests.importing.drops.turns import Turn
@@ -189,14 +189,18 @@ def _add_or_ask(drop: Drop, candidate: DropCandidate, prepared: PreparedPackage,
             _add(row, candidate, prepared)
 
     # A contest can have hundreds of new problems, and to look for effects takes time.
-    may_have_effects = asks and (_replaced_by(drop, prepared) is not None or new_problem_may_have_effects(drop.contest_id))
+    may_have_effects = asks and (
+        _replaced_by(drop, prepared) is not None or new_problem_may_have_effects(drop.contest, digest=prepared.package.digest)
+    )
     try:
         make_change([drop.contest_id], write, confirmed=candidate.effects_mark if may_have_effects else None)
     except EffectsUnconfirmed as question:
         # The trial has marked it as done.
         candidate.refresh_from_db()
         by_title = [effects.with_new_problems_by_title() for effects in question.effects]
-        sentences = _storable(sentence for effects in by_title for sentence in sentences_of(effects))
+        # The question is stored, and every operator of this contest can read it.
+        limit = Limit(contests=frozenset({drop.contest_id}))
+        sentences = _storable(sentence for effects in by_title for sentence in sentences_of(effects, limit=limit))
         about_effects = {"effects": sentences, "effects_mark": question.mark if sentences else "", "doubt": "", "is_ticked": True}
         with one_transaction():
             states.lock_running(drop)

@@ -9,8 +9,8 @@ from django.db import IntegrityError
 
 from config.shared.database import database_now
 from contests.access import has_started
+from contests.changes.effects import sentences_of
 from contests.changes.path import find_effects, make_change
-from contests.changes.sentences import sentences_of
 from contests.errors import ContestHasBegun, PackageRefused
 from contests.importing.problems.finding import Search
 from contests.importing.problems.found import Found
@@ -109,7 +109,7 @@ def _add(contest: Activity, found: Found, *, after_start: bool, part: Round | No
         state, task = make_change([contest.id], write)
     except Refusal as refusal:
         return Outcome(label_of(found), State.REFUSED, reason=refusal.detail)
-    sentences = tuple(sentence for one in effects for sentence in sentences_of(one))
+    sentences = tuple(sentence for one in effects for sentence in sentences_of(one, limit=None))
     return Outcome(label_of(found), state, task, reason=found.doubt, effects=sentences)
 
 

@@ -11,11 +11,11 @@ def may_run(viewer: Viewer, assignment: Assignment) -> bool:
     options = options_of(viewer.contest)
     if viewer.team is None or not options.runs or disqualification_of(viewer.team):
         return False
-    if not viewer.access.shows(assignment.round, at=viewer.now):
+    if not viewer.access.shows_problem(assignment, at=viewer.now):
         return False
     times = viewer.timetable
     phase = times.phase(times.part(assignment.round_id), str(viewer.team.id), at=viewer.now)
-    return phase is Phase.OPEN or (phase is Phase.OVER and options.practice_after_end)
+    return phase is Phase.OPEN or (phase is Phase.OVER and viewer.may_practise)
 
 
 def offer_for(viewer: Viewer, assignment: Assignment) -> Runnable | None:

@@ -70,7 +70,7 @@ ACTS = {
         "count_again": "AC",
         "withdraw": "A",
     },
-    "judging.Rejudging": {"apply": "ACJ", "undo": "ACJ", "cancel": "ACJ"},
+    "judging.Rejudging": {"begin_again": "ACJ", "apply": "ACJ", "undo": "ACJ", "cancel": "ACJ"},
     "contests.Clarification": {"announce": "ACJ", "answer": "ACJ", "change_category": "ACJ"},
     "judging.Lane": {"pause": "AC", "resume": "AC"},
     "judging.Problem": {"publish": "AC", "image_key": "AC", "remove": "AC"},

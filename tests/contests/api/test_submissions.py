@@ -607,4 +607,5 @@ def test_an_excluded_submission_has_no_verdict_that_counts(contest, student):
     assert seen["excluded"] is True
     assert "verdict" not in seen
     assert "score" not in seen
-    assert seen["attempts"][0]["verdict"] == "Accepted"
+    [attempt] = seen["attempts"]
+    assert (attempt["state"], attempt.keys() & {"verdict", "score"}) == ("completed", set())

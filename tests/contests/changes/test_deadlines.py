@@ -70,7 +70,8 @@ def test_a_problem_that_moves_to_a_pupils_extra_time_names_the_pupil(lesson, tea
     form = OpenForm(teacher, dialog(problem(), "move"))
 
     assert not form.send(part=week(2).id)
-    assert form.effects == ["Otters has 15 extra minutes in Week 2, and then has them for problem A too."]
+    old, new = (f"{at:%Y-%m-%d %H:%M} UTC" for at in (week(1).closes_at, week(2).closes_at + HOUR / 4))
+    assert form.effects[1:] == [f"The time of Otters for problem A then ends at {new} instead of {old}."]
 
 
 def test_new_minutes_take_the_place_of_all_that_they_cover(lesson, teacher):

@@ -35,7 +35,11 @@ def test_new_points_are_named_first_and_the_question_leaves_no_trace(lesson, tea
 
     assert not form.send(points=40)
 
-    assert form.effects == ["1 pupil loses points.", "Otters: A from 100 points to 40 points."]
+    assert form.effects == [
+        "The possible points of problem A change from 100 to 40.",
+        "1 pupil loses points.",
+        "Otters: A from 100 points to 40 points.",
+    ]
     assert (points_of(lesson.otters), LedgerRecord.objects.count(), LogEntry.objects.count()) == (100, records, 0)
     assert told(teacher) == []
     assert form.send()
@@ -132,7 +136,7 @@ def test_an_operator_who_may_not_read_submissions_learns_no_result(lesson):
     form = OpenForm(operator_with("contests.view_assignment", "contests.change_assignment"), dialog(problem(), "adjust"))
 
     assert not form.send(points=40)
-    assert form.effects == ["1 pupil loses points."]
+    assert form.effects == ["The possible points of problem A change from 100 to 40.", "1 pupil loses points."]
 
 
 def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
@@ -144,13 +148,13 @@ def test_djangos_own_forms_and_acts_on_jobs_take_the_same_path(lesson, teacher):
 
     publishing = OpenForm(teacher, dialog(problem().problem, "publish"))
     assert not publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)), anyway="on")
-    assert publishing.effects[1:] == ["Otters: A from 100 points to 60 points."]
+    assert publishing.effects[2:] == ["Otters: A from 100 points to 60 points."]
     assert not OpenForm(teacher, publishing.address).send(**publishing.values)
     assert publishing.send(package=SimpleUploadedFile("echo.zip", echo_package(points=60)))
 
     pinning = OpenForm(teacher, f"{dialog(problem(), 'change')}?edit")
     assert not pinning.send(version=problem().problem.versions.get(number=1).id)
-    assert pinning.effects[1:] == ["Otters: A from 60 points to 100 points."]
+    assert pinning.effects[2:] == ["Otters: A from 60 points to 100 points."]
     assert pinning.send()
     assert points_of(lesson.otters) == 100
 
@@ -227,12 +231,12 @@ def test_a_zip_that_is_read_in_the_background_waits_with_its_question(lesson, te
 
     replace_zip(teacher, points=60)
 
-    assert asked_about_zip(teacher)[1:] == ["Otters: A from 100 points to 60 points."]
+    assert asked_about_zip(teacher)[2:] == ["Otters: A from 100 points to 60 points."]
     [seen] = attributes(teacher.get("/admin/contest/cup/problems/A/"), "[data-guesses] [name=seen]", "value")
     judged(lesson, lesson.ravens)
     for _ in ("the question changes", "a tab with the old one confirms nothing"):
         confirm_zip(teacher, seen=seen)
-        assert (len(asked_about_zip(teacher)), points_of(lesson.otters)) == (3, 100)
+        assert (len(asked_about_zip(teacher)), points_of(lesson.otters)) == (4, 100)
     confirm_zip(teacher)
     assert points_of(lesson.otters) == 60
     assert not DropCandidate.objects.exclude(effects=[]).exists()
@@ -247,7 +251,7 @@ def test_a_waiting_question_keeps_no_erased_name(lesson, teacher):
 
     assert DropCandidate.objects.get().effects == []
     confirm_zip(teacher)
-    assert asked_about_zip(teacher)[1:] == ["Ravens: A from 100 points to 60 points."]
+    assert asked_about_zip(teacher)[2:] == ["Ravens: A from 100 points to 60 points."]
 
 
 def test_a_new_version_in_the_library_asks_about_typed_work(lesson, teacher):
@@ -275,7 +279,7 @@ def test_a_zip_has_one_question_for_typed_work_and_points(lesson, teacher):
     replace_zip(teacher, points=60)
 
     assert "was written or edited on this site" in DropCandidate.objects.get().doubt
-    assert asked_about_zip(teacher)[1:] == ["Otters: A from 100 points to 60 points."]
+    assert asked_about_zip(teacher)[2:] == ["Otters: A from 100 points to 60 points."]
     confirm_zip(teacher)
     assert points_of(lesson.otters) == 60
 

@@ -5,12 +5,16 @@ from types import SimpleNamespace
 from urllib.parse import urlsplit
 
 import pytest
+from django.contrib import admin
 from django.urls import resolve
 
 from contests.models import Activity, ContestOptions
 from judging import queue, rejudging
+from judging.models import Job, ProblemVersion, Verification
 from judging.rejudging import Wanted
+from judging.rules.states import Priority
 from runners.models import Runner
+from tests.factories import UserFactory
 from tests.support.colleagues import accepting, invite
 from tests.support.doors import unpacked
 from tests.support.houses import OWNED
@@ -108,3 +112,28 @@ def test_a_rejudging_of_both_classes_is_not_hers_and_the_apis_keep_her_limit(sce
     for door in ("/contests/{}-cup/problems", "/api/v1/activities/{}-cup", "/api/v1/activities/{}-cup/submissions"):
         assert [colleague.get(door.format(word)).status_code for word in ("ours", "theirs")] == [200, 404], door
     assert colleague.post("/admin/contest/ours-cup/settings/api/", {"name": "tool", "role": "analyst"}).status_code == 403
+
+
+def test_she_learns_only_the_findings_of_another_teacher_s_check_of_a_shared_problem(scene, client):
+    check = scene.ours.verification
+    other = UserFactory(username="mr-other", superuser=True)
+    Verification.objects.filter(id=check.id).update(by=f"user:{other.pk}", reason="For the exam of 8b")
+    admin.site.get_model_admin(ProblemVersion).log_change(SimpleNamespace(user=other), check.version, "For the exam of 8b")
+    own, version = f"/admin/judging/verification/{check.id}/", f"/admin/judging/problemversion/{check.version_id}/"
+
+    for address in ("/admin/judging/verification/", f"{own}change/", f"{version}change/", f"{version}history/"):
+        assert "exam of 8b" in client.get(address).content.decode(), address
+        answer = scene.colleague.get(address)
+        assert (answer.status_code, re.findall("exam of 8b|mr-other", answer.content.decode())) == (200, []), address
+    scene.colleague.post(f"{own}cancel/", {"reason": "Mine"})
+    assert Verification.objects.get(id=check.id).state == check.state
+
+
+def test_her_rejudging_never_goes_before_a_running_contest(scene):
+    sent, colleague = scene.ours.submission, scene.colleague
+
+    refused = colleague.post(f"/api/v1/submissions/{sent.id}/rejudge", {"reason": "Now", "urgent": True}, content_type="application/json")
+    colleague.post(f"/admin/judging/submission/{sent.id}/rejudge/", {"reason": "Now", "mode": "urgent", "priority": 1})
+
+    assert (refused.status_code, refused.json()["code"]) == (403, "forbidden")
+    assert Job.objects.filter(submission=sent).latest("attempt").priority == Priority.REJUDGE

@@ -9,8 +9,8 @@ import pytest
 
 from config.shared.database import database_now
 from contests.access import Role, Window
+from contests.changes.effects import sentences_of
 from contests.changes.path import find_effects
-from contests.changes.sentences import sentences_of
 from contests.models import Activity, Assignment, ManualGrade
 from contests.pools.routing import assign
 from contests.schedule.part_changes import MoveProblem, SavePart
@@ -238,7 +238,7 @@ def test_a_problem_that_comes_into_an_excused_week_is_not_counted_in_silence(cou
     changes = {"C": lambda: add_problem(week, "C"), "B": lambda: change_times(course.activity.id, MoveProblem(other.id, week.id))}
     for letter, change in changes.items():
         (effects,) = find_effects([course.activity.id], change)
-        (sentence,) = [one for one in sentences_of(effects) if "excuse" in one]
+        (sentence,) = [one for one in sentences_of(effects, limit=None) if "excuse" in one]
         assert sentence.startswith(f"Ravens has an excuse in Week 1, which does not cover problem {letter}.")
 
     added = add_problem(week, "C")

@@ -1,6 +1,6 @@
 """Any account practises on a finished contest, and enters none of its results."""
 
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 
 import pytest
 from bs4 import BeautifulSoup
@@ -28,6 +28,8 @@ __all__ = ["files_apart"]
 BEGIN = "/contests/cup/problems/A/practise"
 CODE = "ABCDE-FGHJK"
 COPY = "/contests/practice-spring-cup"
+API_OF_COPY = "/api/v1/activities/practice-spring-cup"
+IN_A_YEAR = datetime.now(UTC) + timedelta(days=365)
 
 
 @pytest.fixture
@@ -279,3 +281,60 @@ def test_the_copy_s_overview_has_her_work_and_nothing_of_a_ranking(finished, new
     assert overview.startswith("Open for practice.")
     assert "Accepted" in overview
     assert [text for text in ("no tries", "Ended", "Scoreboard", "Publish") if text in overview] == []
+
+
+def is_taken(client, key="2") -> bool:
+    return client.post(f"{COPY}/submit", {"problem": "A", "language": "python3", "code": f"print({key})", "key": key}).status_code == 302
+
+
+HIDING = {
+    "private": lambda contest: Activity.objects.filter(id=contest.id).update(public=False),
+    "not begun": lambda contest: Activity.objects.filter(id=contest.id).update(opens_at=IN_A_YEAR, closes_at=None),
+    "called off": lambda contest: contest.rounds.update(opens_at=IN_A_YEAR),
+}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("how", HIDING)
+def test_the_copy_hides_at_once_what_its_original_hides(finished, newcomer, how):
+    send(newcomer)
+    finished.judge("Wrong answer")
+
+    HIDING[how](finished.activity)
+
+    assert newcomer.get(f"{COPY}/problems/A").status_code == 404
+    assert not is_taken(newcomer)
+    for address in (COPY, f"{COPY}/problems", API_OF_COPY, f"{API_OF_COPY}/submissions", "/api/ccs/contests/practice-spring-cup/problems"):
+        told = newcomer.get(address).content.decode()
+        assert [secret for secret in ("Zebra", "Wrong answer") if secret in told] == [], address
+
+
+@pytest.mark.slow
+def test_closed_practice_takes_no_program_and_its_api_tells_no_verdict(finished, newcomer):
+    send(newcomer)
+    finished.judge("Wrong answer")
+    assert b"Wrong answer" in newcomer.get(f"{API_OF_COPY}/submissions").content
+
+    PersonalTime.objects.create(activity=finished.activity, team=finished.ravens, extra_minutes=60)
+
+    assert b"Wrong answer" not in newcomer.get(f"{API_OF_COPY}/submissions").content
+    assert not is_taken(newcomer)
+    assert "Practice is closed" in words(newcomer.get(f"{COPY}/problems/A"))
+
+
+@pytest.mark.slow
+def test_the_copy_s_own_switches_show_no_more_than_its_original_allows(finished, newcomer):
+    send(newcomer)
+    ContestOptions.objects.exclude(activity=finished.activity).update(model_solutions=True, feedback=Feedback.FAILED_TEST)
+    ContestOptions.objects.filter(activity=finished.activity).update(feedback=Feedback.VERDICT)
+
+    copy = Activity.objects.get(copy_for_practice__isnull=False)
+
+    assert (options_of(copy).model_solutions, options_of(copy).feedback, copy.feedback_level) == (False, "verdict", "verdict")
+
+
+@pytest.mark.slow
+def test_a_very_long_name_is_cut(finished):
+    send(logged_in(UserFactory(username="long", first_name="a" * 150, last_name="b" * 150)))
+
+    assert Participant.objects.get(user__username="long").name.startswith("a" * 150 + " b")

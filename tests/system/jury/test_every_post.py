@@ -11,8 +11,7 @@ from django_otp.plugins.otp_totp.models import TOTPDevice
 
 from config.shared.database import database_now
 from contests.access import EVERYTHING
-from contests.changes.secrets import openings
-from contests.changes.setup import read_setup
+from contests.changes.compare import compare
 from contests.clarifications import questions as clarifications
 from contests.importing.problems import prepare_one
 from contests.models import (
@@ -33,8 +32,10 @@ from contests.onsite import printing
 from contests.pools.routing import assign
 from contests.problems import packages
 from contests.scoreboard.board import board_of
-from judging import queue
-from judging.models import Job, Problem, Verification, present_version
+from contests.situations.setup import read_setup
+from contests.situations.situation import State
+from judging import queue, rejudging
+from judging.models import Job, Problem, Rejudging, Verification, present_version
 from judging.queue import Report
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.models import Pool, Runner
@@ -79,7 +80,8 @@ class Operating:
         assert answer.status_code in {200, 302}, f"{route} answers {answer.status_code}: {words(answer)[-900:]}"
         self.routes.add(route)
         assert self._facts() == self.facts, route
-        assert not openings(self.setup, read_setup(self.contest.id), now=database_now()), route
+        states = (State(setup, database_now()) for setup in (self.setup, read_setup(self.contest.id)))
+        assert [one for one in compare(*states) if one.member == "readable"] == [], route
 
     def _filled(self, page, typed: dict[str, object]) -> dict[str, object]:
         values = values_in(form_with(page.content.decode(), "form_token"))
@@ -118,11 +120,23 @@ def test_every_post_is_simulated_or_harmless(exam, rf):
     request = rf.get("/")
     request.user = jury.user
 
-    for work in (_queue, _runners, _talking, _teams, _accounts, _contests, _library, _problems, _installation):
+    for work in (_rejudging, _queue, _runners, _talking, _teams, _accounts, _contests, _library, _problems, _installation):
         work(jury)
 
     assert jury.facts[0][0] == 100
     assert post_routes(request) == SIMULATED | jury.routes
+
+
+def _rejudging(jury: Operating) -> None:
+    held = rejudging.begin([jury.cup.accepted.id], by="user:1", wanted=rejudging.Wanted("Corrected", aside=True))
+    queue.sweep()
+    box = factories.box(problem_types=("icpc@1",))
+    job = factories.claimed(box).row
+    queue.report(job.id, queue.Report("Wrong answer"), token=job.token, runner=box.id)
+    jury.send("contests_assignment_adjust", Assignment.objects.get(), seconds=3)
+    jury.send("judging_rejudging_begin_again", Rejudging.objects.get(id=held))
+    rejudging.cancel(Rejudging.objects.exclude(id=held).get().id, by="user:1")
+    queue.sweep()
 
 
 def _queue(jury: Operating) -> None:
@@ -226,7 +240,8 @@ def _contests(jury: Operating) -> None:
     order = list(Assignment.objects.filter(round__activity=copy).values_list("id", flat=True))
     jury.post(reverse("jury_order", args=[copy.slug]), {"task": order})
     assign(copy.rounds.first(), Problem.objects.get(slug="sum"), slug="Z")
-    jury.send("contests_activity_copy_problems", contest, source=copy.id, part=jury.cup.later.id, with_parts=False)
+    # As a program, because a person would be asked about the problem that both contests then have.
+    jury.post(reverse("admin:contests_activity_copy_problems", args=[contest.id]), {"source": copy.id, "part": jury.cup.later.id})
     jury.send("contests_assignment_remove", Assignment.objects.get(round=jury.cup.later))
     shadow = Shadow.objects.create(activity=copy)
     jury.client.defaults["HTTP_ACCEPT"] = "text/html"

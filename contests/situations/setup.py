@@ -3,24 +3,27 @@
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
+from functools import cached_property
 from uuid import UUID
 
 from contests.access import clock_start
 from contests.models import Activity, Assignment, options_of
 from contests.models.problems import HiddenOutput, ReadSolution
 from contests.problems.model_solutions import is_due
+from contests.problems.offered import allowed, taken_by
 from contests.problems.statements import statement_of
 from contests.scoreboard.facts import PresentVersion, present_points
 from contests.scoreboard.stored import assignments_of, rules_of
 from contests.scoreboard.submissions import Reading
+from contests.situations.twins import Twin, read_twins
 from contests.standings.compute import Rules
 from contests.standings.timetable import Timetable
-from judging.models import present_versions
+from judging.models import ProblemVersion, present_versions
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(frozen=True)
 class Setup:
-    """A contest as it is stored. `problems` and `versions` are keyed by lane.
+    """A contest as it is stored. `problems`, `versions` and `languages` are keyed by lane.
 
     The `timetable` and the `rules` know only the teams with extra time, because thousands can have started a window.
     """
@@ -31,6 +34,8 @@ class Setup:
     timetable: Timetable
     rules: Rules
     versions: Mapping[str, PresentVersion]
+    languages: Mapping[str, tuple[str, ...]]
+    twins: tuple[Twin, ...]
     started_parts: frozenset[str]
     """The parts in which any team has started its window."""
     hiding_output: frozenset[UUID]
@@ -43,6 +48,14 @@ class Setup:
     @property
     def reading(self) -> Reading:
         return Reading.of(self.versions, self.rules.scoring)
+
+    @cached_property
+    def teams_with_own_time(self) -> frozenset[str]:
+        return frozenset(team for team, _ in (*self.timetable.extras, *self.timetable.starts) if team)
+
+    def may_have_shown_solution(self, lane: str, *, at: datetime) -> bool:
+        """Return True if its model solution is shown now, or if a team has opened it earlier."""
+        return self.problems[lane].id in self.read_solutions or self.shows_solution(lane, at=at)
 
     def shows_solution(self, lane: str, *, at: datetime) -> bool:
         """Return True if a team that can read this problem can read its model solution too."""
@@ -67,12 +80,13 @@ class Setup:
         return problem.points, self.versions[lane].facts, self.reading.groups[lane], window
 
 
-def read_setup(contest_id: UUID) -> Setup | None:
+def read_setup(contest_id: UUID, *, with_twins: bool = True) -> Setup | None:
     """Return None if there is no such contest."""
     contest = Activity.objects.select_related("options").filter(id=contest_id).first()
     if contest is None:
         return None
-    assignments = list(assignments_of(contest))
+    assignments = list(assignments_of(contest).select_related("lane"))
+    versions = present_versions(assignments)
     start = clock_start(contest)
     timetable = contest.timetable()
     started = contest.personal_times.filter(started_at__isnull=False).values_list("round", flat=True)
@@ -85,17 +99,31 @@ def read_setup(contest_id: UUID) -> Setup | None:
         start=start,
         timetable=timetable,
         rules=rules_of(contest, start, timetable=timetable),
-        versions=present_points(assignments),
+        versions=present_points(assignments, versions),
+        languages=_languages(contest, assignments, versions),
+        twins=read_twins(contest.id) if with_twins else (),
         started_parts=frozenset(map(str, started.distinct())),
         hiding_output=frozenset(hiding),
-        offered_solutions=_offered_solutions(contest, assignments),
+        offered_solutions=_offered_solutions(contest, versions),
         read_solutions=frozenset(read),
         columns=tuple(getattr(row, column.attname) for row in rows for column in row._meta.concrete_fields),
     )
 
 
-def _offered_solutions(contest: Activity, assignments: Collection[Assignment]) -> frozenset[UUID]:
+def _languages(
+    contest: Activity,
+    assignments: Collection[Assignment],
+    versions: Mapping[UUID, ProblemVersion],
+) -> dict[str, tuple[str, ...]]:
+    ticked = allowed(contest)
+    found = {}
+    for problem in assignments:
+        taken = taken_by(problem, versions.get(problem.id), ticked)
+        found[str(problem.lane_id)] = tuple(language.id for language in taken)
+    return found
+
+
+def _offered_solutions(contest: Activity, versions: Mapping[UUID, ProblemVersion]) -> frozenset[UUID]:
     if not options_of(contest).model_solutions:
         return frozenset()
-    versions = present_versions(assignments)
     return frozenset(problem for problem, version in versions.items() if statement_of(version).model_solution)

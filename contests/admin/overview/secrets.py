@@ -1,0 +1,45 @@
+"""Tell the director of an exam what its teams can learn of its problems elsewhere on the site."""
+
+from collections import defaultdict
+from collections.abc import Iterator
+from datetime import datetime
+
+from django.urls import reverse
+
+from config.shared.limit import Limit, reaches
+from contests.access import is_exam
+from contests.changes.effects import Effect, Effects, sentences_of
+from contests.changes.sentences import leaks_in_words
+from contests.matters import Matter
+from contests.models import Activity
+from contests.situations.elsewhere import leaks_of, read_neighbours
+from contests.situations.setup import read_setup
+from contests.situations.twins import read_twins
+
+
+def leak_matters(contest: Activity, now: datetime, limit: Limit | None) -> Iterator[Matter]:
+    """Yield a line for each other place. The clock, a copy of a contest or a program can open one without any question."""
+    if not is_exam(contest) or not read_twins(contest.id):
+        return
+    setup = read_setup(contest.id)
+    if setup is None:
+        return
+    neighbours = read_neighbours(setup)
+    by_place: dict[Activity, list[Effect]] = defaultdict(list)
+    for lane, leaks in leaks_of(setup, neighbours, now=now).items():
+        for effect in leaks_in_words(setup, lane, leaks, neighbours):
+            by_place[effect.other_contest or contest].append(effect)
+
+    for place, effects in by_place.items():
+        button, address = "Open problems", reverse("jury_problems", args=[contest.slug])
+        if place != contest and reaches(limit, place):
+            button, address = f"Open {place.title}", reverse("jury_settings", args=[place.slug])
+        yield Matter(
+            matter=f"secrets in {place.id}",
+            bold="A problem of this exam is not secret.",
+            rest=" ".join(sentences_of(Effects(contest, effects), limit=limit)),
+            button=button,
+            address=address,
+            red=False,
+            icon="visibility",
+        )

@@ -1,0 +1,107 @@
+"""What a change does beyond any team's situation: earlier rulings that it meets, and solutions that teams may know."""
+
+from collections.abc import Collection, Iterator
+from datetime import datetime
+from itertools import product
+
+from contests.changes.effects import PROBLEMS, Effect
+from contests.changes.sentences import moment, names_of, teams_word
+from contests.situations.setup import Setup
+from contests.standings.compute import MINUTE, POINTS
+from contests.standings.timetable import Timetable
+from judging.text import many
+
+
+def warnings_of(before: Setup, after: Setup, *, now: datetime) -> Iterator[Effect]:
+    """Yield those that must be read in the change's transaction."""
+    yield from _extra_time_in_new_parts(before, after)
+    yield from _reopenings(before, after, now)
+    yield from _not_excused(before, after)
+    yield from _added_too_late(before, after, now)
+    known = [lane for lane in before.problems if before.may_have_shown_solution(lane, at=now)]
+    for lane in known:
+        if _gets_more_time(before, after, lane, now):
+            text = f"{_may_have_read(after)} It is hidden until the new time is over for everybody."
+            yield Effect(text, after.problems[lane].slug)
+
+
+def known_solutions(after: Setup, lanes: Collection[str]) -> Iterator[Effect]:
+    """Yield the warning for problems with a known solution, at which a submission begins to count that came after the end."""
+    for lane in lanes:
+        text = f"{_may_have_read(after)} A program that came after the end then counts."
+        yield Effect(text, after.problems[lane].slug)
+
+
+def _may_have_read(setup: Setup) -> str:
+    return f"{teams_word(setup.contest)} may have read the model solution of {PROBLEMS} already."
+
+
+def _gets_more_time(before: Setup, after: Setup, lane: str, now: datetime) -> bool:
+    if lane not in after.problems:
+        return False
+    teams = {None, *after.teams_with_own_time}
+    old_part, new_part = before.problems[lane].round_id, after.problems[lane].round_id
+    return any(_time_left(after.timetable, new_part, team, now) > _time_left(before.timetable, old_part, team, now) for team in teams)
+
+
+def _time_left(times: Timetable, part_id: object, team: str | None, now: datetime) -> float:
+    """Return the seconds until a team's work stops counting."""
+    part = times.part(part_id)
+    if part.is_cancelled or team in times.disqualified:
+        return 0
+    end = times.counting_window(part, team).end
+    return float("inf") if end is None else max(0, (end - now).total_seconds())
+
+
+def _extra_time_in_new_parts(before: Setup, after: Setup) -> Iterator[Effect]:
+    old_parts = {part.id for part in before.timetable.parts}
+    new_parts = [part for part in after.timetable.parts if part.id not in old_parts]
+    names = names_of(after.contest, after.teams_with_own_time) if new_parts else {}
+    for (team, name), part in product(names.items(), new_parts):
+        if extra := after.timetable.extra(part, team):
+            minutes = many(extra // MINUTE, "extra minute")
+            yield Effect(f"{name} has {minutes} in each part, and then has them in {part.title} too.")
+
+
+def _reopenings(before: Setup, after: Setup, now: datetime) -> Iterator[Effect]:
+    """Yield what a reinstatement opens again. The team may have read the results meanwhile."""
+    old, new = before.timetable, after.timetable
+    over = {part.id for part in old.parts if not part.is_cancelled and old.is_over(part, at=now)}
+    reinstated = names_of(after.contest, old.disqualified - new.disqualified)
+    for (team, name), part in product(reinstated.items(), new.parts):
+        window = new.counting_window(part, team)
+        if part.id in over and new.extra(part, team) and not window.has_ended(now):
+            until = f" until {moment(window.end)}" if window.end else ""
+            yield Effect(
+                f"{name} has extra time, and can then work in {part.title} again{until}. "
+                "Results that wait for the last one are hidden again, but they may have been read already."
+            )
+
+
+def _added_too_late(before: Setup, after: Setup, now: datetime) -> Iterator[Effect]:
+    """Yield the new problems that lower every team's share of the possible points, and that no team can solve."""
+    for lane in after.problems.keys() - before.problems.keys():
+        problem = after.problems[lane]
+        part = after.timetable.part(problem.round_id)
+        is_over = not part.is_cancelled and after.timetable.is_over(part, at=now)
+        if is_over and after.contest.scoring in POINTS and after.contest.submissions.exists():
+            text = f"{part.title} is over, so nobody can get the points of {PROBLEMS}. They are among the possible points all the same."
+            yield Effect(text, problem.slug)
+
+
+def _not_excused(before: Setup, after: Setup) -> Iterator[Effect]:
+    """Yield the teams for which a new or moved problem counts, although others of its part do not."""
+    if after.contest.scoring not in POINTS:
+        return
+    for lane, problem in after.problems.items():
+        former = before.problems.get(lane)
+        if former and former.round_id == problem.round_id:
+            continue
+        part = after.timetable.part(problem.round_id).title
+        excused = after.contest.participants.filter(grades__assignment__round=problem.round_id, grades__points=None)
+        for team in excused.exclude(grades__assignment=problem.id).distinct().order_by("name"):
+            yield Effect(
+                f"{team.name} has an excuse in {part}, which does not cover {PROBLEMS}. Excuse that too under Progress, if it should.",
+                problem.slug,
+                discreet_text=f"An excuse that was given earlier does not cover {PROBLEMS}.",
+            )

@@ -1,0 +1,40 @@
+"""A team's points of its possible points at one problem."""
+
+from typing import NamedTuple
+
+from contests.standings.compute import MINUTE, POINTS, Cell, Problem, Rules, Scoring, Team, row_from_cells
+
+
+class Score(NamedTuple):
+    """`possible` is None for a problem without a highest score. Where time decides too, a solved problem has `minutes`."""
+
+    points: float
+    possible: float | None
+    minutes: int | None = None
+    is_excused: bool = False
+    counts_solved: bool = False
+    """True by ICPC rules, where a solved problem is one point."""
+
+    @property
+    def is_nothing(self) -> bool:
+        """Return True if the team has neither points, nor a solution, nor an excuse."""
+        return not self.points and self.minutes is None and not self.is_excused
+
+
+def possible_of(problem: Problem, scoring: Scoring) -> float | None:
+    """Return the most that a team can have for a problem."""
+    if scoring is Scoring.ICPC:
+        return 1
+    return problem.worth if scoring in POINTS else problem.points
+
+
+def score_of(cell: Cell, problem: Problem, rules: Rules) -> Score:
+    """Return what a cell of the ranking means for its team."""
+    counts_solved = rules.scoring is Scoring.ICPC
+    if cell.is_excused:
+        return Score(0, 0, is_excused=True)
+    minutes = None
+    if cell.solved and rules.scoring not in POINTS:
+        minutes = row_from_cells(rules, Team(""), {problem.id: cell}).time // MINUTE
+    points = int(cell.solved) if counts_solved else cell.score
+    return Score(points, possible_of(problem, rules.scoring), minutes, counts_solved=counts_solved)

@@ -1,0 +1,55 @@
+"""Find the other uses of a contest's problems: the same problem, a copy of it, or its package dropped once more."""
+
+from typing import NamedTuple
+from uuid import UUID
+
+from config.shared.database import prepared_cursor
+
+# A copy keeps the packages of all versions that its original had, so later edits on either side do not part them.
+# A copy for practice is left out: it shows no more than its original says. So are two contests that no account can both reach.
+_TWINS = """
+WITH own AS MATERIALIZED (
+    SELECT a.lane_id, a.problem_id FROM contests_round r JOIN contests_assignment a ON a.round_id = r.id WHERE r.activity_id = %(contest)s
+), content AS NOT MATERIALIZED (
+    SELECT v.problem_id, f.sha256, o.digest FROM judging_problemversion v
+        JOIN judging_storedfile f ON f.id = v.package_id LEFT JOIN contests_versionorigin o ON o.version_id = v.id
+), own_content AS MATERIALIZED (
+    SELECT own.lane_id, c.sha256, c.digest FROM own JOIN content c USING (problem_id)
+), alike AS (
+    SELECT lane_id, problem_id FROM own
+    UNION SELECT mine.lane_id, c.problem_id FROM own_content mine JOIN content c USING (sha256)
+    UNION SELECT mine.lane_id, c.problem_id FROM own_content mine JOIN content c USING (digest) WHERE digest <> ''
+), twins AS MATERIALIZED (
+    SELECT alike.lane_id AS own_lane, r.activity_id, a.lane_id FROM alike
+        JOIN contests_assignment a ON a.problem_id = alike.problem_id AND a.lane_id <> alike.lane_id
+        JOIN contests_round r ON r.id = a.round_id
+    WHERE NOT EXISTS (SELECT FROM contests_practicecopy p WHERE p.copy_id IN (r.activity_id, %(contest)s))
+), sharing AS MATERIALIZED (
+    SELECT c.id FROM contests_activity c WHERE c.id IN (SELECT activity_id FROM twins) AND (
+        %(contest)s IN (c.id, c.practice_for_id)
+        OR EXISTS (SELECT FROM contests_activity here WHERE here.id = %(contest)s AND here.practice_for_id = c.id)
+        OR EXISTS (SELECT FROM contests_participant theirs JOIN contests_participant ours USING (user_id)
+            WHERE theirs.activity_id = c.id AND ours.activity_id = %(contest)s))
+)
+SELECT own_lane::text, activity_id, lane_id::text, activity_id IN (SELECT id FROM sharing) FROM twins
+WHERE activity_id IN (SELECT id FROM sharing)
+    OR EXISTS (SELECT FROM contests_activity c WHERE c.id IN (twins.activity_id, %(contest)s) AND (c.public OR c.enrolment_open))
+ORDER BY 1, 2, 3
+"""
+
+
+class Twin(NamedTuple):
+    """The problem in `own_lane` is also in this `lane` of a `contest`, which can be the same one."""
+
+    own_lane: str
+    contest: UUID
+    lane: str
+    shares_teams: bool
+    """True if an account takes part in both contests, or if one is the practice session of the other."""
+
+
+def read_twins(contest: UUID) -> tuple[Twin, ...]:
+    """Return the other uses of a contest's problems, with one query."""
+    with prepared_cursor() as cursor:
+        cursor.execute(_TWINS, {"contest": contest})
+        return tuple(Twin(*row) for row in cursor.fetchall())
