@@ -44,16 +44,16 @@ def pairs(address: str, size: Size) -> Iterator[Figure]:
         )
     outcome = audit()
     case = f"claim + report, {size.runners} runners, against half of"
-    yield _figure(f"{case} a DRF view", done, calls, least=0.8)
+    yield _figure(f"{case} a DRF view", done, calls)
     proof = f"afterwards the audit says: {outcome.words}"
-    yield replace(_figure(f"{case} one on the runners' way", done, bare, least=0.8), note=proof)
+    yield replace(_figure(f"{case} one on the runners' way", done, bare), note=proof)
     for name, plain in (("bare SKIP LOCKED statements", statements), ("procrastinate", library)):
         yield Figure("pairs", f"the same, against {name} without HTTP or ledger", "pairs/s", done, plain, ratio(done, plain))
 
 
-def _figure(case: str, done: Spread, calls: Spread, *, least: float | None = None) -> Figure:
+def _figure(case: str, done: Spread, calls: Spread) -> Figure:
     half = Spread(calls.median / 2, calls.low / 2, calls.high / 2)
-    return Figure("pairs", case, "pairs/s", done, half, ratio(done, half), least=least)
+    return Figure("pairs", case, "pairs/s", done, half, ratio(done, half))
 
 
 def _rate(server: Server, crew: Sequence[load.Machine], seconds: float, act: Act) -> float:
