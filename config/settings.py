@@ -119,7 +119,6 @@ MIDDLEWARE = [
     "django_otp.middleware.OTPMiddleware",
     "config.shared.accounts.login.LoginPolicy",
     "django.contrib.messages.middleware.MessageMiddleware",
-    "config.shared.pages.not_done.NotDone",
     "config.admin_site.site.MessagesForPages",
     "django.middleware.clickjacking.XFrameOptionsMiddleware",
     "config.admin_site.site.ContentSecurity",

@@ -22,6 +22,7 @@ from unfold.widgets import BASE_INPUT_CLASSES
 
 from config.shared.accounts import demo_passwords
 from config.shared.contests import contests
+from config.shared.pages.not_done import form_status
 
 
 class AdministratorForm(UserCreationForm):
@@ -76,7 +77,9 @@ def create(request: HttpRequest) -> HttpResponse:
 
 def _page(request: HttpRequest, form: AdministratorForm | None) -> HttpResponse:
     context = admin.site.each_context(request) | {"form": form, "title": "Create the administrator"}
-    return TemplateResponse(request, "admin/first_administrator.html", context, status=HTTPStatus.OK if form else HTTPStatus.NOT_FOUND)
+    return TemplateResponse(
+        request, "admin/first_administrator.html", context, status=form_status(request) if form else HTTPStatus.NOT_FOUND
+    )
 
 
 def is_valid(token: str) -> bool:

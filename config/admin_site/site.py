@@ -24,6 +24,7 @@ from unfold.sites import UnfoldAdminSite
 
 from config.shared.contests import contests
 from config.shared.limit import Limit
+from config.shared.pages.not_done import with_form_status
 
 # Unfold's scripts are evaluated from attributes and its styles are inline; neither may come from elsewhere.
 CONTENT_SECURITY = "default-src 'self'; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
@@ -63,6 +64,12 @@ class OperatorsSite(UnfoldAdminSite):
             return guarded(request, *args, **kwargs)
 
         return keeping_texts
+
+    def login(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> HttpResponse:
+        return with_form_status(request, super().login(request, extra_context))
+
+    def password_change(self, request: HttpRequest, extra_context: dict[str, Any] | None = None) -> Any:
+        return with_form_status(request, super().password_change(request, extra_context))
 
     def limit(self, request: HttpRequest) -> Limit | None:
         """Return what this account is limited to; None when it may see all. Asked once a request."""

@@ -25,6 +25,7 @@ from unfold.widgets import BASE_INPUT_CLASSES, UnfoldAdminRadioSelectWidget
 from config.backup import daily, stored
 from config.backup.failures import explained, lost_files
 from config.backup.write import write_backup
+from config.shared.pages.not_done import FormResponse
 
 NEW = "new"
 DOWNLOADED = "Downloaded the backup"
@@ -89,7 +90,7 @@ def page(request: HttpRequest) -> HttpResponseBase:
             form.add_error(None, str(failure))
 
     facts = {"title": "Backups", "form": form, "kept": daily.KEPT, **_history()}
-    return TemplateResponse(request, "backup/download.html", admin.site.each_context(request) | facts)
+    return FormResponse(request, "backup/download.html", admin.site.each_context(request) | facts)
 
 
 def warning_facts(page: Context) -> Mapping[str, Any]:

@@ -17,6 +17,7 @@ from unfold.widgets import UnfoldAdminFileFieldWidget
 from config.admin_site import first_administrator
 from config.backup import handover, room
 from config.backup.archive import verified
+from config.shared.pages.not_done import form_status
 
 COPIES = 3
 """A backup is on the disk this many times before it is restored: received, parsed and handed over."""
@@ -65,7 +66,7 @@ def page(request: HttpRequest) -> HttpResponse:
             return redirect(request.get_full_path())
     except OSError as error:
         form.add_error(None, f"The backup could not be stored in {settings.DATA_DIR}: {error.strerror or error}")
-    return _page(request, form=form, outcome=None if form.is_bound else outcome)
+    return _page(request, status=form_status(request), form=form, outcome=None if form.is_bound else outcome)
 
 
 def _page(request: HttpRequest, *, status: HTTPStatus = HTTPStatus.OK, **facts: Any) -> HttpResponse:

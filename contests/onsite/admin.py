@@ -2,11 +2,11 @@
 
 from uuid import UUID
 
-from django.contrib import messages
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect, render
 
 from config.shared.admin.actions import actor
+from config.shared.pages.not_done import complain
 from contests.admin.shared.page import contest_page, shown
 from contests.admin.submissions.rows import contest_time
 from contests.models.options import has_balloons
@@ -50,7 +50,7 @@ def deliver(request: HttpRequest, viewer: Viewer, team: UUID, letter: str) -> Ht
         else:
             balloons.deliver(viewer.contest, team=team, letter=letter, by=actor(request))
     except Refusal as refusal:
-        messages.error(request, refusal.detail)
+        return complain(request, [refusal.detail], then=redirect("jury_balloons", viewer.contest.slug))
     return redirect("jury_balloons", viewer.contest.slug)
 
 

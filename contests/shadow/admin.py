@@ -10,6 +10,7 @@ from django.core.paginator import Paginator
 from django.http import HttpRequest, HttpResponse, QueryDict
 from django.shortcuts import redirect
 
+from config.shared.pages.not_done import complain
 from contests.access import EVERYTHING
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Shadow
@@ -33,8 +34,7 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
         return shown(request, "shadow/start.html", viewer, "Shadow")
     comparisons = compare_verdicts(shadow)
     if request.method == "POST":
-        _check(request, shadow, comparisons)
-        return redirect(request.get_full_path())
+        return _check(request, shadow, comparisons)
     board = board_of(viewer.contest, EVERYTHING, now=viewer.now)
     facts = {
         **_status(shadow, viewer),
@@ -76,15 +76,16 @@ def _chosen(comparisons: list[Comparison], query: QueryDict) -> list[Comparison]
     return sorted((one for one in comparisons if one.differs), key=lambda one: (one.is_checked, not one.affects_score))
 
 
-def _check(request: HttpRequest, shadow: Shadow, comparisons: list[Comparison]) -> None:
+def _check(request: HttpRequest, shadow: Shadow, comparisons: list[Comparison]) -> HttpResponse:
     if not request.user.has_perm("judging.rejudge_submission"):
         raise PermissionDenied
     seen, text = (request.POST.get("submission"), request.POST.get("verdicts")), storable(request.POST.get("note", "")).strip()
     found = next((one for one in comparisons if (one.row.external_id, one.verdicts) == seen), None)
+    back = redirect(request.get_full_path())
     if found is None:
-        messages.warning(request, "A verdict has changed meanwhile. Look at it again.")
-    elif len(text) > MAX_NOTE_LENGTH:
-        messages.error(request, f"A note has at most {MAX_NOTE_LENGTH} characters.")
-    else:
-        shadow.mirror.filter(id=found.row.id).update(checked_verdicts=found.verdicts, checked_by=request.user.get_username(), note=text)
-        note(request, shadow.activity, f"Checked the primary's submission {found.row.external_id} ({found.verdicts}). {text}")
+        return complain(request, ["A verdict has changed meanwhile. Look at it again."], then=back, level=messages.WARNING)
+    if len(text) > MAX_NOTE_LENGTH:
+        return complain(request, [f"A note has at most {MAX_NOTE_LENGTH} characters."], then=back)
+    shadow.mirror.filter(id=found.row.id).update(checked_verdicts=found.verdicts, checked_by=request.user.get_username(), note=text)
+    note(request, shadow.activity, f"Checked the primary's submission {found.row.external_id} ({found.verdicts}). {text}")
+    return back

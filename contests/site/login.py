@@ -11,6 +11,7 @@ from django.urls import reverse
 from django.utils.translation import gettext_lazy as _
 
 from config.shared.database import database_now
+from config.shared.pages.not_done import FormResponse
 from contests.accounts import joining, registration
 from contests.models import Activity, RegistrationMode
 from contests.site.contests import by_phase
@@ -39,6 +40,7 @@ class Login(views.LoginView):
 
     authentication_form = TeamLogin
     template_name = "site/login.html"
+    response_class = FormResponse
     redirect_authenticated_user = True
 
     def get_context_data(self, **kwargs: Any) -> dict[str, Any]:

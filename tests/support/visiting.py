@@ -22,7 +22,7 @@ def visit(chromium, live_server):
 
     def opened(size=LAPTOP, *, dark=False, refused="", zone="Europe/Madrid", **device):
         def complain(page, said):
-            # A form that comes back has this status, and the browser logs it.
+            # A form that comes back with an error has this status, and the browser logs it.
             if "status of 422" in said.text:
                 return
             if said.type in {"error", "warning"} and not (refused and re.search(refused, said.text)):

@@ -26,7 +26,7 @@ from config.shared.admin.dialog_wording import word_fields
 from config.shared.admin.merging import MergingForm
 from config.shared.contests import contests
 from config.shared.errors import Refusal
-from config.shared.pages.not_done import IS_DONE
+from config.shared.pages.not_done import FormResponse
 from config.shared.signing import REASON_LENGTH, signed
 from config.shared.words import filled
 
@@ -170,7 +170,7 @@ class Asking:
         contest = form.own_contest
         texts = {"title": self.title, "text": self.text, "submit": self.submit}
         dialog = {name: contests().worded(text, contest) for name, text in texts.items()}
-        return {"dialog": {**dialog, "variant": self.variant.value}, "form": form, IS_DONE: form.is_preview()}
+        return {"dialog": {**dialog, "variant": self.variant.value}, "form": form}
 
 
 def actor(request: HttpRequest) -> str:
@@ -257,7 +257,8 @@ def _ask_or_do(verb: Act, page: Any, request: HttpRequest, row: Model | None, *,
 
 
 def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
-    return TemplateResponse(request, "operators/shared/dialog.html", {**asking.shown_with(form), "row": form.row})
+    context = {**asking.shown_with(form), "row": form.row}
+    return FormResponse(request, "operators/shared/dialog.html", context, is_done=form.is_preview())
 
 
 def _preview(form: Dialog, changed: list[UUID], save: Callable[[Dialog], object], fresh_row: Callable[[], Model | None]) -> None:

@@ -27,6 +27,7 @@ from config.shared.admin.merging import MergingForm
 from config.shared.admin.time_fields import Moment, MomentField
 from config.shared.contests import contests
 from config.shared.limit import Limit
+from config.shared.pages.not_done import with_form_status
 from config.shared.signing import sign
 
 HEX = frozenset("0123456789abcdef")
@@ -106,6 +107,12 @@ class Page(ModelAdmin):
         changed = self._contests_changed(request, object_id) if request.method == "POST" else []
         answer: HttpResponse = contests().post_as_one_change(request, changed, view)
         return answer
+
+    def render_change_form(self, request: HttpRequest, context: dict[str, Any], *more: Any, **options: Any) -> HttpResponse:
+        return with_form_status(request, super().render_change_form(request, context, *more, **options))
+
+    def render_delete_form(self, request: HttpRequest, context: dict[str, Any]) -> HttpResponse:
+        return with_form_status(request, super().render_delete_form(request, context))
 
     def _contests_changed(self, request: HttpRequest, object_id: str | None) -> list[UUID]:
         """Return the contests of the row, and that of a contest or part which the form names as the row's place."""

@@ -12,14 +12,14 @@ from django.contrib.admin.options import IncorrectLookupParameters
 from django.core.exceptions import PermissionDenied
 from django.db.models import Model, QuerySet
 from django.http import HttpRequest, HttpResponse
-from django.http.response import HttpResponseBase
-from django.template.response import TemplateResponse
+from django.http.response import HttpResponseBase, HttpResponseRedirect
 from django.urls import reverse
 from unfold.enums import ActionVariant
 
 from config.shared.admin.actions import Act, Asking, Dialog, Done, Reason, Said, described, do
 from config.shared.contests import contests
 from config.shared.errors import Refusal
+from config.shared.pages.not_done import FormResponse, complain
 
 
 def listed(page: Any, request: HttpRequest) -> QuerySet[Any]:
@@ -57,7 +57,7 @@ def back_to(page: Any, request: HttpRequest) -> str:
 def ask_about_all(page: Any, request: HttpRequest, form: Any, *, asked: Mapping[str, str], **more: Any) -> HttpResponse:
     """The page that says how many there are and what would be done, and asks for the reason."""
     context = {"dialog": asked, "form": form, "title": asked["title"], "back": back_to(page, request), **more}
-    return TemplateResponse(request, "operators/shared/all.html", page.admin_site.each_context(request) | context)
+    return FormResponse(request, "operators/shared/all.html", page.admin_site.each_context(request) | context)
 
 
 OnRows = Callable[[Any, HttpRequest, list[Any], Said], Done]
@@ -75,9 +75,8 @@ def bulk_act(
     """An act that each of the rows is done by itself: what one refuses keeps no other back."""
 
     def decorate(verb: Act) -> Decorated:
-        def one_by_one(page: Any, request: HttpRequest, rows: list[Any], said: Said) -> None:
-            for row in rows:
-                _do_or_tell(verb, page, request, row, said, name=f"{row}: ")
+        def one_by_one(page: Any, request: HttpRequest, rows: list[Any], said: Said) -> list[str]:
+            return [_refusal_of(verb, page, request, row, said, name=f"{row}: ") for row in rows]
 
         return _on_ticked(verb, one_by_one, Asking(title, permission, text, submit, form, variant))
 
@@ -90,20 +89,31 @@ def joint_act(
     """An act whose verb is called once, with all the rows."""
 
     def decorate(verb: OnRows) -> Decorated:
-        def together(page: Any, request: HttpRequest, rows: list[Any], said: Said) -> None:
-            _do_or_tell(lambda page, request, _, said: verb(page, request, rows, said), page, request, None, said)
+        def together(page: Any, request: HttpRequest, rows: list[Any], said: Said) -> list[str]:
+            return [_refusal_of(lambda page, request, _, said: verb(page, request, rows, said), page, request, None, said)]
 
         return _on_ticked(verb, together, Asking(title, permission, text, submit, form, variant))
 
     return decorate
 
 
-def _do_or_tell(verb: Act, page: Any, request: HttpRequest, row: Model | None, said: Said, *, name: str = "") -> None:
-    """Do it; a refusal is told on the next page, under the row's name."""
+def _refusal_of(verb: Act, page: Any, request: HttpRequest, row: Model | None, said: Said, *, name: str = "") -> str:
+    """Do it. Return the refusal under the row's name; empty if it was done."""
     try:
         do(verb, page, request, row, said, name=name)
     except Refusal as refusal:
-        messages.error(request, f"{name}{refusal.detail}")
+        return f"{name}{refusal.detail}"
+    return ""
+
+
+def _after_act(request: HttpRequest, refusals: list[str]) -> HttpResponse:
+    """Lead back to the list. A program is refused only if nothing at all was done."""
+    back = HttpResponseRedirect(request.get_full_path())
+    if all(refusals):
+        return complain(request, refusals, then=back)
+    for refusal in filter(None, refusals):
+        messages.error(request, refusal)
+    return back
 
 
 def reading_act(title: str, *, permission: str) -> Callable[[Reading], Callable[..., HttpResponseBase]]:
@@ -119,7 +129,7 @@ def reading_act(title: str, *, permission: str) -> Callable[[Reading], Callable[
     return decorate
 
 
-def _on_ticked(verb: Act | OnRows, act: Callable[[Any, HttpRequest, list[Any], Said], None], asking: Asking) -> Decorated:
+def _on_ticked(verb: Act | OnRows, act: Callable[[Any, HttpRequest, list[Any], Said], list[str]], asking: Asking) -> Decorated:
     """The view that asks, and calls the act once that was confirmed."""
 
     @wraps(verb)
@@ -134,8 +144,7 @@ def _on_ticked(verb: Act | OnRows, act: Callable[[Any, HttpRequest, list[Any], S
         form = asking.form(request.POST if confirmed else None, request=request, row=rows)
         gone = _gone(request, rows)
         if confirmed and not gone and form.is_valid():
-            act(page, request, rows, form.cleaned_data)
-            return None
+            return _after_act(request, act(page, request, rows, form.cleaned_data))
         return _ask(page, request, rows, form, asking=asking, action=verb.__name__, gone=gone)
 
     return described(run, asking.title, asking.permission)
@@ -165,4 +174,5 @@ def _ask(page: Any, request: HttpRequest, rows: list[Any], form: Dialog, *, aski
         "title": asking.title,
         "checkbox": ACTION_CHECKBOX_NAME,
     }
-    return TemplateResponse(request, "operators/shared/many.html", page.admin_site.each_context(request) | context | more)
+    context = page.admin_site.each_context(request) | context | more
+    return FormResponse(request, "operators/shared/many.html", context, is_done=form.is_preview())

@@ -1,54 +1,56 @@
-"""A POST that did nothing is answered with an error status, so that a program cannot take it for a success."""
+"""Give a POST that did nothing an error status, so that a program cannot take it for a success."""
 
-from collections.abc import Callable
+from collections.abc import Sequence
 from http import HTTPStatus
+from typing import Any
 
 from django.contrib import messages
 from django.http import HttpRequest, HttpResponse
-from django.template.response import SimpleTemplateResponse
+from django.template.response import TemplateResponse
 
 NOT_DONE = HTTPStatus.UNPROCESSABLE_ENTITY
-ASKING = frozenset({"form", "adminform", "deleted_objects"})
-"""A page that has one of these in its context asks for something. The last two are Django's forms to change and to delete a row."""
 
-IS_DONE = "is_done"
-"""Put this into the context of a page that has a form although the request got what it asked for: a new key, or a preview."""
+SHOWS_QUESTIONS = "shows_questions"
+"""operators.js adds this field while it sends a form. It is not in the page, so no program sends it."""
 
 
-class NotDone:
-    """Middleware. A view says that it did nothing by showing its form again, or by leaving nothing but a complaint for the next page."""
-
-    def __init__(self, get_response: Callable[[HttpRequest], HttpResponse]) -> None:
-        self.get_response = get_response
-
-    def __call__(self, request: HttpRequest) -> HttpResponse:
-        response = self.get_response(request)
-        if request.method != "POST":
-            return response
-        if response.status_code == HTTPStatus.OK and _asks_again(response):
-            response.status_code = NOT_DONE
-        leads_program_on = response.status_code == HTTPStatus.FOUND and not _is_from_browser(request)
-        if leads_program_on and (complaints := _only_complaints(request)):
-            return HttpResponse("\n".join(complaints), "text/plain; charset=utf-8", status=NOT_DONE)
-        return response
+def note_question(request: HttpRequest) -> None:
+    """Say that this request's form comes back to be confirmed."""
+    request.is_asked = True  # type: ignore[attr-defined]
 
 
-def _asks_again(response: HttpResponse) -> bool:
-    if not isinstance(response, SimpleTemplateResponse):
-        return False
-    context = response.context_data or {}
-    return not ASKING.isdisjoint(context) and not context.get(IS_DONE)
+def form_status(request: HttpRequest) -> HTTPStatus:
+    """Return the status of a page that shows its form, at first or again."""
+    if request.method != "POST":
+        return HTTPStatus.OK
+    # A question is no error to a person, and the browser would log one.
+    if getattr(request, "is_asked", False) and SHOWS_QUESTIONS in request.POST:
+        return HTTPStatus.OK
+    return NOT_DONE
 
 
-def _is_from_browser(request: HttpRequest) -> bool:
-    """A browser must follow the redirect, because the next page shows the complaint."""
-    return "text/html" in request.headers.get("Accept", "")
+class FormResponse(TemplateResponse):
+    """A page with a form. With `is_done`, the request got what it asked for: a new key, or a preview."""
+
+    def __init__(self, request: HttpRequest, template: Any, context: Any = None, *, is_done: bool = False, **options: Any) -> None:
+        options.setdefault("status", HTTPStatus.OK if is_done else form_status(request))
+        super().__init__(request, template, context, **options)
 
 
-def _only_complaints(request: HttpRequest) -> list[str]:
-    """Return the messages that this request has left, unless one of them reports a success."""
-    # Reading the storage itself would use the messages up, and give those of earlier requests too.
-    left = getattr(messages.get_messages(request), "_queued_messages", [])
-    if any(message.level < messages.WARNING for message in left):
-        return []
-    return [str(message) for message in left]
+def with_form_status(request: HttpRequest, response: HttpResponse) -> HttpResponse:
+    """Do the same for one of Django's views, which either redirect or show their form."""
+    if response.status_code == HTTPStatus.OK:
+        response.status_code = form_status(request)
+    return response
+
+
+def complain(request: HttpRequest, complaints: Sequence[str], *, then: HttpResponse, level: int = messages.ERROR) -> HttpResponse:
+    """Answer a button that has no form to show again. Without complaints, the answer is the redirect `then`.
+
+    A browser follows it in any case, because the next page shows the complaints.
+    """
+    if complaints and request.method == "POST" and "text/html" not in request.headers.get("Accept", ""):
+        return HttpResponse("\n".join(complaints), "text/plain; charset=utf-8", status=NOT_DONE)
+    for complaint in complaints:
+        messages.add_message(request, level, complaint)
+    return then

@@ -52,6 +52,13 @@
     const token = document.cookie.match(/(?:^|; )csrftoken=(\w+)/);
     if (token && parameters.csrfmiddlewaretoken) parameters.csrfmiddlewaretoken = token[1];
   });
+  // A question for confirmation then comes with 200, which the browser does not log: config/shared/pages/not_done.py.
+  document.addEventListener("formdata", ({ formData }) => {
+    if (formData.has("form_token")) formData.set("shows_questions", "1");
+  });
+  document.addEventListener("htmx:configRequest", ({ detail: { parameters } }) => {
+    if (parameters.form_token) parameters.shows_questions = "1";
+  });
   // A dialog that did nothing comes back with this status, and says why.
   const NOT_DONE = 422;
   document.addEventListener("htmx:beforeSwap", ({ detail }) => {

@@ -8,12 +8,12 @@ from uuid import UUID
 from django import forms
 from django.contrib import admin
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
-from django.template.response import TemplateResponse
 from django.urls import reverse
 from django.utils import timezone
 from unfold.widgets import UnfoldAdminRadioSelectWidget
 
 from config.shared.admin.actions import actor
+from config.shared.pages.not_done import FormResponse
 from config.shared.signing import signed
 from contests.admin.contest.times import ContestTimes
 from contests.models import Activity
@@ -67,7 +67,7 @@ def new_contest(request: HttpRequest, *, organization: UUID | None) -> HttpRespo
     form = NewContest(request.POST or None, request=request, row=None)
     if not form.is_valid():
         frame = admin.site.each_context(request)
-        return TemplateResponse(request, "operators/contest/new.html", {**frame, "title": "New contest or class", "form": form})
+        return FormResponse(request, "operators/contest/new.html", {**frame, "title": "New contest or class", "form": form})
     kind = KINDS.get(form.cleaned_data["kind"])
     if kind and kind.name is ContestKind.OLYMPIAD:
         kind = replace(kind, scoreboard_hidden=form.cleaned_data["scoreboard"] == "hidden")

@@ -6,6 +6,7 @@ from django import forms
 from django.http import HttpRequest
 
 from config.shared.admin.merging import refusal_of
+from config.shared.pages.not_done import note_question
 from contests.access import Window
 from contests.admin.runners.pool_fields import Pooled
 from contests.admin.shared.consequences import consequences_of, topics_of
@@ -61,6 +62,7 @@ class ActivityForm(PlannedForm):
             raise forms.ValidationError([*consequences_of(plan), "Nothing was saved. If you want that, use Change times."])
         attempt, is_confirmed = current_attempt(), plan.is_confirmed_by(Consent(said["seen"]))
         if refusal_of(self.request) or not (is_confirmed or attempt.can_ask):
+            note_question(self.request)
             self.data = self.data.copy()
             self.data["seen"] = plan.mark
             # The one path's own refusal says this too.

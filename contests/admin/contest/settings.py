@@ -20,6 +20,7 @@ from unfold.widgets import (
 from config.shared.admin.actions import make_optional
 from config.shared.admin.dialog_wording import word_fields
 from config.shared.admin.merging import MergingForm
+from config.shared.pages.not_done import with_form_status
 from config.shared.signing import REASON_LENGTH
 from contests.admin.contest.options import OptionsForm
 from contests.admin.shared.one_path import post_as_one_change
@@ -183,7 +184,8 @@ def _show_or_save(request: HttpRequest, viewer: Viewer, *, may_change: bool) -> 
         has_started=viewer.phase != "before",
     )
     if not form.is_valid():
-        return shown(request, "operators/contest/settings.html", viewer, "Settings", form=form, may_change=may_change)
+        answer = shown(request, "operators/contest/settings.html", viewer, "Settings", form=form, may_change=may_change)
+        return with_form_status(request, answer)
     changed = [name for name in form.changed_data if name != "reason"]
     with one_transaction():
         form.instance.save(update_fields=set(changed) - form.option_names)

@@ -13,6 +13,7 @@ from django.urls import reverse
 from django.views.decorators.http import require_POST
 
 from config.shared.admin.actions import actor
+from config.shared.pages.not_done import complain
 from contests.admin.problems.rows import Row, incoming_of, rows_of, unused_points
 from contests.admin.shared.page import contest_page, note, shown
 from contests.models import Round
@@ -97,9 +98,8 @@ def order(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     except ValueError as error:
         raise BadRequest("This is no problem.") from error
     except Refusal as refusal:
-        messages.error(request, refusal.detail)
-    else:
-        note(request, viewer.contest, "Order of the problems")
+        return complain(request, [refusal.detail], then=back_to_list(request, viewer))
+    note(request, viewer.contest, "Order of the problems")
     return back_to_list(request, viewer)
 
 
@@ -109,9 +109,10 @@ def try_all(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Have the jury's solutions in all packages judged, and compared with the verdicts that they must get."""
     require(request, TRY)
     rows = [row for row in rows_of(viewer.contest) if not _is_tried(row)]
-    begun = [row for row in rows if _begin(request, row, trials.measure if row.needs_limit else trials.begin)]
+    complaints: list[str] = []
+    begun = [row for row in rows if _begin(request, row, trials.measure if row.needs_limit else trials.begin, complaints)]
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are tried")
-    return back_to_list(request, viewer)
+    return complain(request, complaints, then=back_to_list(request, viewer))
 
 
 @require_POST
@@ -119,9 +120,10 @@ def try_all(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def measure(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Have the jury's solutions timed for all problems without a time limit."""
     require(request, TRY)
-    begun = [row for row in rows_of(viewer.contest) if row.can_measure and _begin(request, row, trials.measure)]
+    complaints: list[str] = []
+    begun = [row for row in rows_of(viewer.contest) if row.can_measure and _begin(request, row, trials.measure, complaints)]
     note(request, viewer.contest, f"Jury solutions of {many(len(begun), 'problem')} are timed")
-    return back_to_list(request, viewer)
+    return complain(request, complaints, then=back_to_list(request, viewer))
 
 
 @require_POST
@@ -129,6 +131,7 @@ def measure(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Accept the proposed time limits that the page showed, and try the jury's solutions with them."""
     require(request, ORDER)
+    complaints: list[str] = []
     for row in rows_of(viewer.contest):
         seen = request.POST.get(str(row.task.id))
         if seen and row.needs_limit and row.proposal.seconds and seen == f"{row.proposal.seconds:g}":
@@ -136,10 +139,10 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
                 problem_packages.set_time_limit(row.task, row.proposal.seconds)
             note(request, viewer.contest, f"Time limit of problem {row.task.slug}: {seen} s, as proposed")
             if trials.can_be_tried(row.statement) and request.user.has_perm(TRY):
-                _begin(request, row, trials.begin)
+                _begin(request, row, trials.begin, complaints)
         elif seen:
-            messages.warning(request, f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")
-    return back_to_list(request, viewer)
+            complaints.append(f"Problem {row.task.slug} has changed meanwhile. Look at its time limit again.")
+    return complain(request, complaints, then=back_to_list(request, viewer), level=messages.WARNING)
 
 
 @require_POST
@@ -147,14 +150,15 @@ def accept_limits(request: HttpRequest, viewer: Viewer) -> HttpResponse:
 def check_warnings(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     """Close the warnings that the page showed of one problem."""
     require(request, ORDER)
+    complaints: list[str] = []
     for row in rows_of(viewer.contest):
         seen = request.POST.get(str(row.task.id))
         if seen == row.warnings_mark:
             mark_checked(row.task, row.warnings)
             note(request, viewer.contest, f"Warnings of problem {row.task.slug} checked")
         elif seen:
-            messages.warning(request, f"The warnings of problem {row.task.slug} have changed meanwhile. Look at them again.")
-    return back_to_list(request, viewer)
+            complaints.append(f"The warnings of problem {row.task.slug} have changed meanwhile. Look at them again.")
+    return complain(request, complaints, then=back_to_list(request, viewer), level=messages.WARNING)
 
 
 def _is_tried(row: Row) -> bool:
@@ -166,11 +170,11 @@ def _is_tried(row: Row) -> bool:
     return row.tally is not None and (row.tally.open > 0 or row.tally.kept == row.tally.total)
 
 
-def _begin(request: HttpRequest, row: Row, start: Callable[..., None]) -> bool:
+def _begin(request: HttpRequest, row: Row, start: Callable[..., None], complaints: list[str]) -> bool:
     try:
         start(row.task, row.version, by=actor(request))
     except Refusal as refusal:
-        messages.error(request, f"{row.balloon.letter}: {refusal.detail}")
+        complaints.append(f"{row.balloon.letter}: {refusal.detail}")
         return False
     return True
 

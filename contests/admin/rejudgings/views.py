@@ -11,11 +11,11 @@ from django import forms
 from django.contrib import admin
 from django.db.models import Count, Q
 from django.http import Http404, HttpRequest, HttpResponse
-from django.template.response import TemplateResponse
 from django.urls import reverse
 from unfold.widgets import UnfoldBooleanSwitchWidget
 
 from config.shared.admin.actions import Reason, actor, go
+from config.shared.pages.not_done import FormResponse
 from contests.access import EVERYTHING
 from contests.admin.rejudgings.effects import Attempts, attempts_around, changed_cells, counts_already, rankings_around
 from contests.admin.rejudgings.outdated import count_outdated, warning_about
@@ -97,9 +97,7 @@ def begin(request: HttpRequest, viewer: Viewer) -> HttpResponse:
             refused = refusal.detail
     what = f"problem {chosen['problem']}" if set(chosen) == {"problem"} else chosen.get("q") or "these submissions"
     dialog = {"title": f"Rejudge {what}", "text": refused, "submit": "Judge them again" if len(ids) != 1 else "Judge it again"}
-    return TemplateResponse(
-        request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids, "dialog_address": address}
-    )
+    return FormResponse(request, "operators/shared/dialog.html", {"dialog": dialog, "form": form, "row": ids, "dialog_address": address})
 
 
 def rejudgings_of(contest: Activity) -> Any:

@@ -11,6 +11,7 @@ from django.contrib import messages
 from django.http import HttpRequest
 
 from config.shared.admin.merging import FORM_TOKEN
+from config.shared.pages.not_done import note_question
 from contests.changes.effects import Effects, mark_of, sentences_of
 from contests.changes.path import EffectsUnconfirmed, make_change
 from contests.visibility import limit_of
@@ -56,6 +57,7 @@ def asking_in(request: HttpRequest) -> Iterator[str | None]:
         yield request.POST.get(EFFECTS_SEEN, "") if FORM_TOKEN in request.POST else None
     except EffectsUnconfirmed as refusal:
         show_effects(request, refusal.effects)
+        note_question(request)
         raise
 
 

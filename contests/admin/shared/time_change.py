@@ -15,6 +15,7 @@ from unfold.widgets import UnfoldBooleanSwitchWidget
 from config.shared.admin import html
 from config.shared.admin.actions import Dialog, Said, actor
 from config.shared.admin.merging import refusal_of
+from config.shared.pages.not_done import note_question
 from contests.admin.shared.consequences import consequences_of, late_but_in_time, topics_of
 from contests.changes.path import current_attempt
 from contests.errors import TimesRefused
@@ -178,6 +179,7 @@ class TimeChange(Dialog):
 
     def _ask_again(self, plan: Plan) -> None:
         """Show this plan, so that the same form, sent again, is saved."""
+        note_question(self.request)
         self.shown = plan
         self.data = self.data.copy()
         self.data["seen"] = plan.mark

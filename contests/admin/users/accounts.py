@@ -10,7 +10,7 @@ from django.contrib.admin import RelatedFieldListFilter
 from django.contrib.auth.admin import GroupAdmin, UserAdmin
 from django.contrib.auth.models import Group, User
 from django.db.models import QuerySet
-from django.http import HttpRequest
+from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.html import format_html
 from django_otp.plugins.otp_static.models import StaticDevice
@@ -23,6 +23,7 @@ from config.shared.admin import html
 from config.shared.admin.actions import Reason, Said, act
 from config.shared.admin.base import Page, Watched, column
 from config.shared.admin.bulk_actions import joint_act
+from config.shared.pages.not_done import with_form_status
 from contests.accounts import logins, ownership, registration
 from contests.admin.users.organizations import OwnerDialog
 from contests.admin.users.registration import DecisionDialog, RegistrationDialog, RegistrationFilter
@@ -133,6 +134,9 @@ class AccountPages(UserAdmin, Page):
     organizer = column("Organizer", lambda user: user.owner.organization.name if hasattr(user, "owner") else "")
     full_name = column("Name", lambda user: user.get_full_name())
     roles = column("Roles", _roles_of)
+
+    def user_change_password(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponse:
+        return with_form_status(request, super().user_change_password(request, *args, **kwargs))
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[User]:
         found = super().get_queryset(request).select_related("registration", "owner__organization")

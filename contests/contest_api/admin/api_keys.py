@@ -8,7 +8,7 @@ from django.urls import reverse
 from unfold.widgets import UnfoldAdminSelectWidget, UnfoldAdminTextInputWidget
 
 from config.shared.limit import is_for_single_contests
-from config.shared.pages.not_done import IS_DONE
+from config.shared.pages.not_done import with_form_status
 from contests.admin.shared.page import contest_page, limit_in, note, shown
 from contests.admin.submissions.downloads import READ_SOURCE
 from contests.contest_api.keys import create_key
@@ -47,8 +47,9 @@ def page(request: HttpRequest, viewer: Viewer) -> HttpResponse:
     if form.is_valid():
         made, form = _create(request, contest, **form.cleaned_data), KeyForm()
     address = request.build_absolute_uri(reverse("ccs_contest", args=[contest.slug]))
-    facts = {"form": form, "made": made, IS_DONE: bool(made), "address": address, "keys": contest.api_keys.order_by("name")}
-    return shown(request, "contest_api/api_keys.html", viewer, "Contest API", **facts)
+    facts = {"form": form, "made": made, "address": address, "keys": contest.api_keys.order_by("name")}
+    answer = shown(request, "contest_api/api_keys.html", viewer, "Contest API", **facts)
+    return answer if made else with_form_status(request, answer)
 
 
 def _create(request: HttpRequest, contest: Activity, *, name: str, role: str) -> dict[str, str]:

@@ -8,10 +8,10 @@ from django.contrib import messages
 from django.core.exceptions import PermissionDenied
 from django.http import Http404, HttpRequest, HttpResponse
 from django.shortcuts import get_object_or_404, redirect
-from django.template.response import TemplateResponse
 from unfold.enums import ActionVariant
 
 from config.shared.admin.actions import Asking, Dialog, Said, actor
+from config.shared.pages.not_done import FormResponse
 from contests.access import EVERYTHING
 from contests.admin.shared.one_path import post_as_one_change, show_effects
 from contests.admin.shared.page import contest_page, note
@@ -104,7 +104,7 @@ def _way_back(request: HttpRequest, cell: GradedCell) -> HttpResponse:
 
 
 def _dialog(request: HttpRequest, asking: Asking, form: Dialog) -> HttpResponse:
-    return TemplateResponse(request, "operators/shared/dialog.html", asking.shown_with(form))
+    return FormResponse(request, "operators/shared/dialog.html", asking.shown_with(form), is_done=form.is_preview())
 
 
 def _give(request: HttpRequest, cell: GradedCell, said: Said) -> str:

@@ -10,7 +10,7 @@ from django.shortcuts import get_object_or_404
 from django.urls import reverse
 from django.views.decorators.http import require_POST
 
-from config.shared.pages.not_done import NOT_DONE
+from config.shared.pages.not_done import NOT_DONE, complain
 from contests.admin.problems import list_view
 from contests.admin.problems.list_view import ADD, back_to_list, require
 from contests.admin.shared.page import Answer, contest_page, note
@@ -36,6 +36,7 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
     parts = {str(part.id): part for part in viewer.contest.rounds.all()}
     only_part = next(iter(parts)) if len(parts) == 1 else ""
     wanted = request.POST.get("part") or only_part
+    complaints = []
     if wanted in parts or not (wanted or parts):
         part_id = UUID(wanted) if wanted else None
         in_background = is_script or "background" in request.POST
@@ -47,10 +48,14 @@ def add(request: HttpRequest, viewer: Viewer) -> Answer:
             return refused
     else:
         advice = worded("Choose the $part that gets the problems", viewer.contest)
-        messages.error(request, f"Nothing was added. {advice}, and drop the files again.")
+        complaints.append(f"Nothing was added. {advice}, and drop the files again.")
     back = back_to_list(request, viewer)
+    if not is_script:
+        return complain(request, complaints, then=back)
+    for complaint in complaints:
+        messages.error(request, complaint)
     # The page's script would follow a redirect, and use up the messages unseen.
-    return HttpResponse(status=204, headers={"Location": back["Location"]}) if is_script else back
+    return HttpResponse(status=204, headers={"Location": back["Location"]})
 
 
 def _receive(request: HttpRequest, viewer: Viewer, part_id: UUID | None, *, in_background: bool) -> list[Drop]:
@@ -79,9 +84,8 @@ def confirm(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
             raise PackageRefused("Nothing was imported: the question has changed since you saw it. Read it again.")
         confirm_and_import(row, [keys.get(position, "") for position in ticked], by=request.user)
     except Refusal as refusal:
-        messages.error(request, refusal.detail)
-    else:
-        note(request, viewer.contest, f"Reading of {row.name} confirmed")
+        return complain(request, [refusal.detail], then=_back(request, viewer, row.replaces_id))
+    note(request, viewer.contest, f"Reading of {row.name} confirmed")
     return _back(request, viewer, row.replaces_id)
 
 
@@ -93,9 +97,8 @@ def cancel(request: HttpRequest, viewer: Viewer, drop: UUID) -> HttpResponse:
     try:
         states.cancel(row)
     except Refusal as refusal:
-        messages.error(request, refusal.detail)
-    else:
-        note(request, viewer.contest, f"Import of {row.name} cancelled")
+        return complain(request, [refusal.detail], then=_back(request, viewer, row.replaces_id))
+    note(request, viewer.contest, f"Import of {row.name} cancelled")
     return _back(request, viewer, row.replaces_id)
 
 

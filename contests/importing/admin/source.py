@@ -23,7 +23,7 @@ class Source(Dialog):
 
     def __init__(self, *given: Any, **about: Any) -> None:
         super().__init__(*given, **about)
-        pages: Any = admin.site._registry[Activity]
+        pages: Any = admin.site.get_model_admin(Activity)
         self.fields["source"].queryset = pages.get_queryset(self.request).exclude(id=self.row.id)  # type: ignore[attr-defined]
 
 

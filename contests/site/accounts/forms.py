@@ -14,6 +14,7 @@ from django.views.decorators.cache import never_cache
 from django.views.generic import FormView
 
 from config.shared.accounts import demo_passwords
+from config.shared.pages.not_done import FormResponse
 from contests.accounts import rate_limits
 
 PASSWORD_HELP = _("At least 8 characters, and hard to guess.")
@@ -50,6 +51,7 @@ class AccountPage(FormView):
     """A page with one form. Every POST counts against the sender's address."""
 
     template_name = "site/accounts/form.html"
+    response_class = FormResponse
 
     @method_decorator(never_cache)
     def dispatch(self, request: HttpRequest, *args: Any, **kwargs: Any) -> HttpResponseBase:

@@ -14,6 +14,7 @@ from django.views.decorators.http import require_http_methods
 
 from config.shared.admin.actions import actor
 from config.shared.admin.merging import FORM_TOKEN
+from config.shared.pages.not_done import SHOWS_QUESTIONS, complain, with_form_status
 from config.shared.pages.refusals import typed_in
 from contests.access import has_started
 from contests.admin.problems.rejudge_offer import offer_rejudging
@@ -34,7 +35,7 @@ from judging.errors import Refusal
 from judging.models import ProblemVersion
 
 HIDDEN_FIELDS = ("form", "continues", "problem", "base_version", "base_title", "base_time_limit")
-NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN})
+NOT_IN_DRAFT = frozenset({"csrfmiddlewaretoken", "overwrite", FORM_TOKEN, EFFECTS_SEEN, SHOWS_QUESTIONS})
 NO_DRAFT = "none"
 """In an address, in the place of the form whose draft is to be shown."""
 NEW_ROW_KEY = "__key__"
@@ -53,8 +54,8 @@ def page(request: HttpRequest, viewer: Viewer, letter: str = "") -> HttpResponse
         facts = {"detail": "Nothing was saved, because this problem is no longer there. This is what you typed:", "text": typed_in(request)}
         return render(request, "refused.html", facts, status=HTTPStatus.NOT_FOUND)
     except PackageRefused as refusal:
-        messages.error(request, f"Problem {letter} cannot be edited. {refusal.detail}")
-        return HttpResponseRedirect(reverse("jury_problems", args=[viewer.contest.slug]))
+        back = HttpResponseRedirect(reverse("jury_problems", args=[viewer.contest.slug]))
+        return complain(request, [f"Problem {letter} cannot be edited. {refusal.detail}"], then=back)
     if request.method != "POST":
         return _open(request, viewer, subject)
     if "discard" in request.POST:
@@ -181,7 +182,7 @@ def _show(request: HttpRequest, viewer: Viewer, subject: Subject, form: ProblemF
         "max_files": settings.DATA_UPLOAD_MAX_NUMBER_FILES,
     }
     title = f"Edit {assignment.slug} {assignment.problem.title}" if assignment else "Write a problem"
-    return shown(request, "writing/page.html", viewer, title, **facts, **state)
+    return with_form_status(request, shown(request, "writing/page.html", viewer, title, **facts, **state))
 
 
 def _failure(version: ProblemVersion | None) -> str:

@@ -48,6 +48,10 @@ def test_every_kind_of_form_that_comes_back_has_an_error_status(client, contest)
         "/admin/contest/cup/problems/write": {"title": ""},
         "/admin/contest/cup/problems/add": {},
         "/admin/password_change/": {"old_password": "wrong"},
+        f"/admin/auth/user/{team.user_id}/password/": {"password1": "one", "password2": "other"},
+        "/admin/auth/user/add/": {},
+        "/admin/auth/group/add/": {},
+        "/admin/contest/cup/rejudge/": {},
     }
 
     statuses = {address: client.post(address, fields).status_code for address, fields in posts.items()}
@@ -55,6 +59,7 @@ def test_every_kind_of_form_that_comes_back_has_an_error_status(client, contest)
     assert statuses == dict.fromkeys(posts, 422)
     assert Participant.objects.count() == 1
     assert Client().post("/login", {"username": "nobody", "password": "wrong"}).status_code == 422
+    assert Client().post("/admin/login/", {"username": "nobody", "password": "wrong"}).status_code == 422
 
 
 def test_a_page_that_shows_a_new_secret_is_a_success(client):
@@ -87,6 +92,15 @@ def test_the_question_about_ticked_rows_is_a_success_and_a_refused_answer_is_not
 
     assert client.post("/admin/judging/submission/", ticked).status_code == 200
     assert client.post("/admin/judging/submission/", ticked | {"confirmed": "1"}).status_code == 422
+
+
+def test_an_act_on_ticked_rows_is_refused_only_if_none_was_done(client):
+    first, second = (factories.submission().job for _ in range(2))
+
+    def cancel(*jobs):
+        return client.post("/admin/judging/job/", {"action": "cancel_many", "_selected_action": jobs, "confirmed": "1", "reason": "No"})
+
+    assert [cancel(first).status_code, cancel(first).status_code, cancel(first, second).status_code] == [302, 422, 302]
 
 
 def test_a_complaint_for_the_next_page_leads_only_a_browser_there(client, contest):

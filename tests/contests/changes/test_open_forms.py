@@ -7,7 +7,7 @@ from config.shared.database import database_now
 from contests.models import Activity, ContestOptions, Participant
 from tests.contests.changes.scene import HOUR, SETTINGS, dialog, judged, problem, typed, week
 from tests.factories import StaffFactory
-from tests.support.open_forms import OpenForm
+from tests.support.open_forms import OpenForm, posted
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
@@ -109,3 +109,15 @@ def test_a_token_that_cannot_be_read_saves_nothing(lesson, teacher):
     assert not form.send(title="Autumn", form_token="from another site")
     assert "too old" in form.errors
     assert form.send()
+
+
+def test_only_the_pages_script_gets_a_question_without_an_error_status(lesson, teacher):
+    assert OpenForm(teacher, SETTINGS).send(feedback="exam")
+    judged(lesson, lesson.otters)
+    values = posted(OpenForm(teacher, SETTINGS).values | {"feedback": "verdict", "reason": "It is over"})
+    by_script = values | {"shows_questions": "1"}
+
+    assert teacher.post(SETTINGS, values, headers={"Accept": "text/html", "HX-Request": "true"}).status_code == 422
+    assert teacher.post(SETTINGS, by_script).status_code == 200
+    assert teacher.post(SETTINGS, by_script | {"title": ""}).status_code == 422
+    assert ContestOptions.objects.get().feedback == "exam"

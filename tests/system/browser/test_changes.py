@@ -20,6 +20,8 @@ def test_a_dialog_and_a_page_ask_and_keep_what_was_typed_or_chosen(cup, visit, l
     ContestOptions.objects.update(feedback="exam")
     judged(cup, cup.otters)
     page = visit()
+    logged = []
+    page.on("console", lambda message: logged.append(message.text))
     log_in(page, f"/admin/judging/problem/{problem().problem_id}/change/")
 
     dialog = asked(page, "New version")
@@ -43,3 +45,4 @@ def test_a_dialog_and_a_page_ask_and_keep_what_was_typed_or_chosen(cup, visit, l
     page.get_by_role("button", name="Confirm this change").click()
     told(page, "Saved.")
     assert ContestOptions.objects.get().feedback == "failed test"
+    assert logged == []
