@@ -16,7 +16,7 @@ from contests.pools import routing
 from contests.schedule.parts import start_window
 from contests.submissions.submit import participant_of
 from judging.api.base import PeopleViewSet, account
-from judging.api.documents import Tags
+from judging.api.documents import TagsSerializer
 from judging.api.permissions import IsOperatorOfSite
 
 VIEW = "contests.view_activity"
@@ -63,7 +63,7 @@ class ActivityViewSet(PeopleViewSet):
     @action(
         detail=True,
         methods=["post"],
-        serializer_class=Tags,
+        serializer_class=TagsSerializer,
         permission_classes=[IsOperatorOfSite],
         required_permission="contests.retag_activity",
     )

@@ -26,7 +26,7 @@ class DocumentSchema(OpenApiSerializerExtension):
         return {name: value for name, value in schema.items() if name != "required"}
 
 
-class Credentials(serializers.Serializer):
+class CredentialsSerializer(serializers.Serializer):
     """`email` is the login name, in any form. Operators with a second factor send its code as `otp`."""
 
     email = serializers.CharField(max_length=150, trim_whitespace=False)
@@ -47,13 +47,13 @@ class AccountDocument(Document):
         return user.get_full_name() or user.get_username()
 
 
-class WithReason(serializers.Serializer):
+class WithReasonSerializer(serializers.Serializer):
     """An act whose reason is kept with it."""
 
     reason = serializers.CharField(default="", allow_blank=True, max_length=REASON_LENGTH)
 
 
-class Rejudge(WithReason):
+class RejudgeSerializer(WithReasonSerializer):
     """`urgent` puts it before everything else."""
 
     urgent = serializers.BooleanField(default=False)
@@ -65,13 +65,13 @@ class JobOpened(Document):
     jobId = serializers.UUIDField()
 
 
-class Tags(serializers.Serializer):
+class TagsSerializer(serializers.Serializer):
     """The tags of a runner, or the pools that judge an activity."""
 
     tags = serializers.ListField(child=serializers.CharField(allow_blank=True))
 
 
-class Level(WithReason):
+class LevelSerializer(WithReasonSerializer):
     """The level of maintenance to set."""
 
     level = serializers.ChoiceField(choices=Maintenance.choices)

@@ -98,12 +98,12 @@ class Id(Text):
 
 
 class List(Strict, serializers.ListField):
-    """A list without the items that `child` refuses. With `first`, only so many are looked at."""
+    """A list without the items that `child` refuses. Only the `first` so many are looked at."""
 
     types = (list,)
     default_error_messages = {"invalid": "Must be a list."}
 
-    def __init__(self, *, first: Callable[[], int | None] = lambda: None, **kwargs: Any) -> None:
+    def __init__(self, *, first: Callable[[], int], **kwargs: Any) -> None:
         super().__init__(**kwargs)
         self.first = first
 
@@ -115,18 +115,24 @@ class List(Strict, serializers.ListField):
         return items
 
 
-class Texts(List):
-    """A list of strings as the database can hold them."""
+class Texts(Strict, serializers.ListField):
+    """A list of strings as the database can hold them. `each` limits their length."""
 
-    child = Text()
+    types = (list,)
+    default_error_messages = {"invalid": "Must be a list."}
+
+    def __init__(self, *, each: int | None = None, **kwargs: Any) -> None:
+        # The child only describes: anybody can send a million items, and it would take seconds for them.
+        super().__init__(child=serializers.CharField(allow_blank=True, max_length=each), **kwargs)
+        self.each = each or math.inf
 
     def to_internal_value(self, data: Any) -> Any:
-        texts = super().to_internal_value(data)
-        if not all(isinstance(item, str) for item in data):
+        if not all(isinstance(item, str) for item in super().to_internal_value(data)):
             raise serializers.ValidationError("Must be a list of strings.")
-        if len(texts) < len(data):
+        texts = tuple(storable(text) for text in data)
+        if any(len(text) > self.each for text in texts):
             self.fail("max_length")
-        return tuple(storable(text) for text in texts)
+        return texts
 
 
 @extend_schema_field(OpenApiTypes.OBJECT)
@@ -135,7 +141,7 @@ class Opaque(Strict):
 
     types = (str,)
 
-    def __init__(self, *, most_bytes: Callable[[], int] = int, **kwargs: Any) -> None:
+    def __init__(self, *, most_bytes: Callable[[], int] = lambda: 0, **kwargs: Any) -> None:
         super().__init__(required=False, **kwargs)
         self.most_bytes = most_bytes
 

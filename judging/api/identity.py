@@ -15,7 +15,7 @@ from rest_framework.response import Response
 
 from config.shared.accounts.login import device_for
 from judging.api.base import PeopleViewSet, account
-from judging.api.documents import AccountDocument, Credentials
+from judging.api.documents import AccountDocument, CredentialsSerializer
 from judging.errors import RateLimited, ServerMaintenance, Unauthenticated
 from judging.models import Maintenance
 
@@ -30,7 +30,7 @@ class IdentityViewSet(PeopleViewSet):
     shut_at = frozenset()
 
     @extend_schema(responses={200: AccountDocument, 429: None}, parameters=[SESSION_COOKIES])
-    @action(detail=False, methods=["post"], serializer_class=Credentials, permission_classes=[AllowAny])
+    @action(detail=False, methods=["post"], serializer_class=CredentialsSerializer, permission_classes=[AllowAny])
     def login(self, request: Request) -> Response:
         """Log in by name and password; the session cookie comes with the answer.
 

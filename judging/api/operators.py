@@ -12,7 +12,7 @@ from config.shared.contests import contests
 from config.shared.limit import is_for_single_contests
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
-from judging.api.documents import AttemptDocument, JobOpened, Level, MaintenanceDocument, Rejudge, WithReason
+from judging.api.documents import AttemptDocument, JobOpened, LevelSerializer, MaintenanceDocument, RejudgeSerializer, WithReasonSerializer
 from judging.api.permissions import IsOperator, IsOperatorOfSite
 from judging.errors import NotAllowed, NotFound
 from judging.models import Job, Maintenance
@@ -26,7 +26,7 @@ class AttemptViewSet(PeopleViewSet):
     lookup_value_converter = "uuid"
 
     @extend_schema(responses={201: JobOpened})
-    @action(detail=True, methods=["post"], serializer_class=Rejudge, required_permission="judging.rejudge_submission")
+    @action(detail=True, methods=["post"], serializer_class=RejudgeSerializer, required_permission="judging.rejudge_submission")
     def rejudge(self, request: Request, submission: UUID) -> Response:
         """Open another attempt; one that waits gives way to it, one that is held goes on."""
         if not contests().reaches_submission(request.user, submission):
@@ -42,7 +42,7 @@ class AttemptViewSet(PeopleViewSet):
         detail=True,
         methods=["post"],
         url_path="attempts/<uuid:job>/cancel",
-        serializer_class=WithReason,
+        serializer_class=WithReasonSerializer,
         required_permission="judging.cancel_job",
     )
     def cancel(self, request: Request, submission: UUID, job: UUID) -> Response:
@@ -57,7 +57,7 @@ class AttemptViewSet(PeopleViewSet):
 class MaintenanceViewSet(PeopleViewSet):
     permission_classes = [IsOperatorOfSite]
     required_permission = "judging.maintain_installation"
-    serializer_class = Level
+    serializer_class = LevelSerializer
     shut_at = frozenset()
 
     @extend_schema(responses={200: MaintenanceDocument})

@@ -8,6 +8,7 @@ import msgspec
 from django.conf import settings
 from django.core.exceptions import RequestDataTooBig
 from django.http import UnreadablePostError
+from django.utils.functional import Promise
 from rest_framework.negotiation import DefaultContentNegotiation
 from rest_framework.parsers import BaseParser
 from rest_framework.renderers import JSONRenderer
@@ -80,8 +81,15 @@ class Renderer(JSONRenderer):
     def render(self, data: Any, accepted_media_type: Any = None, renderer_context: Any = None) -> bytes:
         if data is None:
             return b""
-        # The hook gets lazy texts and subclasses of str.
-        return msgspec.json.encode(data, enc_hook=str)
+        return msgspec.json.encode(data, enc_hook=_as_text)
+
+
+def _as_text(value: object) -> str:
+    """msgspec knows neither lazy texts nor subclasses of str."""
+    if not isinstance(value, str | Promise):
+        raise NotImplementedError(f"A {type(value).__name__} cannot be written as JSON.")
+    # `str` alone would return a SafeString as it is.
+    return str.__str__(str(value))
 
 
 class IgnoreAccept(DefaultContentNegotiation):

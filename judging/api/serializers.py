@@ -58,7 +58,7 @@ class RegistrationSerializer(RequestSerializer):
     publicKey = Text(source="public_key", help_text="Base64 of the raw 32-byte Ed25519 key.")
     problemTypes = Texts(
         source="problem_types",
-        child=StorableText(max_length=128),
+        each=128,
         max_length=256,
         error_messages={"max_length": "At most 256 types of at most 128 characters."},
     )
@@ -273,7 +273,7 @@ class ReportedSerializer(AnswerSerializer):
 class ReleasesSerializer(RequestSerializer):
     """Many held jobs; a bad item never fails the rest."""
 
-    jobs = List(help_text="At most 512, each with `jobId` and `leaseToken`.")
+    jobs = List(first=lambda: settings.LIMITS.batch_items + 1, help_text="At most 512, each with `jobId` and `leaseToken`.")
 
     def validate(self, attrs: dict[str, Any]) -> dict[str, Any]:
         """Make `jobs` pairs of an id as it was sent and a token of any type. Of a repeated id, the first counts."""

@@ -10,7 +10,7 @@ from rest_framework.response import Response
 
 from judging import queue
 from judging.api.base import PeopleViewSet, actor
-from judging.api.documents import Tags, WithReason
+from judging.api.documents import TagsSerializer, WithReasonSerializer
 from judging.api.permissions import IsOperatorOfSite
 from judging.health.queries import with_contact
 from runners.api.serializers import RunnerDocument, RunnerList, RunnerRevoked
@@ -41,13 +41,13 @@ class RunnerViewSet(PeopleViewSet):
         return Response(RunnerDocument(self.get_queryset().get(id=runner)).data)
 
     @extend_schema(responses=RunnerRevoked)
-    @action(detail=True, methods=["post"], serializer_class=WithReason, required_permission="runners.revoke_runner")
+    @action(detail=True, methods=["post"], serializer_class=WithReasonSerializer, required_permission="runners.revoke_runner")
     def revoke(self, request: Request, runner: UUID) -> Response:
         """End a key for ever; what it holds goes back to the queue at once."""
         returned = queue.revoke(runner, by=actor(request), **self.validated(request.data))
         return Response(RunnerRevoked({"runner": self.get_queryset().get(id=runner), "returned": returned}).data)
 
-    @action(detail=True, methods=["post"], serializer_class=Tags, required_permission="runners.retag_runner")
+    @action(detail=True, methods=["post"], serializer_class=TagsSerializer, required_permission="runners.retag_runner")
     def tags(self, request: Request, runner: UUID) -> Response:
         """Give a runner other tags, from its next look on."""
         return Response({"tags": queue.retag(runner, **self.validated(request.data))})
