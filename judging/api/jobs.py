@@ -14,6 +14,7 @@ from rest_framework.response import Response
 from judging import queue
 from judging.api import serializers
 from judging.api.base import ProtocolViewSet, path_id
+from judging.api.serializers import reused
 from judging.errors import MalformedRequest, Refusal, StorageUnavailable, Unprocessable
 from judging.notify import Poll
 from judging.queue import Nothing
@@ -90,7 +91,7 @@ class JobViewSet(ProtocolViewSet):
         """End a delivery with a result or an infrastructure failure; a repeat is answered what the first was."""
         held, runner = path_id(job), self.caller.runner.id
         try:
-            said = self.validated(request.data)
+            said = reused(serializers.ReportSerializer).run_validation(request.data)
         except Unprocessable:
             # A runner that lost its lease must hear of the lease first, not of errors in its documents.
             lease = serializers.HeldLeaseSerializer().to_internal_value(request.data)
@@ -139,7 +140,7 @@ def _handed_out(answer: queue.ClaimedJob | Nothing, poll: Poll) -> Response:
     assert answer.row.token is not None
     # The server takes the job back if the runner has hung up.
     poll.delivery = (answer.row.id, answer.row.token)
-    return Response(serializers.ClaimedJobSerializer(answer).data)
+    return Response(reused(serializers.ClaimedJobSerializer).to_representation(answer))
 
 
 def _for_each(jobs: list[tuple[str, object]], act: Callable[[UUID, UUID | None], datetime | None]) -> Response:

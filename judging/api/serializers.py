@@ -3,6 +3,7 @@
 Fields have the protocol's names. `source` gives the name that the queue has for one.
 """
 
+from functools import cache
 from typing import Any
 
 from django.conf import settings
@@ -47,6 +48,15 @@ class AnswerSerializer(serializers.Serializer):
         """Leave out the members that have no value. None is ever null."""
         members = super().to_representation(instance)
         return {name: value for name, value in members.items() if value is not None}
+
+
+@cache
+def reused(kind: type[serializers.Serializer]) -> serializers.Serializer:
+    """Return one instance for all requests, as DRF uses one for all items of a list. It has no context.
+
+    Each new instance builds its fields again. For a claimed job and a report, that took a quarter of the time.
+    """
+    return kind()
 
 
 class RegistrationSerializer(RequestSerializer):

@@ -5,7 +5,7 @@ from uuid import UUID
 import msgspec
 
 from judging.api.parsers import Renderer
-from judging.api.serializers import ClaimedJobSerializer
+from judging.api.serializers import ClaimedJobSerializer, reused
 from judging.channel import messages, tokens
 from judging.channel.oci_image import package_manifest
 from judging.files.images.job_image import image_for
@@ -45,7 +45,7 @@ def job_frame(job: ClaimedJob, *, registry: str) -> messages.Job:
         spec=spec_of(_matched(row.lane, row.runner)),
         config=config,
         oci_token=tokens.mint(row, problem=version.problem_id),
-        claim=msgspec.Raw(Renderer().render(ClaimedJobSerializer(job).data)),
+        claim=msgspec.Raw(Renderer().render(reused(ClaimedJobSerializer).to_representation(job))),
     )
 
 
