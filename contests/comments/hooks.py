@@ -11,6 +11,7 @@ from contests.comments.admin import views as jury
 from contests.comments.admin.unread import answer_matters, with_unread_answers
 from contests.comments.site.notices import comment_notices
 from contests.comments.threads import discussion_of
+from contests.lines import LineNotes
 from contests.models import ContestSubmission
 from contests.models.comments import LineComment
 from contests.registry import (
@@ -20,7 +21,6 @@ from contests.registry import (
     STALE,
     TEAM_LINE_NOTES,
     Erasing,
-    LineNotes,
 )
 
 

@@ -7,6 +7,7 @@ from operator import or_
 from typing import Any
 from uuid import UUID
 
+from django.contrib import messages
 from django.contrib.admin import ShowFacets
 from django.contrib.admin.helpers import ACTION_CHECKBOX_NAME
 from django.contrib.admin.models import LogEntry
@@ -27,7 +28,7 @@ from config.shared.admin.merging import MergingForm
 from config.shared.admin.time_fields import Moment, MomentField
 from config.shared.contests import contests
 from config.shared.limit import Limit
-from config.shared.pages.not_done import with_form_status
+from config.shared.pages.not_done import complain, with_form_status
 from config.shared.signing import sign
 
 HEX = frozenset("0123456789abcdef")
@@ -70,6 +71,12 @@ class Listed(ChangeList):
         self.model_admin.complete(self.result_list)
 
 
+def _with_warning(request: HttpRequest, answer: HttpResponse) -> HttpResponse:
+    """Tell what `Page.message_user` has kept back."""
+    warning = getattr(request, "warning", None)
+    return complain(request, [warning] if warning else [], then=answer, level=messages.WARNING)
+
+
 class Page(ModelAdmin):
     """Any page of ours. `when_empty` says what to do next where there is nothing to show.
 
@@ -99,14 +106,23 @@ class Page(ModelAdmin):
             return HttpResponseRedirect(request.path)
         self._must_name_rows(request)
         title = {"title": str(self.opts.verbose_name_plural).capitalize()}
-        return super().changelist_view(request, title | (extra_context or {}))
+        return _with_warning(request, super().changelist_view(request, title | (extra_context or {})))
 
     def changeform_view(self, request: HttpRequest, object_id: str | None = None, *more: Any, **options: Any) -> HttpResponse:
         """Django's own form for a row, saved as one change of the contests that the row belongs to."""
         view = partial(super().changeform_view, request, object_id, *more, **options)
         changed = self._contests_changed(request, object_id) if request.method == "POST" else []
-        answer: HttpResponse = contests().post_as_one_change(request, changed, view)
-        return answer
+        return _with_warning(request, contests().post_as_one_change(request, changed, view))
+
+    def delete_view(self, request: HttpRequest, *more: Any, **options: Any) -> HttpResponse:
+        return _with_warning(request, super().delete_view(request, *more, **options))
+
+    def message_user(self, request: HttpRequest, message: Any, level: Any = messages.INFO, *more: Any, **options: Any) -> None:
+        """Django's admin warns when it did nothing: no row was ticked, or the row is gone."""
+        if level == messages.WARNING and request.method == "POST":
+            request.warning = str(message)  # type: ignore[attr-defined]
+        else:
+            super().message_user(request, message, level, *more, **options)
 
     def render_change_form(self, request: HttpRequest, context: dict[str, Any], *more: Any, **options: Any) -> HttpResponse:
         return with_form_status(request, super().render_change_form(request, context, *more, **options))

@@ -103,6 +103,23 @@ def test_an_act_on_ticked_rows_is_refused_only_if_none_was_done(client):
     assert [cancel(first).status_code, cancel(first).status_code, cancel(first, second).status_code] == [302, 422, 302]
 
 
+@pytest.mark.parametrize(
+    ("address", "fields", "warning"),
+    [
+        ("/admin/judging/job/", {"action": "cancel_many", "index": "0"}, "Items must be selected"),
+        ("/admin/auth/group/987654/change/", {"name": "gone"}, "Perhaps it was deleted"),
+        ("/admin/auth/group/987654/delete/", {"post": "yes"}, "Perhaps it was deleted"),
+    ],
+)
+def test_a_warning_of_djangos_admin_refuses_a_program_and_is_shown_to_a_browser(client, address, fields, warning):
+    for_program = client.post(address, fields)
+    for_browser = client.post(address, fields, headers=BROWSER, follow=True)
+
+    assert (for_program.status_code, for_browser.status_code) == (422, 200)
+    assert warning in words(for_program)
+    assert warning in words(for_browser)
+
+
 def test_a_complaint_for_the_next_page_leads_only_a_browser_there(client, contest):
     for title in ("One", "Two"):
         factories.RoundFactory(activity=contest, title=title, position=len(contest.rounds.all()) + 1)
