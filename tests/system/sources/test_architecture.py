@@ -56,7 +56,7 @@ def test_each_part_of_contests_has_a_floor_or_is_a_feature(imports):
 
     parts = {f"contests.{part}" for module in imports if (part := part_of(module, "contests"))}
 
-    assert parts - {f"contests.{floor.strip('()')}" for floor in floors} == set(FEATURES)
+    assert parts - {f"contests.{floor}" for floor in floors} == set(FEATURES)
 
 
 def test_only_features_that_declare_it_import_a_feature(imports):
