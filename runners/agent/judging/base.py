@@ -8,7 +8,7 @@ from pathlib import PurePosixPath
 from runners.agent.errors import InfrastructureFailure, Unjudgeable
 from runners.agent.judging.checkers import LIMITS, SPOKEN_CHARACTERS, Bench, Word, cms_result, cms_word, provokes, word_of
 from runners.agent.judging.compilation import Built, Program, Source
-from runners.agent.judging.dialogue import Dialogue, Ending, record
+from runners.agent.judging.dialogue import SHORT_SECONDS, Dialogue, Ending, record
 from runners.agent.judging.evidence import Evidence
 from runners.agent.judging.file_names import class_with_main, compiled_name, source_name
 from runners.agent.judging.hidden_code import HiddenCode, OwnCode
@@ -85,7 +85,7 @@ class Trial:
 
     def dialogue_of(self, program: Command, interactor: Command, ending: Ending) -> Dialogue | None:
         """Return the dialogue of a test that has just failed, if the jury will see that test."""
-        if not self.evidence.wants_dialogue:
+        if not self.evidence.wants_dialogue or (self.evidence.failed and ending.seconds > SHORT_SECONDS):
             return None
         return record(self.box, program, interactor, ending, self.cancelled)
 

@@ -32,6 +32,9 @@ SLOWER = 5
 SILENT_SECONDS = 1.0
 """A program that has run out of time is stopped after so long a silence. It would only do that again."""
 
+SHORT_SECONDS = 1.0
+"""A test that took longer is played again only if it is the first that failed."""
+
 
 @dataclass(frozen=True, slots=True)
 class Dialogue:
@@ -111,13 +114,18 @@ class Relay:
 
     def pass_on(self, recording: Recording) -> bool:
         """Move what can be moved without waiting. Return True if anything was."""
-        before = recording.size, len(self.waiting)
-        with contextlib.suppress(BlockingIOError):
+        piece = b""
+        try:
             if not self.waiting:
-                self.waiting = os.read(self.source, PIECE)
-                recording.add(self.mark, self.waiting)
-            self.waiting = self.waiting[os.write(self.target, self.waiting) :] if self.target >= 0 else b""
-        return before != (recording.size, len(self.waiting))
+                piece = self.waiting = os.read(self.source, PIECE)
+            written = os.write(self.target, self.waiting) if self.target >= 0 else len(self.waiting)
+        except BlockingIOError:
+            written = 0
+        self.waiting = self.waiting[written:]
+        # After the writing, so that the other program works meanwhile.
+        if piece:
+            recording.add(self.mark, piece)
+        return bool(piece or written)
 
     def wanted(self) -> tuple[int, int]:
         """Return the descriptor and the event that let it go on."""
@@ -185,7 +193,23 @@ def _relay(relays: tuple[Relay, Relay], runs: tuple[Future[Any], ...], recording
                 relays[0].hang_up()
         if first.has_timed_out and now - heard_at > SILENT_SECONDS + (0 if recording.size else SPARE_SECONDS):
             return
-        poll = select.poll()
-        for relay in relays:
-            poll.register(*relay.wanted())
-        poll.poll(POLL_SECONDS * 1000)
+        if _pass_on_for_a_moment(relays, recording):
+            heard_at = time.monotonic()
+
+
+def _pass_on_for_a_moment(relays: tuple[Relay, Relay], recording: Recording) -> bool:
+    """Do nothing else for POLL_SECONDS, since both programs wait for each line. Return True if anything was moved."""
+    until = time.monotonic() + POLL_SECONDS
+    wanted = {relay: relay.wanted() for relay in relays}
+    by_descriptor = {descriptor: relay for relay, (descriptor, _) in wanted.items()}
+    poll = select.poll()
+    for descriptor, event in wanted.values():
+        poll.register(descriptor, event)
+    has_moved = False
+    while time.monotonic() < until:
+        for descriptor, _ in poll.poll(POLL_SECONDS * 1000):
+            relay = by_descriptor[descriptor]
+            has_moved |= relay.pass_on(recording)
+            if relay.wanted() != wanted[relay]:
+                return has_moved
+    return has_moved
