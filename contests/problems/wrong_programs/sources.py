@@ -31,7 +31,7 @@ STARTER = "the unchanged starter code"
 MAX_VALUE_BYTES = 2000
 MAX_HEADING = 400
 
-HEADING = re.compile(r"(\w+)\s*\((?:[^(){};]|\([^(){};]*\))*+\)[^(){};=]*+\Z")
+HEADING = re.compile(r"\b(\w++)\s*+\((?:[^(){};]|\([^(){};]*\))*+\)[^(){};=]*+\Z")
 """What stands before the body of a function in C and its relatives."""
 STATEMENTS = frozenset({"if", "for", "while", "switch", "catch", "main"})
 

@@ -5,9 +5,9 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-from contests.problems.functions.shipped.validator import SMALL, UNREADABLE, are_close, tolerance_in, value_of
+from contests.problems.functions.shipped.validator import SMALL, UNREADABLE, are_close, value_of
 from runners.agent.packages.icpc.data import Case
-from runners.agent.packages.icpc.flags import FLOAT
+from runners.agent.packages.icpc.flags import FLOAT, BadFlags
 from runners.agent.packages.icpc.package import Package, default_flags
 
 MAX_TESTS, MAX_BYTES = 200, 1000
@@ -34,16 +34,15 @@ def weaknesses_of_tolerance(package: Package, *, of_calls: bool) -> Iterator[str
 
 def _wrong_that_passes(case: Case, numbers: list[float], *, of_calls: bool) -> str:
     try:
-        tolerance = tolerance_in(case.flags) if of_calls else 0
-    except ValueError:
-        return ""  # The model solution's trial shows that its validator fails.
-    flags = None if of_calls else default_flags(case)
+        flags = default_flags(case)
+    except BadFlags:
+        return ""  # They are meant for a validator that somebody has changed.
     for expected in numbers:
         wrong_ones = [0, expected / 2] if expected else []
         if isinstance(expected, int):
             wrong_ones.append(expected + 1)
         for wrong in wrong_ones:
-            if flags.near(wrong, expected) if flags else are_close(expected, wrong, tolerance):
+            if are_close(expected, wrong, flags.absolute or 0) if of_calls else flags.near(wrong, expected):
                 return f"in test {case.number}, {wrong!r} is accepted for {expected!r}"
     return ""
 

@@ -33,40 +33,70 @@ class Binding(NamedTuple):
     def is_definition(self) -> bool:
         return isinstance(self.statement, DEFINITIONS)
 
+    @property
+    def value(self) -> ast.AST | None:
+        return getattr(self.statement, "value", None)
+
+    @property
+    def may_be_function(self) -> bool:
+        """Return True for a line such as `input = sys.stdin.readline`."""
+        return isinstance(self.value, ast.Attribute | ast.Lambda)
+
+    @property
+    def is_update(self) -> bool:
+        """Return True for a line such as `numbers = sorted(numbers)`, which needs the earlier value."""
+        read = ast.walk(self.value) if self.value else ()
+        return isinstance(self.statement, ast.AugAssign) or any(getattr(node, "id", "") == self.name for node in read)
+
+
+class Part(NamedTuple):
+    """What a part of the program does with global names. It `needs` those that it reads and does not set itself."""
+
+    bindings: list[Binding]
+    read_by_functions: set[str]
+    needs: set[str]
+
+    @classmethod
+    def of(cls, code: str) -> "Part":
+        bindings = list(_bindings(ast.parse(code)))
+        table = symtable.symtable(code, "main.py", "exec")
+        read_by_functions = set(_read_by_functions(table))
+        read = read_by_functions | {symbol.get_name() for symbol in table.get_symbols() if symbol.is_referenced()}
+        set_anew = {binding.name for binding in bindings if not binding.is_update}
+        return cls(bindings, read_by_functions, read - set_anew)
+
+    @property
+    def data(self) -> set[str]:
+        """Return its variables, without those that only get a constant: a team may be meant to set these."""
+        variables = [one for one in self.bindings if not one.is_definition and not one.may_be_function]
+        return {one.name for one in variables if not isinstance(one.value, ast.Constant)}
+
 
 def taken_name(code: str, *, before: str, after: str) -> TakenName | None:
     """Return the first such name. There is none if the team writes statements, which are meant to change the hidden variables."""
     if len(code) > MAX_CHARACTERS:
         return None
     try:
-        own, above, below = (ast.parse(text) for text in (code, before, after))
-        read_by_functions = set(_read_by_functions(symtable.symtable(code, "main.py", "exec")))
-        return _first_taken(own, above, below, read_by_functions)
+        return _first_taken(Part.of(code), Part.of(before), Part.of(after))
     except (SyntaxError, ValueError, RecursionError, MemoryError):
         return None  # The parts are not whole by themselves, as where the hidden code begins a function.
 
 
-def _first_taken(own: ast.Module, above: ast.Module, below: ast.Module, read_by_functions: set[str]) -> TakenName | None:
-    bindings = list(_bindings(own))
-    used = _read_in(above) | _read_in(below)
-    if not any(binding.is_definition and binding.name in used for binding in bindings):
+def _first_taken(own: Part, above: Part, below: Part) -> TakenName | None:
+    used_later = below.needs | above.read_by_functions
+    if not any(binding.is_definition and binding.name in used_later for binding in own.bindings):
         return None
-    earlier, later = _data_of(above), _data_of(below)
-    helpers = {binding.name for binding in _bindings(above) if binding.is_definition}
-    called = {node.func.id for node in ast.walk(below) if isinstance(node, ast.Call) and isinstance(node.func, ast.Name)}
-    helpers |= called & vars(builtins).keys()
-    hidden_statements = {ast.dump(binding.statement) for binding in _bindings(above)}
+    earlier_data = above.data & (used_later | own.read_by_functions)
+    later_data = below.data & own.read_by_functions
+    helpers = used_later & ({binding.name for binding in above.bindings if binding.is_definition} | vars(builtins).keys())
+    copied = {ast.dump(binding.statement) for binding in above.bindings}
 
-    for binding in bindings:
+    for binding in own.bindings:
         name, statement = binding
-        replaces_data = name in earlier and name in used
-        replaces_helper = name in helpers and name in used and not binding.is_definition and not _may_be_function(statement)
-        is_replaced = name in later and name in read_by_functions
-        if not (replaces_data or replaces_helper or is_replaced):
-            continue
-        # `numbers = sorted(numbers)` means the hidden variable, and a copied line changes nothing.
-        is_meant = isinstance(statement, ast.AugAssign) or (replaces_data and name in _read_in(getattr(statement, "value", None)))
-        if not is_meant and ast.dump(statement) not in hidden_statements:
+        replaces_helper = name in helpers and not binding.is_definition and not binding.may_be_function
+        clashes = name in later_data or replaces_helper or (name in earlier_data and not binding.is_update)
+        # A line that the hidden code has too changes nothing.
+        if clashes and ast.dump(statement) not in copied:
             return TakenName(name, statement.lineno)
     return None
 
@@ -80,26 +110,6 @@ def _bindings(node: ast.AST, statement: ast.stmt | None = None) -> Iterator[Bind
             yield Binding(child.id, statement)
         elif not isinstance(child, OWN_SCOPES):
             yield from _bindings(child, child if isinstance(child, ast.stmt) else statement)
-
-
-def _data_of(hidden: ast.Module) -> set[str]:
-    """Return the variables of hidden code, without those that only get a constant: a team may be meant to set these."""
-    return {
-        binding.name
-        for binding in _bindings(hidden)
-        if not binding.is_definition and not isinstance(getattr(binding.statement, "value", None), ast.Constant)
-        if not _may_be_function(binding.statement)
-    }
-
-
-def _may_be_function(statement: ast.stmt) -> bool:
-    """Return True for a line such as `input = sys.stdin.readline`."""
-    return isinstance(getattr(statement, "value", None), ast.Attribute | ast.Lambda)
-
-
-def _read_in(code: ast.AST | None) -> set[str]:
-    nodes = ast.walk(code) if code else ()
-    return {node.id for node in nodes if isinstance(node, ast.Name) and isinstance(node.ctx, ast.Load)}
 
 
 def _read_by_functions(table: symtable.SymbolTable) -> Iterator[str]:

@@ -22,6 +22,7 @@ from judging.models import VerificationItem
 from judging.queue import Report
 from runners.agent.judging.details import details
 from runners.agent.judging.hidden_code import NAME_TAKEN, HiddenCode
+from runners.agent.judging.taken_names import taken_name
 from runners.agent.packages.icpc.package import read_package
 from tests import factories
 from tests.support import converted_problems, needs
@@ -271,3 +272,30 @@ def test_an_exercise_with_the_old_driver_is_marked_and_renewed_with_new_values(t
     number = version().number
     assert "needs no renewal" in words(teacher.post(renew))
     assert version().number == number
+
+
+READS_ROWS = "n = int(input())\nrows = []\nfor i in range(n):\n    rows.append(input())\n"
+
+
+@pytest.mark.parametrize(
+    ("leftover", "taken"),
+    [
+        ("n = 5\nfor i in range(n): total([i])", None),
+        ("row = result = 1", None),
+        ("rows += []", None),
+        ("def sum(items): return 0", None),
+        ("rows, n = [1], 1", "rows"),
+        ("print = 3", "print"),
+        ("def count(): return n\nn = 5", "n"),
+    ],
+)
+def test_a_name_is_taken_only_if_its_other_value_would_be_read(leftover, taken):
+    after = "for i, row in enumerate(rows):\n    result = total(row)\n    print(i, result, sum([result]))\n"
+
+    found = taken_name(TOTAL + leftover, before=READS_ROWS, after=after)
+
+    assert (found and found.name) == taken
+
+
+def test_statements_may_change_the_hidden_variables():
+    assert taken_name("rows = [1]\n", before=READS_ROWS, after="print(rows)\n") is None

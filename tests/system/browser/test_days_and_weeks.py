@@ -86,6 +86,8 @@ def with_subtasks(title):
 
 
 def add_problem(page, title, part, *, package=problem):
+    if part.startswith("Week"):
+        page.get_by_text("Add problems from ZIPs").click()
     page.locator("[name=package]").set_input_files(
         {"name": f"{title}.zip", "mimeType": "application/zip", "buffer": archive(package(title))}
     )
@@ -101,6 +103,10 @@ def solve(page, letter, *points):
     """Send a program, let a machine give it these points for subtasks of 40 and 60, and return what the pupil reads."""
     # After the clock was moved, the page could reload by itself in the middle of this.
     page.reload()
+    start = page.url
+    if not page.locator("#id_file").count():
+        # A class's own page has no form.
+        page.goto(f"{start}/problems/{letter}")
     page.locator("#id_file").set_input_files({"name": f"{letter}.py", "mimeType": "text/plain", "buffer": f"# {new_id()}".encode()})
     with page.expect_response("**/submit"):
         page.get_by_role("button", name=f"Submit to {letter}").click()
@@ -114,7 +120,7 @@ def solve(page, letter, *points):
     more = {"props": json.dumps({"groupScores": points}), "files": (("details", details.id),)}
     report = queue.Report(verdict="Accepted" if all(points) else "Partial", score=sum(points), max_score=100, **more)
     queue.report(job.id, report, token=job.token, runner=box.id)
-    page.reload()
+    page.goto(start)
     return page.locator("#sent .said").first.inner_text()
 
 

@@ -120,6 +120,8 @@ def test_only_the_same_pupil_gets_a_draft_back(visit, shoot, lesson):
     log_in(page)
     opened(page)
     holds(page, PROGRAM)
+    # A class has no editor on that page.
+    ContestOptions.objects.update(kind="olympiad")
     opened(page, "/contests/cup")
     holds(page, 'print("secret of 0.3")')
 
