@@ -1,8 +1,12 @@
 """Read the package of a problem that was written in the contest `cup`, and do a runner's part for it."""
 
 import io
+from contextlib import contextmanager
+from unittest import mock
 
 from contests.models import Assignment
+from contests.problems.functions import signing
+from contests.writing.functions import package_files
 from judging import queue
 from judging.files import open_file
 from judging.models import present_version
@@ -65,3 +69,15 @@ def our_runner(problem_type="icpc@1"):
     box = factories.box(problem_types=(problem_type,))
     Runner.objects.filter(id=box.id).update(product=PRODUCT, generation=3, features=sorted(FEATURES))
     return box
+
+
+@contextmanager
+def released_driver():
+    """Let the form write a driver as release 0.4.0 did: a call gets a copy of the program's names."""
+
+    def as_released(program):
+        copies_the_names = program.replace(b"    return vars(module)\n", b"    return dict(vars(module))\n")
+        return signing.signed(copies_the_names, signing.FIRST_HEADING)
+
+    with mock.patch.object(package_files, "signed", as_released):
+        yield

@@ -18,7 +18,7 @@ from config.shared.database import database_now
 from contests.access import has_started
 from contests.admin.problems.rows import rows_of
 from contests.models import HEX, Assignment, Round
-from contests.models.options import is_class
+from contests.models.options import has_balloons
 from contests.problems.limits import limits_of
 from contests.problems.packages import MAX_SECONDS, time_limit, with_letter
 from contests.problems.statements import statement_of
@@ -95,7 +95,7 @@ class Adjusting(Reason):
         super().__init__(*given, **about)
         row: Assignment = self.row
         contest = row.round.activity
-        if is_class(contest):
+        if not has_balloons(contest):
             self.fields["color"].label = "Colour"
         place = [task.id for task in assignments_of(contest)].index(row.id)
         color = row.color or COLORS[place % len(COLORS)]

@@ -78,7 +78,7 @@ def _is_over(viewer: Viewer) -> bool:
 def _unfinished(viewer: Viewer, board: Board) -> Iterator[str]:
     """Yield why places and awards can still change."""
     if not _is_over(viewer):
-        yield "The contest is not over. This page shows the jury's results: keep it away from the teams."
+        yield worded("The $contest is not over. This page shows the $jury's results: keep it away from the $teams.", viewer.contest)
     in_contest = Job.objects.filter(submission__lane__assignment__round__activity=viewer.contest, submission__excluded_at=None)
     if unjudged := sum(cell.pending for row in board.rows for cell in row.cells.values()):
         yield f"{many(unjudged, 'submission')} without a verdict: places and awards can still change."

@@ -7,6 +7,7 @@ from contests.access import EVERYTHING
 from contests.models import Activity
 from contests.scoreboard.board import Board, board_of
 from contests.site.cells import reached
+from contests.site.wording import worded
 from contests.standings.awards import MEDALS, Medals, awards
 from judging.text import many
 
@@ -17,22 +18,23 @@ def cut_offs(contest: Activity, medals: Medals) -> list[str]:
     winners = {award.kind: award.teams for award in awards(board.table, medals, scoring=board.scoring)}
     counts = (medals.gold, medals.silver, medals.bronze + medals.extra_bronze)
     sentences, last = [], 0
+    team = worded("$team", contest)
     for kind, count in zip(MEDALS, counts, strict=True):
         first, last = last + 1, last + count
         name = kind.removesuffix("-medal").capitalize()
         if count and first > board.teams:
-            sentences.append(f"{name}: no team.")
+            sentences.append(f"{name}: no {team}.")
         elif count:
             last_taken = min(last, board.teams)
             places = f"place {first}" if first == last_taken else f"places {first} to {last_taken}"
-            sentences.append(f"{name}, {places} of {board.teams}: {_winners(board, winners[kind])}.")
+            sentences.append(f"{name}, {places} of {board.teams}: {_winners(board, winners[kind], team)}.")
     return sentences
 
 
-def _winners(board: Board, teams: tuple[str, ...]) -> str:
+def _winners(board: Board, teams: tuple[str, ...], word: str) -> str:
     """Ties and teams without points make the number of teams differ from that of the places."""
     weakest = board.row_of(teams[-1]) if teams else None
     if weakest is None:
-        return "no team"
+        return f"no {word}"
     with override("en"):
-        return f"{many(len(teams), 'team')}, down to {reached(weakest, board)}"
+        return f"{many(len(teams), word)}, down to {reached(weakest, board)}"

@@ -202,8 +202,9 @@ def test_a_converted_package_keeps_its_original_and_lists_what_was_left_out(clie
 def test_ready_needs_a_readable_statement_also_after_the_start(client, contest):
     Activity.objects.update(opens_at=timezone.now())
     pdf = "problem_statement/problem.en.pdf"
+    oak = OAK | {"data/secret/2.in": "2 2\n", "data/secret/2.ans": "4\n"}
 
-    page = drop(client, contest, A=OAK, B=OAK | {pdf: b"%PDF-1.4 cut"}, C=OAK | {pdf: image("PDF")})
+    page = drop(client, contest, A=oak, B=oak | {pdf: b"%PDF-1.4 cut"}, C=oak | {pdf: image("PDF")})
 
     assert ["ready" in row.text for row in elements(page, "#problems tbody tr")] == [False, False, True]
 

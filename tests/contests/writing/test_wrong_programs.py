@@ -8,12 +8,11 @@ import pytest
 from django.utils import timezone
 
 from contests.models import Assignment, ContestOptions
-from contests.problems.functions import signing
 from contests.problems.wrong_programs.finding import weaknesses_of
 from contests.schedule.kinds import KINDS
 from contests.writing import content
 from contests.writing.content import Comparison, ModelSolution, PointsRule, Written, WrittenTest, WrittenTests
-from contests.writing.functions import checks, package_files
+from contests.writing.functions import checks
 from contests.writing.tests_writer import check_calls, settings_of, write_settings, write_tests
 from judging import queue
 from judging.errors import Refusal
@@ -28,7 +27,7 @@ from tests import factories
 from tests.support import converted_problems, needs
 from tests.support.reading import words
 from tests.support.writing import Form
-from tests.support.written_problems import compute, files, our_runner, package_in, version
+from tests.support.written_problems import compute, files, our_runner, package_in, released_driver, version
 
 LIST = "/admin/contest/cup/problems/"
 WRITE, EDIT = f"{LIST}write", f"{LIST}A/edit?language=en"
@@ -247,13 +246,8 @@ def test_the_trial_warns_of_calls_that_an_empty_function_passes(teacher, sandbox
 
 @pytest.mark.slow
 @pytest.mark.box
-def test_an_exercise_with_the_old_driver_is_marked_and_renewed_with_new_values(teacher, sandbox, tmp_path, monkeypatch):
-    def as_released(program):
-        copies_the_names = program.replace(b"    return vars(module)\n", b"    return dict(vars(module))\n")
-        return signing.signed(copies_the_names, signing.FIRST_HEADING)
-
-    with monkeypatch.context() as patched:
-        patched.setattr(package_files, "signed", as_released)
+def test_an_exercise_with_the_old_driver_is_marked_and_renewed_with_new_values(teacher, sandbox, tmp_path):
+    with released_driver():
         exercise(teacher, ("add(3)\nscore", ""), solution="score = 0\ndef add(n):\n    global score\n    score += n")
     compute(sandbox, tmp_path)
     renew = f"/admin/contests/assignment/{Assignment.objects.get().id}/renew/"

@@ -49,6 +49,7 @@ from tests.support.site import pdf
 from tests.support.standard_packages import standard
 from tests.support.tasks import run_tasks
 from tests.support.writing import Form
+from tests.support.written_problems import released_driver
 from tests.system.jury.posts import SIMULATED, post_routes
 from tests.system.jury.session import PASSWORD
 
@@ -311,6 +312,11 @@ def _problems(jury: Operating) -> None:
     converted = packages.add_stored(contest, package, kept)
     VersionOrigin.objects.filter(version=present_version(converted)).update(revision=1)
     jury.send("contests_assignment_convert_again", converted)
+
+    calls = Form(client, reverse("jury_write", args=[contest.slug])).fill(title="Calls", written="function", part=str(jury.cup.later.id))
+    with released_driver():
+        calls.row(1, input="twice(1)", output="2").row(2, input="twice(2)", output="4").save()
+    jury.send("contests_assignment_renew", Assignment.objects.get(problem__title="Calls"))
 
     drop_from_page(client, contest, {"late.zip": archive(problem("Late"))}, part=jury.cup.later.id)
     waiting = Drop.objects.get(name="late.zip")
