@@ -62,7 +62,7 @@ class Secrecy:
         if self.role is Role.JURY or not (times.starts or times.extras):
             return frozenset()
         parts = contested_parts(times, at=database_now())
-        problems = Assignment.objects.filter(round__in=parts).only("round", "lane", "submission_limit").order_by()
+        problems = Assignment.objects.filter(round__in=[UUID(part) for part in parts]).only("round", "lane", "submission_limit").order_by()
         return frozenset(one.lane_id for one in problems if is_contested(self.contest, one, parts))
 
     @property
@@ -115,7 +115,7 @@ def keep_only_states(sent: ContestSubmission, jobs: Sequence[Job]) -> None:
     """Take every result from a submission, and leave its attempts. A program can still wait until it is judged."""
     _remove_result(sent)
     for job in jobs:
-        Job._meta.get_field("result").set_cached_value(job, None)  # type: ignore[union-attr]
+        Job._meta.get_field("result").set_cached_value(job, None)
     sent.attempts = list(jobs)
 
 

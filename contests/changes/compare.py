@@ -1,10 +1,12 @@
 """Compare the situations before and after a change, and keep the differences that are worth a question."""
 
 from collections.abc import Callable, Collection, Iterator
+from itertools import product
 
 from contests.access import Role
 from contests.situations.elsewhere import Leak
 from contests.situations.secrets import NOTHING, PUBLIC, TEAMS, Reader, Secret
+from contests.situations.setup import Setup
 from contests.situations.situation import Difference, Situation, State, differences, team_reader
 
 OF_A_TEAM = frozenset({"score", "deadline", "tries"})
@@ -30,6 +32,11 @@ def new_leaks(before: Collection[Leak], after: Collection[Leak]) -> set[Leak]:
     return {leak for leak in after if leak not in before and leak._replace(is_later=False) not in before}
 
 
+def has_moved(before: Setup, after: Setup, lane: str) -> bool:
+    """Return True if the problem comes from another part."""
+    return lane in before.problems and before.problems[lane].round_id != after.problems[lane].round_id
+
+
 def _differences(before: State, after: State, reader: Reader, lane: str) -> Iterator[Difference]:
     new = after.situation(reader, lane)
     old = before.situation(reader, lane) if lane in before.setup.problems else _before_adding(new)
@@ -41,15 +48,18 @@ def _differences(before: State, after: State, reader: Reader, lane: str) -> Iter
 
 def _before_adding(new: Situation) -> Situation:
     """An operator who adds a problem means to show it. That does not hold for its solution, or for its secrets elsewhere."""
-    meant = {secret: until for secret, until in new.readable.items() if secret is not Secret.MODEL_SOLUTION}
+    meant = dict(new.readable)
+    meant.pop(Secret.MODEL_SOLUTION, None)
     return new._replace(readable=meant, learnable_elsewhere=frozenset(), given_away=frozenset())
 
 
 def _own_cells(before: State, after: State) -> list[tuple[str, str]]:
-    """Return the teams and lanes with anything of their own."""
+    """Return the teams and lanes with a score, tries or a deadline of their own that can differ."""
     cells = {*before.scores, *after.scores, *before.tries, *after.tries}
-    for team in before.setup.teams_with_own_time | after.setup.teams_with_own_time:
-        cells |= {(team, lane) for lane in after.setup.problems}
+    old, new = before.setup, after.setup
+    has_other_times = old.timetable != new.timetable
+    lanes = [lane for lane in new.problems if has_other_times or has_moved(old, new, lane)]
+    cells |= set(product(old.teams_with_own_time | new.teams_with_own_time, lanes))
     return sorted(cell for cell in cells if cell[1] in after.setup.problems)
 
 

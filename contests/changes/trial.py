@@ -8,7 +8,7 @@ from uuid import UUID
 
 from config.shared.database import database_now
 from contests.changes import points, versions
-from contests.changes.compare import compare
+from contests.changes.compare import compare, has_moved
 from contests.changes.disclosures import without_topics
 from contests.changes.effects import Effect, Effects, Topic
 from contests.changes.sentences import Wording
@@ -99,11 +99,13 @@ class Trial:
 
     def _unsaid(self, before: State, after: State) -> list[Difference]:
         """Return the differences that the dialog has not named in its own words."""
-        found = []
+        found: list[Difference] = []
         for one in compare(before, after):
+            # A dialog about times names those of parts, but not what they mean for a problem that comes from another part.
+            is_said = one.member == "deadline" and Topic.DEADLINES in self.said and not has_moved(self.before, self.after, one.lane)
             if one.member == "readable":
                 found += without_topics(one, self.said)
-            elif one.member != "deadline" or Topic.DEADLINES not in self.said or _has_moved(self.before, self.after, one.lane):
+            elif not is_said:
                 found.append(one)
         return found
 
@@ -116,7 +118,7 @@ def read_trial(before: Setup, *, since_record: int, said: Collection[Topic]) -> 
     now = database_now()
     written = own_changes(after.contest.id, list(after.problems), since_record=since_record)
     work = points.read_changed_work(before, after, written)
-    if any(_has_moved(before, after, lane) for lane in after.problems):
+    if any(has_moved(before, after, lane) for lane in after.problems):
         before, after = _with_all_windows(before, after)
 
     warnings = list(warnings_of(before, after, now=now))
@@ -134,11 +136,6 @@ def new_problem_may_have_effects(contest: Activity, *, digest: str) -> bool:
         return True
     times, now = contest.timetable(), database_now()
     return any(times.is_over(part, at=now) for part in times.parts)
-
-
-def _has_moved(before: Setup, after: Setup, lane: str) -> bool:
-    """A dialog about times names those of parts. It does not say what they mean for a problem that comes from another part."""
-    return lane in before.problems and before.problems[lane].round_id != after.problems[lane].round_id
 
 
 def _with_all_windows(before: Setup, after: Setup) -> tuple[Setup, Setup]:

@@ -46,7 +46,8 @@ def read_neighbours(setup: Setup) -> dict[UUID, Setup]:
 
 def leaks_of(setup: Setup, neighbours: Mapping[UUID, Setup], *, now: datetime) -> dict[str, frozenset[Leak]]:
     """Return by lane what this contest's teams can learn of each problem elsewhere. Needs no database."""
-    here, found = _Contest(setup), defaultdict(set)
+    here = _Contest(setup)
+    found: dict[str, set[Leak]] = defaultdict(set)
     contests = {key: _Contest(one) for key, one in neighbours.items()} | {setup.contest.id: here}
     for twin in setup.twins:
         if there := contests.get(twin.contest):
@@ -56,7 +57,8 @@ def leaks_of(setup: Setup, neighbours: Mapping[UUID, Setup], *, now: datetime) -
 
 def leaks_from(setup: Setup, neighbours: Mapping[UUID, Setup], *, now: datetime) -> dict[str, frozenset[Leak]]:
     """Return by lane what the teams of other contests can learn here. Each leak has the place whose secret it is."""
-    here, found = _Contest(setup), defaultdict(set)
+    here = _Contest(setup)
+    found: dict[str, set[Leak]] = defaultdict(set)
     contests = {key: _Contest(one) for key, one in neighbours.items()}
     for twin in setup.twins:
         there = contests.get(twin.contest)

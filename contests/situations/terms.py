@@ -81,7 +81,11 @@ def read_tries(lanes: Collection[str], teams: Collection[str]) -> dict[tuple[str
     """Return by team and lane the tries that these teams have used."""
     if not (lanes and teams):
         return {}
-    sent = ContestSubmission.objects.filter(lane__in=lanes, team__in=teams, kind__in=USING_A_TRY)
+    sent = ContestSubmission.objects.filter(
+        lane__in=[UUID(lane) for lane in lanes],
+        team__in=[UUID(team) for team in teams],
+        kind__in=USING_A_TRY,
+    )
     gets_no_verdict = Q(verdict=None) & ~Q(state__in=OPEN)
     is_wasted = Q(kind=SubmissionKind.NOT_COUNTED) | gets_no_verdict
     counted = sent.values_list("team", "lane").annotate(used=Count("id"), wasted=Count("id", filter=is_wasted))

@@ -1,5 +1,7 @@
 """A teacher adds weeks and a list, grades a cell, and takes the grade back."""
 
+import re
+
 import pytest
 from playwright.sync_api import expect
 
@@ -52,6 +54,8 @@ def test_a_teacher_adds_weeks_and_grades_a_cell_and_the_pupil_reads_the_note(vis
     cell.scroll_into_view_if_needed()
     save("Save")
     assert teacher.url.endswith("?part=1")
+    expect(cell).to_be_focused()
+    expect(cell).to_have_accessible_name(re.compile(r"Zebra crossing.* 80 by hand"))
     expect(teacher.get_by_role("link", name="Ants 0", exact=True)).not_to_be_in_viewport()
     look(teacher, "progress")
 

@@ -78,20 +78,31 @@ NAMES_OF = {
     "runs": r"contests[./]runs|\bruns/|RUN_TYPE|RunLane|\bRun\.objects|runs_of|for_runs|start_run|options\.runs|\brun_(input|wait)",
     "similarity": r"contests[./]similarity|similarity/|SimilarityReport|jury_similar|[\"']similar[\"']|[Ss]imilar programs",
 }
-"""How code, templates and scripts would name a feature. The plain words also mean other things."""
+"""How code, templates and scripts would name a feature. The plain words also mean other things.
+
+Any other feature is looked for by its package and its folders.
+"""
+EXCEPTIONS = {
+    "solutions": {"contests/importing/problems/joining.py"},  # A folder in a dropped package.
+    "publishing": {"contests/standings/anchored.py"},  # A comment, which says where the server does the same.
+}
 # The runner is a program of its own, and an importer reads comments in other people's files.
 MAY_NAME = re.compile(r"config/features\.py|.*/(models|migrations|locale|vendor)/|runners/agent/|contests/importing/(formats|teams)/")
 
 
-@pytest.mark.parametrize("feature", NAMES_OF)
+@pytest.mark.parametrize("feature", [name.removeprefix("contests.") for name in FEATURES])
 def test_no_file_outside_a_features_folders_names_it(feature):
+    """The demo and the features that declare a need of it may."""
+    needing = [name.removeprefix("contests.") for name in FEATURES if f"contests.{feature}" in AppConfig.create(name).needs]
+    own = {feature, *needing} if feature in NAMES_OF else {feature, "demo", *needing}
+    names = re.compile(NAMES_OF.get(feature, rf"contests[./]{feature}\b|[\"']{feature}/"))
     folders = ("config", "contests", "judging", "runners", "templates")
     files = [path for folder in folders for path in (PROJECT / folder).rglob("*") if path.suffix in {".py", ".html", ".js", ".css", ".sql"}]
-    outside = {path.relative_to(PROJECT).as_posix(): path for path in files if feature not in path.relative_to(PROJECT).parts[:2]}
+    outside = {path.relative_to(PROJECT).as_posix(): path for path in files if own.isdisjoint(path.relative_to(PROJECT).parts[:2])}
 
-    naming = [name for name, path in outside.items() if not MAY_NAME.match(name) and re.search(NAMES_OF[feature], path.read_text())]
+    naming = [name for name, path in outside.items() if not MAY_NAME.match(name) and names.search(path.read_text())]
 
-    assert naming == []
+    assert set(naming) == EXCEPTIONS.get(feature, set())
 
 
 def test_every_panel_has_a_place_and_every_place_a_panel():
