@@ -5,29 +5,25 @@ import statistics
 import tempfile
 import time
 from collections.abc import Callable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass
 from pathlib import Path
 from typing import TextIO
 
 from runners.agent.errors import InfrastructureFailure, Unavailable
-from runners.agent.judging.compilation import ENVIRON, Source, build
+from runners.agent.judging.compilation import Source, build
 from runners.agent.judging.language_table import languages
 from runners.agent.judging.languages import Language, Toolchains, find_toolchains
-from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, Ended, Limits, open_box
+from runners.agent.judging.trial_program import LIMITS, run_trial, source_name, version_line
+from runners.agent.sandbox import Box, BoxSettings, Cancelled, Command, open_box
 from runners.agent.sandbox.cgroup import NEEDED
 from runners.agent.sandbox.hierarchy import open_hierarchy
 from runners.agent.sandbox.memfd import Blob, holding
 from runners.agent.sandbox.seccomp import program
 from runners.agent.sandbox.selftest import prove_kernel
 from runners.agent.sandbox.sweep import remove_tree
-from runners.agent.text import first_line
 
 STARTS = 30
 START_TARGET_MS = 10.0
-SAID = "é\n"
-"""Each language must read and print this: a letter outside ASCII."""
-
-LIMITS = Limits(cpu_ms=10_000, memory_bytes=512 << 20, output_bytes=1 << 20)
 
 
 @dataclass(frozen=True, slots=True)
@@ -117,34 +113,22 @@ def _language(box: Box, toolchains: Toolchains, language: Language, cancelled: C
     missing = ", ".join(tool for tool in language.tools if tool not in toolchains.paths)
     if missing:
         return Finding(what, True, f"not here: {missing} not found; other runners get its jobs", mark="-")
-    source, given = Blob.of(language.trial.encode()), Blob.of(SAID.encode())
-    name = f"main{language.extensions[0]}"
+    name, source = source_name(language), Blob.of(language.trial.encode())
     try:
-        with holding(source, given):
+        with holding(source):
             began = time.monotonic()
             built = build(box, toolchains, language, Source(name, {name: source}), cancelled)
             took = time.monotonic() - began
-            if built.program is None:
-                return Finding(what, False, f"does not compile: {built.log[:300]}", "reinstall its compiler")
-            with contextlib.closing(built.program) as made:
-                outcome = box.run(replace(made.started(toolchains, LIMITS), stdin=given), cancelled)
-        version = _version(box, toolchains, language, cancelled)
+        if built.program is None:
+            return Finding(what, False, f"does not compile: {built.log[:300]}", "reinstall its compiler")
+        with contextlib.closing(built.program):
+            fault, cpu_ms = run_trial(box, toolchains, built.program, cancelled)
+        version = version_line(box, toolchains, language, cancelled) or "no version"
     except InfrastructureFailure as error:
         return Finding(what, False, str(error), "see above")
-    with contextlib.closing(outcome):
-        if outcome.ended is Ended.EXITED and outcome.stdout.read() == SAID.encode():
-            return Finding(what, True, f"{version}; compiles in {took:.1f} s, starts and ends in {outcome.cpu_ms} ms of CPU time")
-    said = outcome.stderr.decode(errors="replace")[:300]
-    return Finding(what, False, f"{outcome.ended} with {outcome.status}: {said}", "reinstall its run time")
-
-
-def _version(box: Box, toolchains: Toolchains, language: Language, cancelled: Cancelled) -> str:
-    """Return the first line that its compiler says when asked for its version, after the warnings of what runs it."""
-    argv = toolchains.command(language.version)
-    outcome = box.run(Command(argv, LIMITS, environ=ENVIRON, sees=language.sees), cancelled)
-    with contextlib.closing(outcome):
-        said = (outcome.stdout.read() or outcome.stderr).splitlines()
-        return first_line(b"\n".join(line for line in said if b"warning:" not in line)) or "no version"
+    if fault:
+        return Finding(what, False, fault, "reinstall its run time")
+    return Finding(what, True, f"{version}; compiles in {took:.1f} s, starts and ends in {cpu_ms} ms of CPU time")
 
 
 @contextlib.contextmanager

@@ -30,6 +30,14 @@ class Unjudgeable(InfrastructureFailure):
         self.details = details
 
 
+class LanguageBroken(InfrastructureFailure):
+    """This machine cannot compile or run even the language's own trial program."""
+
+    def __init__(self, language: str, reason: str) -> None:
+        super().__init__(f"this runner cannot compile {language}: {reason}")
+        self.reason = reason
+
+
 class Invalid(InfrastructureFailure):
     """A package or a configuration breaks its format. Every fault found is listed, not only the first."""
 

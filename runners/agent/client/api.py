@@ -116,10 +116,22 @@ class Api:
     def _post(self, path: str, body: Mapping[str, Any] | None, *, silence_s: float = SILENCE_S, files: Any = None) -> Answer:
         return self._authorized(lambda token: self._http.post(path, body=body, token=token, silence_s=silence_s, files=files))
 
-    def claim(self, *, lease_s: int, wait_s: int) -> Claim | None:
-        """A job, or None when there was none for as long as the server cared to wait."""
-        body = {"leaseSeconds": lease_s, "waitSeconds": wait_s}
-        answer = self._post("runner/jobs/claim", body, silence_s=wait_s + CLAIM_MARGIN_S)
+    def claim(self, *, lease_s: int, wait_s: int, cancelled: Cancelled = lambda: False) -> Claim | None:
+        """A job, or None when there was none for as long as the server cared to wait.
+
+        Raises Interrupted once cancelled. The server takes back a job whose answer it could not send.
+        """
+
+        def send(token: str) -> Answer:
+            return self._http.wait_for(
+                "runner/jobs/claim",
+                body={"leaseSeconds": lease_s, "waitSeconds": wait_s},
+                token=token,
+                silence_s=wait_s + CLAIM_MARGIN_S,
+                cancelled=cancelled,
+            )
+
+        answer = self._authorized(send)
         document = read(answer)
         return Claim.read(document, granted_s=granted_s(lease_s, document, answer.date)) if answer.status != 204 else None
 
@@ -159,6 +171,10 @@ class Api:
 
     def heartbeat(self) -> None:
         read(self._post("runner/heartbeat", None))
+
+    def describe_machine(self, machine: Mapping[str, Any]) -> None:
+        """Replace what the registration said of this machine."""
+        read(self._post("runner/machine", {"machine": dict(machine)}))
 
     def leave(self) -> None:
         """Sign off from the fleet. It gets one short try: otherwise the server forgets this runner some minutes later."""

@@ -19,20 +19,25 @@ from runners.agent.client import tls
 from runners.agent.client.responses import Answer, Unreachable
 from runners.agent.errors import Interrupted
 
+Cancelled = Callable[[], bool]
+ASK_EVERY_S = 0.2
+"""How often a request that can be cancelled asks, while it waits."""
+
 
 class Deadline(threading.local):
     """When the request of this thread must be over, by the monotonic clock. A request is made by one thread."""
 
     at = math.inf
+    cancelled: Cancelled | None = None
 
     @contextlib.contextmanager
-    def of(self, at: float) -> Iterator[None]:
+    def of(self, at: float, cancelled: Cancelled | None = None) -> Iterator[None]:
         """Let every read and write of this thread in the block end by then."""
-        self.at = at
+        self.at, self.cancelled = at, cancelled
         try:
             yield
         finally:
-            self.at = math.inf
+            self.at, self.cancelled = math.inf, None
 
     def left(self, timeout: float | None) -> float:
         """Return how long the next step may take, in seconds; not positive when the request's time is over."""
@@ -50,6 +55,13 @@ class PunctualStream(httpcore.NetworkStream):
         left = self._deadline.left(timeout)
         if left <= 0:
             raise httpcore.ReadTimeout("an answer without end")
+        while (cancelled := self._deadline.cancelled) and left > ASK_EVERY_S:
+            try:
+                return self._stream.read(max_bytes, ASK_EVERY_S)
+            except httpcore.ReadTimeout:
+                left -= ASK_EVERY_S
+            if cancelled():
+                raise Interrupted
         return self._stream.read(max_bytes, _or_none(left))
 
     def write(self, buffer: bytes, timeout: float | None = None) -> None:
@@ -99,7 +111,6 @@ def _or_none(seconds: float) -> float | None:
     return None if math.isinf(seconds) else seconds
 
 
-Cancelled = Callable[[], bool]
 SILENCE_S = 60.0
 CONNECT_S = 10.0
 MAX_ANSWER_BYTES = 16 << 20
@@ -132,15 +143,35 @@ class Http:
         sent: dict[str, Any] = {"data": body, "files": files} if files else {"json": body} if body is not None else {}
         return self._answer("POST", path, token, silence_s, **sent)
 
+    def wait_for(
+        self,
+        path: str,
+        *,
+        body: Mapping[str, Any],
+        token: str,
+        silence_s: float,
+        cancelled: Cancelled,
+    ) -> Answer:
+        """POST a long poll. Raises Unreachable, and Interrupted after hanging up once cancelled."""
+        return self._answer("POST", path, token, silence_s, cancelled, json=body)
+
     def get(self, path: str, *, token: str | None) -> Answer:
         """GET a document. Raises Unreachable."""
         return self._answer("GET", path, token, SILENCE_S)
 
-    def _answer(self, method: str, path: str, token: str | None, silence_s: float, **sent: Any) -> Answer:
+    def _answer(
+        self,
+        method: str,
+        path: str,
+        token: str | None,
+        silence_s: float,
+        cancelled: Cancelled | None = None,
+        **sent: Any,
+    ) -> Answer:
         until = time.monotonic() + silence_s + DRIP_S
         with (
             _reached(),
-            self._deadline.of(until),
+            self._deadline.of(until, cancelled),
             self._client.stream(method, path, headers=_bearer(token), timeout=_patience(silence_s), **sent) as response,
         ):
             return _whole(response, until)

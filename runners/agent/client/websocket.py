@@ -8,6 +8,7 @@ import contextlib
 import json
 import logging
 import threading
+import time
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any
@@ -18,9 +19,10 @@ from websockets.sync.client import ClientConnection, connect
 from runners.agent import PRODUCT, VERSION
 from runners.agent.client import tls
 from runners.agent.client.api import Api, Profile
-from runners.agent.client.http import CONNECT_S, Http
+from runners.agent.client.http import ASK_EVERY_S, CONNECT_S, Cancelled, Http
 from runners.agent.client.identity import Identity
 from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Unreachable, retry_after_s
+from runners.agent.errors import Interrupted
 from runners.agent.worker.job import Claim
 
 log = logging.getLogger(__name__)
@@ -49,8 +51,8 @@ class ChannelApi(Api):
         self._machine: Mapping[str, Any] = {}
         self._one = threading.RLock()
         self._running: Claim | None = None
-        self._over_rest: set[str] = set()
-        """The jobs to which the running one gave way. The channel carries one job at a time."""
+        self._last_claim: Claim | None = None
+        """The channel carries one job at a time. Those to which it gives way use REST."""
 
         self._open = contextlib.ExitStack()
         self._line: ClientConnection | None = None
@@ -64,14 +66,20 @@ class ChannelApi(Api):
         self._given_key = str(registered.get("channelKey", ""))
         return str(registered.get("state", ""))
 
-    def claim(self, *, lease_s: int, wait_s: int) -> Claim | None:
-        """A job, or None when there was none. Raises Refused when the key is not accepted, Unreachable."""
+    def claim(self, *, lease_s: int, wait_s: int, cancelled: Cancelled = lambda: False) -> Claim | None:
+        """A job, or None when there was none. Raises Refused when the key is not accepted, Unreachable, Interrupted."""
         machine = {"os": "linux", "arch": str(self._machine.get("arch", "")), "version": VERSION}
-        answer = self._ask("ready", silence_s=wait_s + ANSWER_S, poll_timeout=max(wait_s, 1), runner=machine)
+        answer = self._ask(
+            "ready",
+            silence_s=wait_s + ANSWER_S,
+            cancelled=cancelled,
+            poll_timeout=max(wait_s, 1),
+            runner=machine,
+        )
         match answer.get("event"):
             case "job":
                 self._running = Claim.read(_document(answer.get("claim")), granted_s=HELD_S)
-                self._over_rest.clear()
+                self._last_claim = self._running
                 return self._running
             case "no_job":
                 return None
@@ -82,16 +90,9 @@ class ChannelApi(Api):
         self._hang_up()
         raise Unreachable(f"ready was answered by {answer.get('event')!r}")
 
-    def give_way(self, claim: Claim, *, lease_s: int, paused_s: float) -> Claim | None:
-        """As over REST, where all calls about that job go."""
-        urgent = super().give_way(claim, lease_s=lease_s, paused_s=paused_s)
-        if urgent:
-            self._over_rest.add(urgent.job_id)
-        return urgent
-
     def renew(self, claim: Claim, *, lease_s: int) -> float:
         """A heartbeat. Raises LeaseLost when it is answered by a cancel, which is confirmed."""
-        if claim.job_id in self._over_rest:
+        if claim != self._last_claim:
             return super().renew(claim, lease_s=lease_s)
         with self._one:
             # The report may have gone first. The server does not answer a heartbeat after it.
@@ -101,7 +102,7 @@ class ChannelApi(Api):
 
     def progress(self, claim: Claim) -> None:
         """The run itself begins. Raises LeaseLost."""
-        if claim.job_id in self._over_rest:
+        if claim != self._last_claim:
             super().progress(claim)
         else:
             self._live("running", claim)
@@ -119,13 +120,28 @@ class ChannelApi(Api):
         On the channel a failed run is not given to another runner. A failure of this machine is not the run's: it is reported over REST,
         so that another runner gets the job. Raises LeaseLost, Refused for such a report.
         """
-        if job_id in self._over_rest:
-            return super().report(job_id, body)
+        if self._running is None or body.get("leaseToken") != self._running.lease_token:
+            return self._report_other(job_id, body)
         if body.get("infrastructureFailure"):
             taken = super().report(job_id, body)
             with contextlib.suppress(Unreachable):
                 self._end("canceled", job_id)
             return taken
+        return self._complete(job_id, body)
+
+    def _report_other(self, job_id: str, body: Mapping[str, Any]) -> dict[str, Any]:
+        """Report a job to which the run gave way, or a result that was kept before a restart.
+
+        REST takes any lease that is still held. Only the channel takes a result after contact was lost.
+        """
+        try:
+            return super().report(job_id, body)
+        except LeaseLost:
+            if body.get("infrastructureFailure"):
+                raise
+            return self._complete(job_id, body)
+
+    def _complete(self, job_id: str, body: Mapping[str, Any]) -> dict[str, Any]:
         verdict = {name: body[name] for name in REPORTED if name in body}
         self._end("completed", job_id, results=[{"exit_code": 0, "stdout": json.dumps(verdict)}])
         return {}
@@ -136,16 +152,23 @@ class ChannelApi(Api):
             if self._running and self._running.job_id == job_id:
                 self._running = None
 
-    def heartbeat(self) -> None:
-        """The connection itself shows that this runner is there."""
-
-    def _ask(self, event: str, *, silence_s: float = ANSWER_S, **members: Any) -> dict[str, Any]:
-        """Say something and hear the answer. Raises Unreachable, Refused."""
+    def _ask(
+        self,
+        event: str,
+        *,
+        silence_s: float = ANSWER_S,
+        cancelled: Cancelled = lambda: False,
+        **members: Any,
+    ) -> dict[str, Any]:
+        """Say something and hear the answer. Raises Unreachable, Refused, Interrupted."""
         with self._one:
             line = self._line or self._connect()
             try:
                 line.send(json.dumps({"event": event, **members}))
-                return _document(json.loads(line.recv(silence_s)))
+                return _document(json.loads(_receive(line, silence_s, cancelled)))
+            except Interrupted:
+                self._hang_up()
+                raise
             except (ConnectionClosed, TimeoutError, OSError, ValueError) as error:
                 # An answer that comes late would be taken for the next one's.
                 self._hang_up()
@@ -192,6 +215,19 @@ class ChannelApi(Api):
         self._line = None
         with contextlib.suppress(OSError):
             self._open.close()
+
+
+def _receive(line: ClientConnection, silence_s: float, cancelled: Cancelled) -> str | bytes:
+    """Return the next message. Raises TimeoutError, and Interrupted once cancelled."""
+    until = time.monotonic() + silence_s
+    while True:
+        try:
+            return line.recv(ASK_EVERY_S)
+        except TimeoutError:
+            if time.monotonic() >= until:
+                raise
+        if cancelled():
+            raise Interrupted
 
 
 def _refusal(error: InvalidStatus) -> Refused | Unreachable:

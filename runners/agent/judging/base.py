@@ -38,6 +38,7 @@ class Trial:
 
     def compile(self, language: Language, submission: Submission, asked: RunLimits | None = None) -> Built:
         """The program, or none and why. Raises InfrastructureFailure when this machine lacks the language."""
+        self.bench.used.add(language.id)
         if language.id not in self.toolchains.languages:
             raise InfrastructureFailure(f"this runner has no toolchain for {language.id!r}")
         name = source_name(submission.file_name or f"main{language.extensions[0]}", language)

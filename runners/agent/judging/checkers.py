@@ -9,7 +9,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from runners.agent.errors import InfrastructureFailure
+from runners.agent.errors import InfrastructureFailure, LanguageBroken
+from runners.agent.judging import trial_program
 from runners.agent.judging.compilation import Program, Source, build
 from runners.agent.judging.compiler import Compiler, Missed
 from runners.agent.judging.language_table import find_language
@@ -73,6 +74,8 @@ class Bench:
     toolchains: Toolchains
     cache: Cache
     missed: Missed = field(default_factory=Counter)
+    used: set[str] = field(default_factory=set)
+    """The ids of the languages that were asked for. A failure may be the fault of any of them."""
 
     @property
     def compiler(self) -> Compiler:
@@ -84,6 +87,8 @@ class Bench:
         Raises InfrastructureFailure if it does not compile.
         """
         known = find_language(language)
+        if known is not None:
+            self.used.add(known.id)
         if known is None or known.id not in self.toolchains.languages:
             raise InfrastructureFailure(f"{source.name}: this runner has no toolchain for {language!r}")
         beside = [source] if source.parent == root else sorted(path for path in source.parent.rglob("*") if path.is_file())
@@ -92,18 +97,42 @@ class Bench:
 
     def made(self, recipe: Recipe, cancelled: Cancelled) -> Program:
         """The program of a recipe, from the cache when it was made before. Raises InfrastructureFailure as `program` does."""
+        self.used.add(recipe.language.id)
         with self.cache.entry(f"program-{self._key(recipe)}", lambda target: self._build(recipe, target, cancelled)) as kept:
             return Program.load(kept, recipe.language)
 
     def prove(self, language: Language, cancelled: Cancelled) -> None:
-        """Raise InfrastructureFailure if the compiler refuses even the table's own program, and so says nothing of a submission."""
+        """Compile the language's trial program anew, and run it. Raises LanguageBroken.
+
+        A kept program would prove nothing: a part of the compiler may have been deleted since.
+        """
+        if language.id not in self.toolchains.languages:
+            raise LanguageBroken(language.id, "it is not installed")
+        if not language.trial:
+            return
+        name, text = trial_program.source_name(language), Blob.of(language.trial.encode())
+        with holding(text):
+            built = self.compiler.build(language, Source(name, {name: text}), cancelled)
+        if built.program is None:
+            raise LanguageBroken(language.id, built.log[:1500] or "the compiler fails")
+        self._run_trial(built.program, cancelled)
+
+    def prove_running(self, language: Language, cancelled: Cancelled) -> None:
+        """Run the language's trial program, which is compiled only once. Raises InfrastructureFailure."""
+        if not language.trial:
+            return
         with tempfile.TemporaryDirectory() as folder:
-            source = Path(folder, f"main{language.extensions[0]}")
+            source = Path(folder, trial_program.source_name(language))
             source.write_text(language.trial)
-            try:
-                self.made(Recipe(source.name, language, (source.name,), {source.name: source}, is_of_package=False), cancelled).close()
-            except InfrastructureFailure as failure:
-                raise InfrastructureFailure(f"this runner cannot compile {language.id}: {failure}") from failure
+            recipe = Recipe(source.name, language, (source.name,), {source.name: source}, is_of_package=False)
+            program = self.made(recipe, cancelled)
+        self._run_trial(program, cancelled)
+
+    def _run_trial(self, program: Program, cancelled: Cancelled) -> None:
+        with contextlib.closing(program):
+            fault, _ = trial_program.run_trial(self.box, self.toolchains, program, cancelled)
+        if fault:
+            raise LanguageBroken(program.language.id, f"a trial program {fault}")
 
     def _key(self, recipe: Recipe) -> str:
         """Everything the program follows from: its files, its command, and the compilers by size and time."""
@@ -111,7 +140,10 @@ class Bench:
         for tool in recipe.language.tools:
             if tool not in self.toolchains.paths:
                 raise InfrastructureFailure(f"{recipe.name}: this runner has no {tool}")
-            seen = Path(self.toolchains.paths[tool]).resolve().stat()
+            try:
+                seen = Path(self.toolchains.paths[tool]).stat()
+            except OSError as error:
+                raise LanguageBroken(recipe.language.id, f"{tool}: {error.strerror}") from error
             digest.update(repr((tool, seen.st_size, seen.st_mtime_ns)).encode())
         for _, path in sorted(recipe.files.items()):
             with path.open("rb") as file:

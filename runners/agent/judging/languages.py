@@ -95,13 +95,18 @@ class Recipe:
     is_of_package: bool = True
 
 
-@dataclass(frozen=True, slots=True)
+@dataclass(slots=True)
 class Toolchains:
     """The languages of the table whose tools are on this machine."""
 
     languages: Mapping[str, Language]
     paths: Mapping[str, str]
     """The path of each tool."""
+
+    def add(self, found: "Toolchains") -> None:
+        """Take up tools that were installed since. Jobs in other threads may rely on the others."""
+        self.paths = {**self.paths, **found.paths}
+        self.languages = {**self.languages, **found.languages}
 
     def command(self, words: Iterable[str], **values: object) -> tuple[str, ...]:
         """Return a command of the table with its placeholders filled and its tool found."""

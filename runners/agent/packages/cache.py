@@ -29,7 +29,7 @@ class Cache:
 
     def open(self) -> Self:
         """Make the directory and remove what killed agents were making."""
-        for folder in (self.root, self._entries, self._locks, self._making):
+        for folder in self.folders:
             folder.mkdir(parents=True, exist_ok=True, mode=0o700)
         for left in self._making.iterdir():
             # Another agent may be at the same, or be just done with it.
@@ -37,6 +37,14 @@ class Cache:
                 if mine:
                     remove_tree(left)
         return self
+
+    @property
+    def folders(self) -> tuple[Path, ...]:
+        return (self.root, self._entries, self._locks, self._making)
+
+    def remove_unused(self) -> None:
+        """Make room on a full disk."""
+        self._evict(keep="", capacity=0)
 
     @property
     def _entries(self) -> Path:

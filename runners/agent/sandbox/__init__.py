@@ -60,8 +60,19 @@ def open_box(settings: BoxSettings) -> Box:
         uid=settings.uid if os.geteuid() == 0 else None,
     )
     atexit.register(box.close)
-    prove(box)
+    try:
+        prove(box)
+    except Unavailable:
+        close_box(box)
+        raise
     return box
+
+
+def close_box(box: Box) -> None:
+    """End a box's processes before the agent ends."""
+    if isinstance(box, BwrapBox):
+        atexit.unregister(box.close)
+        box.close()
 
 
 def found(program: str, remedy: str) -> str:

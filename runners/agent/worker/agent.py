@@ -8,12 +8,14 @@ import os
 import platform
 import signal
 import socket
+import tempfile
 import threading
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
 from types import FrameType
+from typing import Any
 
 from runners.agent import PRODUCT, VERSION
 from runners.agent.client.api import Api, Profile
@@ -26,13 +28,15 @@ from runners.agent.errors import EXIT_FAILED, EXIT_FINE, EXIT_REFUSED, EXIT_REVO
 from runners.agent.judging.compiler import PROGRAMS_SHARE
 from runners.agent.judging.judgement import Progress
 from runners.agent.judging.language_table import languages
-from runners.agent.judging.languages import Toolchains, find_toolchains
+from runners.agent.judging.languages import find_toolchains
 from runners.agent.judging.places import Places
+from runners.agent.machine.checkup import Checkup
+from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.cache import CAPACITY, Cache
 from runners.agent.packages.features import FEATURES
 from runners.agent.problem_types import PROBLEM_TYPES
-from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings, open_box
-from runners.agent.sandbox.run import Box
+from runners.agent.sandbox import UNPRIVILEGED_UID, BoxSettings
+from runners.agent.sandbox.reopening import ReopeningBox
 from runners.agent.worker.judge_job import Workshop
 from runners.agent.worker.log import Bars
 from runners.agent.worker.loop import Habits, Phase, Worker
@@ -43,6 +47,7 @@ from runners.agent.worker.spool import Spool
 
 log = logging.getLogger(__name__)
 HEARTBEAT_S = 15.0
+TELL_S = 1.0
 CLAIM_LANDS_S, JOB_STOPS_S = 2.0, 10.0
 POLL_S = 0.1
 BANNER = """
@@ -67,12 +72,17 @@ class Settings:
     fleet_token: Path | None = None
     drain_s: int = 0
     """After SIGTERM, the jobs that the agent holds have this long to be judged and reported."""
+    exit_when_idle_s: int | None = None
     unsafe: bool = False
     uid: int = UNPRIVILEGED_UID
     cgroup: str | None = None
     cache: Path | None = None
     cache_bytes: int = CAPACITY
     habits: Habits = field(default_factory=Habits)
+
+    @property
+    def spool(self) -> Path:
+        return self.state / "spool"
 
     def box(self) -> BoxSettings:
         key = f"a{hashlib.sha256(str(self.state.resolve()).encode()).hexdigest()[:10]}"
@@ -82,26 +92,36 @@ class Settings:
 class Agent:
     """Runs workers until told to stop, revoked, or refused."""
 
-    def __init__(self, settings: Settings, identity: Identity, box: Box) -> None:
-        toolchains = find_toolchains(languages())
+    def __init__(self, settings: Settings, identity: Identity, box: ReopeningBox, *, is_open: bool) -> None:
         self._settings = settings
         self._drain = threading.Event()
         self._stop = threading.Event()
         self._code = EXIT_FINE
         self._api = _api(settings, identity)
-        profile = _profile(settings, toolchains, isolated=box.isolated)
+        cache = Cache(settings.cache or settings.state / "cache", settings.cache_bytes * PROGRAMS_SHARE // (PROGRAMS_SHARE + 1))
+        spool = Spool(settings.spool)
+        for store in (spool, cache):
+            # The checkup tells the server of a folder that cannot be made.
+            with contextlib.suppress(OSError):
+                store.open()
+        workshop = Workshop(box, find_toolchains(languages()), cache, Places(settings.parallel_tests))
+        folders = (spool.root, settings.box().scratch, Path(tempfile.gettempdir()))
+        self._checkup = Checkup(workshop, box, folders=folders, stop=self._drain)
+        self._checkup.check(with_sandbox=not is_open)
+        self._declaration = Declaration(self._api, _facts(settings), self._checkup.condition)
+        profile = _profile(settings, self._declaration.document)
         self._enrolment = Enrolment(self._api, profile, fingerprint=identity.fingerprint, sleep=lambda delay: not self._drain.wait(delay))
-        cache = Cache(settings.cache or settings.state / "cache", settings.cache_bytes * PROGRAMS_SHARE // (PROGRAMS_SHARE + 1)).open()
-        workshop = Workshop(box, toolchains, cache, Places(settings.parallel_tests))
         self._prefetch = Prefetch(self._api, workshop, self._enrolment, self._drain)
         self._precompile = Precompile(workshop.bench.compiler, workshop.places, self._drain)
-        outbox = Outbox(Spool(settings.state / "spool").open(), self._api)
+        outbox = Outbox(spool, self._api)
         self._workers = [
             Worker(
                 api=self._api,
                 workshop=workshop,
                 outbox=outbox,
                 enrolment=self._enrolment,
+                checkup=self._checkup,
+                declaration=self._declaration,
                 habits=settings.habits,
                 stop=self._stop,
                 drain=self._drain,
@@ -120,18 +140,29 @@ class Agent:
                 for number, worker in enumerate(self._workers, start=1)
             ]
             others = [threading.Thread(target=work, daemon=True) for work in (self._beat, self._prefetch.work)]
-            precompile = threading.Thread(target=self._precompile.work, daemon=True)
-            for thread in (*threads, *others, precompile):
+            # These start programs, which must have ended before the agent does.
+            helpers = [threading.Thread(target=work, daemon=True) for work in (self._precompile.work, self._checkup.work)]
+            for thread in (*threads, *others, *helpers):
                 thread.start()
             # Python runs a signal's handler only in this thread, which is not woken if another one got the signal.
             while not self._drain.is_set():
                 time.sleep(POLL_S)
+                self._drain_if_idle()
             began = time.monotonic()
             self._let_finish(threads, since=began)
             self._stop.set()
-            self._let_end([*threads, precompile], since=began)
+            self._let_end([*threads, *helpers], since=began)
         self._sign_off()
         return self._code
+
+    def _drain_if_idle(self) -> None:
+        most_s = self._settings.exit_when_idle_s
+        if most_s is None or any(worker.phase is not Phase.CLAIMING for worker in self._workers):
+            return
+        worked_at = max(worker.worked_at for worker in self._workers)
+        if time.monotonic() - worked_at >= most_s:
+            log.info("no job for %d seconds: ending", most_s)
+            self._drain.set()
 
     def _guard(self, worker: Worker, progress: Progress) -> None:
         """A worker's whole life. A failure stops the agent at once."""
@@ -192,11 +223,20 @@ class Agent:
             log.warning("could not sign off from the fleet: %s", error)
 
     def _beat(self) -> None:
-        """Be seen while a long run leaves nothing else to say."""
-        while not self._stop.wait(HEARTBEAT_S):
+        """Tell the server what the checkup finds, and be seen while there is nothing else to say."""
+        beat_at = time.monotonic()
+        while not self._stop.wait(TELL_S):
+            if not self._enrolment.times:
+                continue
+            is_heard = False
             with contextlib.suppress(AgentError):
-                if self._enrolment.times:
+                is_told = self._declaration.tell(enrolments=self._enrolment.times)
+                if time.monotonic() - beat_at >= HEARTBEAT_S:
+                    beat_at = time.monotonic()
                     self._api.heartbeat()
+                is_heard = is_told
+            if not is_heard:
+                self._stop.wait(HEARTBEAT_S)
 
 
 def _api(settings: Settings, identity: Identity) -> Api:
@@ -211,10 +251,26 @@ def run(settings: Settings) -> int:
     settings.state.mkdir(parents=True, exist_ok=True, mode=0o700)
     with _only_agent_of(settings.state):
         identity = load_identity(settings.state / "key")
-        box = open_box(settings.box())
+        box = ReopeningBox(settings.box())
+        is_open = _open_at_start(box, settings)
         if not box.isolated:
             log.warning(BANNER)
-        return Agent(settings, identity, box).run()
+        return Agent(settings, identity, box, is_open=is_open).run()
+
+
+def _open_at_start(box: ReopeningBox, settings: Settings) -> bool:
+    """Return whether the sandbox works. Raises Unavailable if it fails while a person sets it up.
+
+    Nobody watches the start of a fleet's member, or of a runner whose sandbox has worked before.
+    Those stay, tell the server, and try again.
+    """
+    try:
+        box.open()
+    except (Unavailable, OSError):
+        if settings.fleet_token is None and not settings.spool.exists():
+            raise
+        return False
+    return True
 
 
 @contextlib.contextmanager
@@ -230,15 +286,19 @@ def _only_agent_of(state: Path) -> Iterator[None]:
         os.close(fd)
 
 
-def _profile(settings: Settings, toolchains: Toolchains, *, isolated: bool) -> Profile:
-    machine = {
+def _facts(settings: Settings) -> dict[str, Any]:
+    """Return what does not change about this machine while the agent runs."""
+    return {
         "host": socket.gethostname(),
         "os": f"{platform.system()} {platform.release()}",
         "arch": platform.machine(),
         "cores": os.cpu_count() or 1,
         "memoryBytes": os.sysconf("SC_PAGE_SIZE") * os.sysconf("SC_PHYS_PAGES"),
-        "languages": sorted(toolchains.languages),
         "features": sorted(FEATURES),
-        "isolated": isolated,
+        "isolated": not settings.unsafe,
+        "workers": settings.workers,
     }
+
+
+def _profile(settings: Settings, machine: Mapping[str, Any]) -> Profile:
     return Profile(settings.name, PRODUCT, VERSION, PROBLEM_TYPES, settings.tags, machine, settings.fleet_token)

@@ -62,6 +62,18 @@ class Claim:
         return str(self.document.get("submissionId", ""))
 
     @property
+    def version_id(self) -> str:
+        return str(self.document.get("problemVersionId", ""))
+
+    @property
+    def named_language(self) -> str:
+        """Return the submission's language; empty if it names none."""
+        try:
+            return self.language
+        except InfrastructureFailure:
+            return ""
+
+    @property
     def attempt(self) -> int:
         said = self.document.get("attempt", 0)
         return said if isinstance(said, int) else 0

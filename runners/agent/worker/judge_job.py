@@ -91,10 +91,11 @@ class Workshop:
             if promise.get(CHECKER_TRIAL):
                 return self._try_checker(claim, fetch, trial)
             notes, judgement = self._judge(claim, fetch, trial, promise)
+            _rule_out_the_machine(trial, judgement)
             finished = judged(claim, judgement, notes, isolated=self.box.isolated)
             return replace(finished, attachments={**finished.attachments, **trial.evidence.attachments()})
 
-        return self._reported(claim, judge)
+        return self._reported(claim, trial, judge)
 
     def generate(
         self,
@@ -114,7 +115,7 @@ class Workshop:
                 generate_tests(package.root, trial, store, pause)
             return Finished(claim.job_id, claim.lease_token, {"verdict": GENERATED, "runnerVersion": VERSION}, {})
 
-        return self._reported(claim, generate)
+        return self._reported(claim, trial, generate)
 
     def run(self, claim: Claim, fetch: Fetch, cancelled: Cancelled) -> Finished:
         """Run a team's program on the samples or on its own input. Fails and raises as `work` does."""
@@ -130,25 +131,26 @@ class Workshop:
             report = {"verdict": RAN, "runnerVersion": VERSION}
             return Finished(claim.job_id, claim.lease_token, report, {OUTPUT_ROLE: transcript.attachment()})
 
-        return self._reported(claim, run)
+        return self._reported(claim, trial, run)
 
-    def _reported(self, claim: Claim, do_job: Callable[[], Finished]) -> Finished:
+    def _reported(self, claim: Claim, trial: Trial, do_job: Callable[[], Finished]) -> Finished:
         """Return the job's report, or that of its failure."""
         try:
             with self.places.job():
                 return do_job()
         except Unjudgeable as failure:
-            return unjudgeable(claim, failure)
+            finished = unjudgeable(claim, failure)
         except InfrastructureFailure as failure:
-            return failed(claim, str(failure))
+            finished = failed(claim, str(failure))
         except AgentError:
             raise
         except Exception as error:
             # A fault of ours or of the machine must come back to the queue with its name, not kill the agent.
             logger.exception("job %s could not be judged", claim.job_id)
-            return failed(claim, f"the runner failed: {type(error).__name__}: {error}")
+            finished = failed(claim, f"the runner failed: {type(error).__name__}: {error}")
         finally:
             self.box.discard_prepared()
+        return replace(finished, suspects=frozenset(trial.bench.used))
 
     def prepare(self, problem_type: str, file: File, fetch: Fetch, cancelled: Cancelled) -> None:
         """Have a package and the programs in it ready for its first job. Raises InfrastructureFailure, Interrupted."""
@@ -241,6 +243,19 @@ class Workshop:
             path = Path(folder, "input")
             fetch(file, path)
             yield path
+
+
+def _rule_out_the_machine(trial: Trial, judgement: Judgement) -> None:
+    """Raise InfrastructureFailure if a broken interpreter or library explains the failed tests.
+
+    It makes the submission crash, or the checker refuse every output.
+    """
+    verdicts = {test.verdict for test in judgement.tests} - {None}
+    if Verdict.RUNTIME_ERROR not in verdicts and verdicts != {Verdict.WRONG_ANSWER}:
+        return
+    for language in trial.toolchains.languages.values():
+        if language.id in trial.bench.used:
+            trial.bench.prove_running(language, trial.cancelled)
 
 
 def failed(claim: Claim, reason: str) -> Finished:

@@ -1,10 +1,11 @@
 """One worker: claim, keep the lease, judge, report, again."""
 
+import contextlib
 import logging
 import threading
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from functools import partial
 from pathlib import Path
@@ -15,6 +16,8 @@ from runners.agent.client.registration import Enrolment
 from runners.agent.client.responses import LeaseLost, NotEnrolled, Refused, Revoked, Unreachable
 from runners.agent.errors import AgentError, InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.judging.judgement import Progress
+from runners.agent.machine.checkup import Checkup
+from runners.agent.machine.declaration import Declaration
 from runners.agent.packages.icpc.generating_plan import GENERATING_TYPE
 from runners.agent.running import RUN_TYPE
 from runners.agent.worker.give_way import Pauses
@@ -27,6 +30,7 @@ from runners.agent.worker.tests_done import Teller
 
 log = logging.getLogger(__name__)
 FETCH_TRIES = 8
+UNWELL_LOOK_S = 1.0
 FIRST_LEASE_S = 60
 """Of a claim, until the first renewal: when its answer is lost, the job is soon another's."""
 
@@ -60,6 +64,8 @@ class Worker:
         workshop: Workshop,
         outbox: Outbox,
         enrolment: Enrolment,
+        checkup: Checkup,
+        declaration: Declaration,
         habits: Habits,
         stop: threading.Event,
         drain: threading.Event | None = None,
@@ -68,11 +74,14 @@ class Worker:
         self._workshop = workshop
         self._outbox = outbox
         self._enrolment = enrolment
+        self._checkup = checkup
+        self._declaration = declaration
         self._habits = habits
         self._stop = stop
         self._drain = drain or stop
         self._backoff = Backoff()
         self.phase = Phase.CLAIMING
+        self.worked_at = time.monotonic()
 
     def work(self, progress: Progress) -> None:
         """Until the agent stops. Raises Revoked, Unavailable, Interrupted."""
@@ -94,12 +103,23 @@ class Worker:
                 self._drain.wait(self._backoff.delay_s())
 
     def _turn(self, progress: Progress) -> None:
-        self._outbox.resend()
+        # The checkup tells of a spool that cannot be read.
+        with contextlib.suppress(OSError):
+            self._outbox.resend()
+        if not self._tell_condition():
+            self._drain.wait(self._backoff.delay_s())
+            return
+        if self._checkup.fault:
+            self._drain.wait(UNWELL_LOOK_S)
+            return
         claim = self._claim()
         if claim is None:
             return
         self._backoff.reset()
         self._take(claim, progress)
+
+    def _tell_condition(self) -> bool:
+        return self._declaration.tell(enrolments=self._enrolment.times)
 
     def _take(self, claim: Claim, progress: Progress) -> None:
         if self._stop.is_set():
@@ -112,16 +132,24 @@ class Worker:
             raise
         except Exception:
             # A fault of the agent or the machine: release the job, so that another runner need not wait for the lease to expire.
+            self._checkup.check(with_sandbox=True)
             self._release(claim)
             raise
         finally:
+            self.worked_at = time.monotonic()
             self.phase = before
 
     def _claim(self) -> Claim | None:
         """A job; or None, having waited as long as is fit before the next asking."""
         began = time.monotonic()
         try:
-            claim = self._api.claim(lease_s=min(self._habits.lease_s, FIRST_LEASE_S), wait_s=self._habits.wait_s)
+            claim = self._api.claim(
+                lease_s=min(self._habits.lease_s, FIRST_LEASE_S),
+                wait_s=self._habits.wait_s,
+                cancelled=self._takes_no_work,
+            )
+        except Interrupted:
+            return None
         except Unreachable as error:
             log.warning("no claim: %s", error)
             self._drain.wait(self._backoff.delay_s(error.retry_after_s))
@@ -133,6 +161,9 @@ class Worker:
         if claim is None:
             self._rest(time.monotonic() - began)
         return claim
+
+    def _takes_no_work(self) -> bool:
+        return self._drain.is_set() or bool(self._checkup.fault)
 
     def _rest(self, held_s: float) -> None:
         """After an empty answer: a claim that was really held open is asked again at once, one answered quickly after a pause."""
@@ -153,11 +184,22 @@ class Worker:
                     self._release(claim)
                 _journal(claim, "dropped" if keeper.lost() else "released", time.monotonic() - began)
                 return
+            if finished.report.get("infrastructureFailure"):
+                finished = self._examined(claim, finished)
             self.phase = Phase.DELIVERING
             # A run is not kept on disk: after a restart, its team has stopped waiting.
             place = None if claim.problem_type == RUN_TYPE else self._outbox.put(finished)
             delivered = self._outbox.send(place, finished, self._courier(keeper))
         _journal(claim, delivered, time.monotonic() - began, finished)
+
+    def _examined(self, claim: Claim, failure: Finished) -> Finished:
+        """Check the machine before a failure is reported, or the job could come straight back."""
+        if not self._checkup.is_to_blame(claim, failure.suspects):
+            return failure
+        self._tell_condition()
+        # A sound machine may find nothing wrong with the job.
+        report = {name: value for name, value in failure.report.items() if name != "unjudgeable"}
+        return replace(failure, report=report)
 
     def _judge(self, claim: Claim, keeper: Keeper, progress: Progress) -> Finished | None:
         """Return what to report; None when the job is lost or the agent stops."""
@@ -189,7 +231,7 @@ class Worker:
             return lambda: None
 
         def ask(paused_s: float) -> Claim | None:
-            if self._drain.is_set():
+            if self._takes_no_work():
                 return None
             return self._api.give_way(claim, lease_s=min(self._habits.lease_s, FIRST_LEASE_S), paused_s=paused_s)
 

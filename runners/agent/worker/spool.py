@@ -24,6 +24,8 @@ class Finished:
     lease_token: str
     report: Mapping[str, Any]
     attachments: Mapping[str, bytes]
+    suspects: frozenset[str] = frozenset()
+    """Of a failure: the ids of the languages that the job used. They are not kept on disk."""
 
 
 @dataclass(frozen=True, slots=True)

@@ -131,6 +131,7 @@ class FakeServer:
             r"runner/files/([^/]+)": self._download,
             r"runner/packages": lambda _: {"packages": self.packages},
             r"runner/packages/([^/]+)": self._download,
+            r"runner/machine": lambda _: None,
             r"runner/heartbeat": lambda _: None,
         }
         for pattern, call in routes.items():

@@ -14,7 +14,7 @@ def test_no_heartbeat_follows_the_report(monkeypatch, tmp_path):
 
     claim = api.claim(lease_s=60, wait_s=1)
     api.renew(claim, lease_s=60)
-    api.report(claim.job_id, {"verdict": "Accepted"})
+    api.report(claim.job_id, {"verdict": "Accepted", "leaseToken": "t"})
     api.renew(claim, lease_s=60)
 
     assert [json.loads(call.args[0])["event"] for call in line.send.call_args_list] == ["ready", "heartbeat", "completed"]

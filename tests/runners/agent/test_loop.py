@@ -18,6 +18,7 @@ from runners.agent.client.responses import Revoked, Unreachable
 from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
 from runners.agent.judging import judgement
 from runners.agent.judging.verdicts import Verdict
+from runners.agent.machine.declaration import Declaration
 from runners.agent.worker import lease, send_report, tests_done
 from runners.agent.worker.job import Claim
 from runners.agent.worker.judge_job import failed
@@ -66,11 +67,14 @@ class Running:
         self.spool = Spool(state / "spool").open()
         profile = Profile("box", "test", "1", ("standard-io@1",), ("a",), {})
         self.bench = Bench(judge)
+        self.checkup = Mock(fault="", is_to_blame=Mock(return_value=False))
         self.worker = Worker(
             api=api,
             workshop=self.bench,  # type: ignore[arg-type]
             outbox=Outbox(self.spool, api),
             enrolment=Enrolment(api, profile, fingerprint=identity.fingerprint, sleep=lambda s: not self.stop.wait(s)),
+            checkup=self.checkup,
+            declaration=Declaration(api, {}, lambda: {"fault": self.checkup.fault}),
             habits=Habits(lease_s=600, wait_s=wait_s),
             stop=self.stop,
         )
@@ -599,3 +603,26 @@ def test_pauses_double_from_1_to_30_seconds_within_a_fifth():
         assert middle * 0.8 <= pause.delay_s() <= middle * 1.2
     pause.reset()
     assert pause.delay_s() <= 1.2
+
+
+def test_a_worker_that_drains_ends_its_waiting_claim(server, start):
+    running = start(wait_s=300)
+    server.until(lambda: server.called("claim"))
+
+    running.stop.set()
+
+    server.until(lambda: not running.thread.is_alive())
+
+
+def test_the_machine_is_checked_and_declared_before_a_failure_is_reported(server, start):
+    def judge(*_):
+        running.checkup.fault = "The disk is full."
+        running.checkup.is_to_blame.return_value = True
+        return {"infrastructureFailure": True, "unjudgeable": True, "failureReason": "not a ZIP"}
+
+    running = start(judge)
+    server.submit()
+
+    assert "unjudgeable" not in only_result(server)
+    last = [call.rpartition("/")[2] for call in server.calls if call.endswith(("machine", "claim", "report"))]
+    assert last[-3:] == ["claim", "machine", "report"]

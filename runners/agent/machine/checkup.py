@@ -1,0 +1,147 @@
+"""Check the machine at the start, after each failed job and from time to time.
+
+While folders or sandbox fail, the runner is *unwell* and claims nothing. A broken compiler
+withdraws only its language, and the problems whose own programs need it.
+"""
+
+import logging
+import threading
+import time
+from collections.abc import Collection, Sequence
+from pathlib import Path
+from typing import Any
+
+from runners.agent.errors import InfrastructureFailure, Interrupted, Unavailable
+from runners.agent.judging.language_table import find_language, languages
+from runners.agent.machine.compilers import Compilers
+from runners.agent.machine.folders import fault_of_folders
+from runners.agent.machine.speed import Speed
+from runners.agent.sandbox.reopening import ReopeningBox
+from runners.agent.worker.job import Claim
+from runners.agent.worker.judge_job import Workshop
+
+log = logging.getLogger(__name__)
+EVERY_S = 5.0
+TRIAL_REST = 3
+"""Between the first trials of two compilers the machine rests for this many times as long."""
+MOST_WITHHELD = 100
+
+
+class Checkup:
+    """The machine's condition. Safe for several threads."""
+
+    def __init__(
+        self,
+        workshop: Workshop,
+        box: ReopeningBox,
+        *,
+        folders: Sequence[Path],
+        stop: threading.Event,
+    ) -> None:
+        self._workshop = workshop
+        self._box = box
+        self._folders = folders
+        self._stop = stop
+        self._compilers = Compilers(workshop.bench)
+        self._speed = Speed()
+        self._checking = threading.Lock()
+        self.fault = ""
+        """Why the machine cannot judge at all, with the remedy. Empty if it can."""
+
+        self._doubts_sandbox = False
+        self._needs: dict[str, frozenset[str]] = {}
+        """The broken languages that the jury's programs need, by the id of a problem's version."""
+
+    def condition(self) -> dict[str, Any]:
+        """Return the members of the registration's `machine` that can change."""
+        broken = self._compilers.broken
+        withheld = [version for version, needed in self._needs.items() if needed & broken.keys()]
+        return {
+            "languages": sorted(self._workshop.toolchains.languages),
+            "fault": self.fault,
+            "brokenLanguages": broken,
+            "withheldVersions": withheld[-MOST_WITHHELD:],
+            "versions": self._compilers.versions,
+            "speedMs": self._speed.lasting_ms,
+        }
+
+    def check(self, *, with_sandbox: bool = False) -> None:
+        """Check the folders, and the sandbox if it is asked for or has failed before."""
+        with self._checking:
+            self._doubts_sandbox = self._doubts_sandbox or with_sandbox
+            fault = fault_of_folders(self._workshop.cache, self._folders)
+            if not fault and self._doubts_sandbox:
+                fault = self._fault_of_sandbox()
+                self._doubts_sandbox = bool(fault)
+            if fault and not self.fault:
+                log.error("this machine is unwell, and claims nothing until it is mended. %s", fault)
+            elif self.fault and not fault:
+                log.info("this machine is well again")
+            self.fault = fault
+
+    def is_to_blame(self, claim: Claim, used: Collection[str]) -> bool:
+        """Check all that a failed job used. Return True if something of the machine is broken."""
+        self.check(with_sandbox=True)
+        if self.fault:
+            return True
+        try:
+            for language in languages():
+                if language.id in used:
+                    self._compilers.try_language(language, self._stop.is_set)
+        except (InfrastructureFailure, Interrupted, OSError) as error:
+            log.warning("the compilers could not be tried: %s", error)
+        broken = frozenset(self._compilers.broken).intersection(used)
+        own = find_language(claim.named_language)
+        if broken and (own is None or own.id not in broken):
+            self._needs = self._needs | {claim.version_id: broken}
+        return bool(broken)
+
+    def work(self) -> None:
+        """Until the agent stops."""
+        rest_s = 0.0
+        while not self._stop.wait(rest_s):
+            began = time.monotonic()
+            rest_s = EVERY_S
+            try:
+                if self._look():
+                    rest_s = TRIAL_REST * (time.monotonic() - began)
+            except Interrupted:
+                pass
+            except Exception as error:
+                log.warning("the compilers could not be tried: %s", error)
+                self.check(with_sandbox=True)
+
+    def _look(self) -> bool:
+        """Do what is due. Return True if a compiler had its first trial."""
+        self.check()
+        if self.fault:
+            return False
+        self._compilers.notice_changes(self._stop.is_set)
+        self._compilers.retry_broken(self._stop.is_set)
+        # The rest takes seconds. No verdict depends on it: each failure is checked before its report.
+        if self._is_needed():
+            return False
+        self._speed.measure_if_due()
+        return self._compilers.try_next_untried(self._is_needed)
+
+    def _is_needed(self) -> bool:
+        return self._stop.is_set() or not self._workshop.places.are_free()
+
+    def _fault_of_sandbox(self) -> str:
+        try:
+            self._prove_or_reopen()
+        except Unavailable as error:
+            return f"The sandbox does not work: {error.reason}. Remedy: {error.remedy}."
+        except (InfrastructureFailure, OSError) as error:
+            return f"The sandbox does not work: {error}. Run “assize-runner doctor” there."
+        return ""
+
+    def _prove_or_reopen(self) -> None:
+        try:
+            self._box.prove()
+        except (Unavailable, InfrastructureFailure, OSError):
+            # Opening it anew would end the runs of other jobs.
+            if not self._workshop.places.are_free():
+                raise
+            self._box.open()
+            self._box.prove()

@@ -1,0 +1,123 @@
+"""Know which of this machine's languages work, and in which versions."""
+
+import contextlib
+import logging
+import time
+from collections.abc import Collection
+from pathlib import Path
+
+from runners.agent.errors import LanguageBroken
+from runners.agent.judging.checkers import Bench
+from runners.agent.judging.language_table import languages
+from runners.agent.judging.languages import Language, find_toolchains
+from runners.agent.judging.trial_program import short_version, version_line
+from runners.agent.sandbox import Cancelled
+from runners.agent.text import printable
+
+log = logging.getLogger(__name__)
+RETRY_S = 10.0
+RETRY_REST = 20
+"""A broken language is tried again after this many times the length of its trial, at least."""
+LONGEST_REASON = 200
+"""The server takes 16 kB about a machine, also if every language is broken."""
+
+
+class Compilers:
+    """`broken` and `versions` are by the language's id.
+
+    Other threads read them, so they are replaced and never changed in place.
+    A trial raises InfrastructureFailure or OSError if it could not tell, and Interrupted.
+    """
+
+    def __init__(self, bench: Bench) -> None:
+        self.broken: dict[str, str] = {}
+        self.versions: dict[str, str] = {}
+        self._bench = bench
+        self._retry_at: dict[str, float] = {}
+        self._stamps = _stamps(bench.toolchains.paths.values())
+        self._untried = _one_of_each_compiler(bench.toolchains.languages.values())
+
+    def notice_changes(self, cancelled: Cancelled) -> None:
+        """Take up the tools that were installed, and try those that were replaced or deleted."""
+        known = self._bench.toolchains
+        known.add(find_toolchains(languages()))
+        stamps = _stamps(known.paths.values())
+        changed = {tool for tool, path in known.paths.items() if stamps[path] != self._stamps.get(path)}
+        affected = [each for each in known.languages.values() if changed.intersection(each.tools)]
+        for language in _one_of_each_compiler(affected):
+            self.try_language(language, cancelled)
+            self._untried.append(language)
+        self._stamps = stamps
+
+    def retry_broken(self, cancelled: Cancelled) -> None:
+        for language in languages():
+            if language.id in self.broken and time.monotonic() >= self._retry_at[language.id]:
+                self._try(language, cancelled)
+
+    def try_next_untried(self, cancelled: Cancelled) -> bool:
+        """Try one more compiler, and read its version. Return False if none was left."""
+        if not self._untried:
+            return False
+        language = self._untried[0]
+        self.try_language(language, cancelled)
+        if language.id not in self.broken:
+            self._read_version(language, cancelled)
+        self._untried.pop(0)
+        return True
+
+    def try_language(self, language: Language, cancelled: Cancelled) -> None:
+        """Try a language. If it is broken, try the others of its compiler too."""
+        self._try(language, cancelled)
+        if language.id not in self.broken:
+            return
+        for sibling in self._siblings(language):
+            if sibling.id not in self.broken:
+                self._try(sibling, cancelled)
+
+    def _try(self, language: Language, cancelled: Cancelled) -> None:
+        began = time.monotonic()
+        try:
+            self._bench.prove(language, cancelled)
+        except LanguageBroken as error:
+            ended = time.monotonic()
+            self._retry_at[language.id] = ended + max(RETRY_S, RETRY_REST * (ended - began))
+            reason = " ".join(printable(error.reason, LONGEST_REASON).split())
+            if language.id not in self.broken:
+                log.error("%s is withdrawn until it works again: %s", language.id, reason)
+            self.broken = self.broken | {language.id: reason}
+            return
+        if language.id in self.broken:
+            log.info("%s works again", language.id)
+            self.broken = {name: why for name, why in self.broken.items() if name != language.id}
+            if language.id not in self.versions:
+                self._untried.append(language)
+
+    def _read_version(self, language: Language, cancelled: Cancelled) -> None:
+        line = version_line(self._bench.box, self._bench.toolchains, language, cancelled)
+        if version := short_version(language, line):
+            self.versions = self.versions | {each.id: version for each in self._siblings(language)}
+
+    def _siblings(self, language: Language) -> list[Language]:
+        installed = self._bench.toolchains.languages.values()
+        return [each for each in installed if _compiler_of(each) == _compiler_of(language)]
+
+
+def _compiler_of(language: Language) -> tuple[str, ...]:
+    return (language.family, *language.tools)
+
+
+def _one_of_each_compiler(among: Collection[Language]) -> list[Language]:
+    """Return C++ for all of its standards, and so on."""
+    first: dict[tuple[str, ...], Language] = {}
+    for language in among:
+        first.setdefault(_compiler_of(language), language)
+    return list(first.values())
+
+
+def _stamps(paths: Collection[str]) -> dict[str, int | None]:
+    """Return when each tool was last changed; None for one that is gone."""
+    stamps: dict[str, int | None] = dict.fromkeys(paths)
+    for path in stamps:
+        with contextlib.suppress(OSError):
+            stamps[path] = Path(path).stat().st_ctime_ns
+    return stamps

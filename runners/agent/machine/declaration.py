@@ -1,0 +1,49 @@
+"""Keep the server's knowledge of this machine up to date."""
+
+import logging
+import threading
+from collections.abc import Callable, Mapping
+from typing import Any
+
+from runners.agent.client.api import Api
+from runners.agent.client.responses import Refused, Unreachable
+
+log = logging.getLogger(__name__)
+
+
+class Declaration:
+    """`document` is the registration's `machine`: facts that never change, and the `condition`."""
+
+    def __init__(
+        self,
+        api: Api,
+        facts: Mapping[str, Any],
+        condition: Callable[[], Mapping[str, Any]],
+    ) -> None:
+        self._api = api
+        self._condition = condition
+        self._telling = threading.Lock()
+        self._told: tuple[int, Mapping[str, Any]] | None = None
+        self.document = {**facts, **condition()}
+
+    def tell(self, *, enrolments: int) -> bool:
+        """Send the condition if it is new. Return True if the server has it.
+
+        It is sent again after each enrolment, which may have carried an older one.
+        Raises NotEnrolled, Revoked.
+        """
+        with self._telling:
+            condition = self._condition()
+            if self._told == (enrolments, condition):
+                return True
+            self.document.update(condition)
+            try:
+                self._api.describe_machine(self.document)
+            except Unreachable as error:
+                log.warning("the server was not told of this machine: %s", error)
+                return False
+            except Refused as error:
+                # Other servers need not know this call.
+                log.debug("the server takes no description of this machine: %s", error)
+            self._told = (enrolments, condition)
+            return True

@@ -1,0 +1,63 @@
+"""A box that can be proved again while the agent runs, and opened anew after a repair."""
+
+from collections.abc import Sequence
+
+from runners.agent.errors import InfrastructureFailure, Unavailable
+from runners.agent.sandbox import BoxSettings, close_box, open_box
+from runners.agent.sandbox.bwrap import BwrapBox
+from runners.agent.sandbox.run import Box, Cancelled, Command, Outcome
+from runners.agent.sandbox.selftest import PROBE, prove
+
+
+class ReopeningBox:
+    """Passes every run to the box that was opened last."""
+
+    def __init__(self, settings: BoxSettings) -> None:
+        self._settings = settings
+        self._box: Box | None = None
+
+    @property
+    def isolated(self) -> bool:
+        return not self._settings.unsafe
+
+    def open(self) -> None:
+        """Open a proven box. That ends all runs of the one before. Raises Unavailable, OSError."""
+        earlier, self._box = self._box, None
+        if earlier is not None:
+            close_box(earlier)
+        self._box = open_box(self._settings)
+
+    def prove(self) -> None:
+        """Repeat the self-test. Raises Unavailable, InfrastructureFailure, OSError."""
+        box = self._opened()
+        if isinstance(box, BwrapBox):
+            prove(box)
+            return
+        outcome = box.run(Command(("/bin/true",), PROBE), lambda: False)
+        outcome.close()
+        if outcome.status != 0:
+            raise Unavailable(f"/bin/true ended with {outcome.status}", "reinstall util-linux")
+
+    def run(self, command: Command, cancelled: Cancelled) -> Outcome:
+        return self._opened().run(command, cancelled)
+
+    def converse(
+        self,
+        one: Command,
+        other: Command,
+        cancelled: Cancelled,
+    ) -> tuple[Outcome, Outcome]:
+        return self._opened().converse(one, other, cancelled)
+
+    def run_once(self, commands: Sequence[Command], cancelled: Cancelled) -> tuple[Outcome, ...]:
+        return self._opened().run_once(commands, cancelled)
+
+    def discard_prepared(self) -> None:
+        if box := self._box:
+            box.discard_prepared()
+
+    def _opened(self) -> Box:
+        box = self._box
+        if box is None:
+            raise InfrastructureFailure("the sandbox is not open")
+        return box
